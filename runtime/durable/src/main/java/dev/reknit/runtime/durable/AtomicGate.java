@@ -36,6 +36,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link AtomicUnit} describes the commit. Thread-safe.
  *
+ * <p>A <i>unit</i> is a transaction. If the thread is already in an atomic call or a database transaction, the call
+ * joins its unit, and leaves the commit to it. Otherwise the call creates a unit, and commits or rolls it back at its
+ * own end. Only such a call has {@code meters}, which is how {@code AtomicCall} distinguishes the two cases.
+ *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class AtomicGate {

@@ -43,6 +43,18 @@ import org.jspecify.annotations.Nullable;
  * the last backup is retained until the next backup has copied it. Together the backups therefore contain the whole
  * journal, and the store can be restored to any moment. Thread-safe.
  *
+ * <p>A schedule goes through these steps:
+ *
+ * <ol>
+ *   <li>Opening the store creates it. With a period ({@code every}), the whole journal is retained at first, since the
+ *       repository has not been read yet.
+ *   <li>A timer calls {@link #run}, which makes a backup unless the repository has a recent one. The period therefore
+ *       continues across restarts. The journal up to that backup may then be pruned.
+ *   <li>At shutdown, {@link #end} may make a last backup, and {@link #close} stops the timer.
+ * </ol>
+ *
+ * <p>The application may request a backup at any time. The monitor {@code turn} keeps backups from overlapping.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class BackupSchedule {
@@ -84,7 +96,11 @@ public final class BackupSchedule {
     private volatile Instant lastCompleteBackup;
     private volatile String lastFailure = "";
 
-    /** The end of the journal when the store was opened; -1 once the existing backups have been checked. */
+    /**
+     * The end of the journal when the store was opened. The first use of the repository compares it with the existing
+     * backups, in {@link #protectBackupOfFormerStore}, and then sets it to -1. For temporary copies it starts as
+     * {@code Long.MAX_VALUE}, which no backup exceeds.
+     */
     private volatile long positionAtOpening;
 
     private final Instant opened;
@@ -311,8 +327,11 @@ public final class BackupSchedule {
     }
 
     /**
-     * Protects the last backup from retention if the store is older than it without a restore, since that backup may be
-     * the only copy of the former state.
+     * Protects the last backup from retention, by naming it, if it was ahead of the store when that was opened. For
+     * example, the store's folder was emptied, so the backup may be the only copy of the former state. A store that a
+     * restore or takeover has set back deliberately needs no such protection.
+     *
+     * @param own the backups of this store; if there are none, those made of the same path on this host are examined
      */
     private void protectBackupOfFormerStore(BackupRepository backups, Store store, List<Details> own) {
         List<String> hosts = List.of("", SharedFiles.thisHost());
@@ -342,6 +361,10 @@ public final class BackupSchedule {
         }
     }
 
+    /**
+     * Returns whether a backup makes a new one unnecessary. Besides being younger than the period, it must be a past
+     * state of this store: neither ahead of its journal, nor of another history, as one from before a restore is.
+     */
     private boolean isRecent(Details last, Store store, Duration period) {
         Duration age = since(last.backup().ended());
         return !age.isNegative()
@@ -382,6 +405,7 @@ public final class BackupSchedule {
                     }
                     boolean isLate =
                             isShuttingDown || (every != null && since(begun).compareTo(every.dividedBy(2)) > 0);
+                    // A rate of 0 means no limit. The store counts as idle after a second without a write.
                     return isLate
                                     || since(Objects.requireNonNull(lastWrite.get()))
                                                     .toSeconds()

@@ -30,6 +30,11 @@ import org.jspecify.annotations.Nullable;
  * handler, and records the outcome as a {@link Delivered} call. Keeps the object reachable while messages wait.
  * Thread-safe.
  *
+ * <p>{@link #begin} is called when the outbox is opened with messages, and after each call that adds one. The delivery
+ * thread then works until the outbox is empty or the handler throws. After a failure it pauses, and a timer calls
+ * {@code begin} again; at the attempt limit, the message becomes a dead letter instead. A message stays in the outbox
+ * until its outcome is recorded, so a crash can repeat a delivery, but cannot lose one.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class Delivery<T> {

@@ -29,7 +29,10 @@ public final class LostObjects {
     private final StoreIndex index;
     private final CheckpointDirectory directory;
     private final CheckpointIndex checkpointIndex;
+
+    /** The identities that renamed objects had before. Their data now belongs to the new identities. */
     private final Set<Identity> formerIdentities = new HashSet<>();
+
     private final List<MissingCheckpoint> missing;
 
     private LostObjects(Store store) {
@@ -136,6 +139,10 @@ public final class LostObjects {
         return directory.giveUp(store, names, /* erases= */ false);
     }
 
+    /**
+     * Returns the lost objects. The candidates are those whose state may depend on a checkpoint file: the objects in
+     * the journal's list of checkpoints, and those whose entry in a pack is not complete by itself.
+     */
     private List<Identity> find() {
         Set<Identity> needFiles = new LinkedHashSet<>(directory.all().keySet());
         // Only damage can leave an object declared in the log without a creation record, files or an entry in a pack.

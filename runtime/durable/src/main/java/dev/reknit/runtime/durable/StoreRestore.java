@@ -60,6 +60,20 @@ import org.jspecify.annotations.Nullable;
  * shipping. An {@link Archive} has the files around the requested moment, and its {@link Timeline} gives each object a
  * {@link Recipe}: the checkpoints and records that make up its state at that moment.
  *
+ * <p>The caller sets the options, calls {@code all} or {@link #one}, and then learns from {@link #reachedOnly},
+ * {@link #uncertain} and {@link #isAffectedByDeletion} how exact the result is. A restore of the whole store to a
+ * moment has these steps:
+ *
+ * <ol>
+ *   <li>Find the last backup before the moment, and the journal that continues it.
+ *   <li>Refuse if a needed record or checkpoint is lost, or if calls before the moment would be discarded.
+ *   <li>Call the safeguard, and mark the target as an {@code UnfinishedRestore}, which keeps applications out.
+ *   <li>Copy the files, with the journal cut off at the moment. Save the new history, and remove the marker.
+ * </ol>
+ *
+ * <p>If the target's own journal is among the sources, the target cannot be cleared first. The new files are then
+ * <i>staged</i>: written beside the old ones, verified, and exchanged for them.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class StoreRestore {
@@ -70,14 +84,22 @@ public final class StoreRestore {
     private final String source;
     private final @Nullable KeyProvider keys;
     private final List<Identity> uncertain = new ArrayList<>();
+
+    /** False if the deletion of an object may have erased records that the restored state needs. */
     private boolean isExact = true;
+
     private boolean replace;
     private boolean alone;
     private boolean continues;
     private @Nullable String declaredHistory;
     private List<JournalCopy> shipped = List.of();
+
+    /** In a rehearsal, the store that the real restore would replace; otherwise null. */
     private @Nullable Folder replaced;
+
+    /** The time up to which calls are restored, if that falls short of the requested moment; otherwise null. */
     private @Nullable Instant reached;
+
     private boolean succeeds;
     private Safeguard safeguard = (target, next, files) -> {};
 
@@ -274,14 +296,18 @@ public final class StoreRestore {
             }
             Folder former = replaced != null ? replaced : hasStore ? target : null;
             SourceCopies copies = new SourceCopies(backups, source);
+            // The intact part of the store that is replaced; null if that is not recognized as the backed-up store.
             JournalCopy own = former == null ? null : copies.inFolder(former);
             List<JournalCopy> atSite = copies.atSite(shipped);
             List<JournalCopy> others = former == null || own == null ? atSite : copies.join(former, own, atSite);
             ArchiveSearch search = new ArchiveSearch(backups, source, moment, keys);
             try (Archive archive = search.until(others, declaredHistory)) {
+                // If the archive has nothing beyond one backup, that is restored as it is, without a timeline.
                 Backup only = archive.onlyBackup();
                 Timeline timeline = only == null ? archive.timeline(null, null) : null;
                 noteReach(archive, timeline);
+                // The journal ends before the moment. The replaced store may have the missing calls, unless its history
+                // began only after the moment.
                 if (reached != null && former != null && (own == null || search.hasBegun(own))) {
                     refuseToDiscard(former, own, archive);
                 }
@@ -296,6 +322,7 @@ public final class StoreRestore {
 
     /** Sets {@link #reachedOnly} if the archive's journal ends before the requested moment. */
     private void noteReach(Archive archive, @Nullable Timeline timeline) {
+        // An archive is "as of" Instant.MAX if it is known to reach the moment.
         boolean reaches = timeline == null ? archive.asOf().equals(Instant.MAX) : archive.reachesMoment(timeline);
         Backup base = archive.state().base();
         reached =
@@ -313,6 +340,7 @@ public final class StoreRestore {
 
     /** Refuses to replace a store that may have calls before the moment, which the restore could not reach. */
     private void refuseToDiscard(Folder former, @Nullable JournalCopy own, Archive archive) {
+        // Only a copy that is known to be complete is "as of" Instant.MAX.
         boolean isDamaged = own != null && !own.asOf().equals(Instant.MAX);
         if (isDamaged || StoreView.of(former, null).durable() > archive.view().durable()) {
             throw new StoreException(
@@ -422,6 +450,7 @@ public final class StoreRestore {
 
     /** Returns the snapshot files that did not belong to the store at the restored point in time. */
     private Set<String> needlessFiles(Archive archive, Timeline timeline) throws IOException {
+        // The checkpoints of later backups are needless, unless the state of an object builds on them.
         Set<String> needless = new HashSet<>(archive.state().history().list());
         archive.state().files().list().forEach(needless::remove);
         boolean hasBegun = false;
@@ -500,6 +529,8 @@ public final class StoreRestore {
         try {
             UnfinishedRestore folder = new UnfinishedRestore(target);
             ObjectImport writer = new ObjectImport(folder, keys, moment);
+            // This may repeat an interrupted restore. A folder that has only its remains still counts as new. In an
+            // existing store, a restore that has written all its records only has to be finished.
             boolean isNew = !hasReplaceableStore(folder) || writer.wasNew();
             List<Identity> written = isNew ? List.of() : writer.finishWritten(wanted);
             if (!written.isEmpty()) {
@@ -507,6 +538,8 @@ public final class StoreRestore {
             }
             Store existingStore = isNew ? null : StoreView.of(folder, keys);
             ArchiveSearch search = new ArchiveSearch(backups, source, moment, keys);
+            // Finding the partners needs a journal without a gap from the moment to the present, so look for backups
+            // that the existing store continues.
             Archive joined = existingStore == null ? null : search.before(existingStore, declaredHistory);
             if (joined == null && !isNew && !alone) {
                 throw Timeline.refused(

@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  * Reads the objects of an intact store for a {@link RecoveryCheck}, through the index that recovery uses. The memory
  * that it needs grows with the journal, but not with the compacted data in
  * {@linkplain dev.reknit.runtime.durable packs}. Not thread-safe.
+ *
+ * <p>The visitor of {@link #forEach} calls {@link #source}, reads the object's data, and then calls {@link #release}.
+ * Objects are visited in the order in which packs store them, so one cursor serves all of them. A renamed object is out
+ * of that order, and is looked up separately.
  */
 final class ReadOnlyStore implements AutoCloseable {
     private static final int PAGE = 10_000;

@@ -43,6 +43,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Recovers each object of a copy of a store, with the application's constructors. The copy is opened as a standby, so it
  * decides no transaction that is in doubt, and is neither shipped nor backed up. Used once, by one thread.
+ *
+ * <p>Constructing one object may construct others, to which it refers. The trial therefore observes all constructions,
+ * and repeats three steps for each stored object:
+ *
+ * <ol>
+ *   <li>{@link #construct} runs its factory, unless the object already has an entry in {@link #results}.
+ *   <li>{@link #examineConstructed} notes how the stored state of each observed object differs from its class.
+ *   <li>{@link #release} frees their identities for the next factory.
+ * </ol>
  */
 public final class RecoveryTrial {
     private final Claimants claimants;
@@ -214,6 +223,8 @@ public final class RecoveryTrial {
         for (Observed each : constructed) {
             each.state = null;
             each.self = null;
+            // Objects that the runtime has constructed can stay. One that resolves a reference yields to a new object
+            // while it is unused, and Checkpoints.get returns its own object again.
             if (!each.durable.context().isProvisional()
                     && !each.durable.context().isObtainedByKey()) {
                 each.durable.end("it was recovered from a temporary copy by a test");

@@ -13,6 +13,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The construction of a durable object by the runtime rather than the application: for {@code Checkpoints.get}, or
  * because a recovered object refers to it. Other threads wait for the construction to end.
+ *
+ * <p>{@link #run} calls the application's factory, and publishes this activation in a thread-local. The code at the end
+ * of the constructor finds it there by {@link #of}. If another object already has the identity, that code calls
+ * {@link #lostTo}, and the constructor throws; {@code run} then returns the other object instead of failing. Finally,
+ * {@link #end} wakes the threads that {@link #await} the same object.
  */
 public final class Activation {
     private static final long DEADLOCK_CHECK_MILLIS = 250;

@@ -28,6 +28,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A call is <i>settled</i> once no enclosing call on another object can roll it back. A parameter {@code from} is
  * the index of the call's first entry in the undo log.
+ *
+ * <p>The main events arrive in this order:
+ *
+ * <ol>
+ *   <li>Before the body of a command, {@link #beforeCall} brings the journal up to date.
+ *   <li>{@link #committed} follows the outermost call on the object, if it has succeeded and added to the undo log. A
+ *       transaction collects its changes itself, and calls {@link #changedByUnit} instead.
+ *   <li>{@link #leaving} precedes the release of the lock.
+ *   <li>If a call on another object encloses the call, {@link #takenBack} reports its rollback, and {@link #settled}
+ *       its end with either outcome.
+ * </ol>
  */
 final class CallListener implements JournalOwner, CommitTarget {
     /**

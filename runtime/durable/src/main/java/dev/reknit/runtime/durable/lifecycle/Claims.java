@@ -24,6 +24,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A {@link DurableObject} refers to much of its state, so it is held weakly here, and strongly by the application's
  * object. While a changed object has to be saved, its {@link Checkpointer} pins both.
+ *
+ * <p>A claim lasts from {@link #claim}, at the end of the constructor, until {@link #leave}, or until the object is
+ * collected. Before a new object is rejected, the holder of its identity is saved and unpinned, and a garbage
+ * collection is requested, in case only the pin has kept the holder alive.
+ *
+ * <p>A deletion or removal reserves identities by {@link #keep}, closes their objects, logs its record, and calls
+ * {@link #free}. A claim waits meanwhile, so that no new object recovers the state that is being deleted.
  */
 public final class Claims {
 

@@ -49,6 +49,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * An open store with its live durable objects. It admits new objects, resolves transactions in doubt, completes
  * deletions and removals, prunes the journal, and saves the objects when it is closed. Thread-safe.
+ *
+ * <p>A local store goes through these steps:
+ *
+ * <ol>
+ *   <li>{@link #open} indexes the files and the journal, and {@link #announce} reports the opening.
+ *   <li>{@link #resolveInDoubt} completes the two-phase commits that a crash has interrupted.
+ *   <li>{@link #admit} recovers each object at the end of its constructor.
+ *   <li>The journal is shortened by {@link #pruneJournal} after checkpoints or, once the store has packs, by
+ *       {@link #prunePacked} after compactions.
+ *   <li>{@link #end} saves the objects when the JVM exits, and {@link #close} when the store is closed.
+ * </ol>
+ *
+ * <p>A <i>deletion</i> erases an object from all files, whereas a <i>removal</i> only appends a tombstone. A
+ * transaction's removal is <i>pending</i> from its commit until that tombstone is appended. In a shared store, each
+ * object has an instance of this class to itself ({@link #openForOneObject}).
  */
 public final class DurableStore {
     private static final int MAX_FINAL_ROUNDS = 3;
@@ -63,13 +78,22 @@ public final class DurableStore {
     private final String name;
     private final Store store;
     private final Environment environment;
+
+    /** Knows where each stored object is. The next four fields are its components. */
     private final StoreIndex contents;
+
     private final LogIndex index;
     private final CheckpointIndex checkpointIndex;
+
+    /** The journal's record of the checkpoints and deletions; {@code checkpointIndex} has the files that exist. */
     private final CheckpointDirectory directory;
+
     private final FormerNameResolver resolver;
     private final OtherStores others;
+
+    /** The transactions that this store shares with other stores or databases. */
     private final SharedUnits units;
+
     private final LoggedLifetimes lifetimes;
     private final Claims claims;
     private final UnclaimedNames unclaimed;
@@ -78,6 +102,7 @@ public final class DurableStore {
     /** Keeps objects with a pending removal reachable, so that their identities stay claimed. */
     private final Map<DurableObject, Object> awaitingTombstones = new ConcurrentHashMap<>();
 
+    /** Counts the threads between {@link #enter} and {@link #leave}, whose objects may have no claim yet. */
     private final AtomicInteger users = new AtomicInteger();
 
     /** The time that indexing the store's objects took. */
@@ -196,12 +221,14 @@ public final class DurableStore {
             if (other != null) {
                 return other;
             }
+            // A running checkpoint of the object's predecessor could delete files that recovery reads.
             writer.awaitClosedObjects();
             durable.listen(resolver.begin(object.identity(), type.formerNames()));
             unclaimed.claim(type, object.identity());
             if (object.replicas() != null) {
                 object.replicas().accept(durable);
             }
+            // An object waits for a manual recovery only if there is something to recover.
             if (type.recover() == Recover.AUTO || !context.hasAnythingOf(object.identity())) {
                 NestedRecoveries.recover(durable, object.self());
             } else {

@@ -20,12 +20,28 @@ import org.jspecify.annotations.Nullable;
  * Records what constructed a durable object. An object that a container or a recovery constructed is provisional:
  * unless it was used, it yields its identity to an object that the application constructs. An object that a transaction
  * constructed commits or rolls back with that transaction.
+ *
+ * <p>For example, a recovered order refers to a customer that is not loaded:
+ *
+ * <ol>
+ *   <li>Recovery constructs a provisional customer ({@link #madeForAnother}), which remembers the order
+ *       ({@link #referredToBy}).
+ *   <li>The application constructs the same customer. The provisional one {@link #givesWay}, and passes the order on to
+ *       it.
+ *   <li>{@link #constructedByApplication} redirects the order's reference to the new customer.
+ * </ol>
  */
 public final class ObjectOrigin {
     private final DurableObject durable;
     private final boolean byContainer;
+
+    /** Whether a transaction has constructed the object while it had no saved state. */
     private boolean inUnit;
 
+    /**
+     * Whether the transaction that constructed the object has failed. If its outcome is in doubt, the object keeps its
+     * identity until {@link #resolved}.
+     */
     private boolean rolledBack;
 
     /**

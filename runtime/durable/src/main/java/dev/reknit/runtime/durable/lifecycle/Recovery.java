@@ -43,6 +43,20 @@ import org.jspecify.annotations.Nullable;
  * Restores the stored state of an object: the newest intact checkpoint, then the journal records after it. It changes
  * nothing in the store, except to mark the calls that the user chooses to skip, so it can be interrupted and repeated
  * at any point.
+ *
+ * <p>A recovery has two halves:
+ *
+ * <ol>
+ *   <li>{@link #loadSavedState} selects the base: a chain of checkpoint files, or an image in a pack. It collects the
+ *       base and the later redo records and logged checkpoints in {@link #decoding}, which starts afresh at each whole
+ *       state. Only then does {@link #fill} change the object, so a damaged file can be passed over for an older one.
+ *   <li>{@code replay} executes the commands after {@link #position}. The journal reports on them through the methods
+ *       of {@code ReplayListener}.
+ * </ol>
+ *
+ * <p>{@link #run} performs both for a new or reloaded object. A standby replica calls the halves separately: it can
+ * {@link #load} a checkpoint in advance, and at a failover it only replays, provided that it {@link #lacksOnlyCalls}. A
+ * lease keeps the packs from being deleted while they are read.
  */
 public final class Recovery implements ReplayListener {
     private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -292,6 +306,10 @@ public final class Recovery implements ReplayListener {
         return replayed;
     }
 
+    /**
+     * Writes the decoded state into the object, reports what does not fit its classes, and notes where the replay
+     * begins. The root and hash of the base apply only if the journal had no newer state.
+     */
     private void fill(LoggedCheckpoints newest, @Nullable StoredCheckpoint file, long baseRoot, long baseHash) {
         GraphDecoding decoding = Objects.requireNonNull(this.decoding);
         decoding.fill(self, newest.isAny() ? newest.root() : baseRoot);

@@ -28,6 +28,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the one live object for each key of a class, and loads it if there is none. A class without a key has the single
  * key {@link #NO_KEY}. Thread-safe.
+ *
+ * <p>After a cache miss, the thread that first puts an {@code Activation} into {@link #loading} loads the object; other
+ * threads wait for it, and then try the cache again. Loading reuses an instance that is still alive, such as an evicted
+ * one that the application refers to. Otherwise it constructs one, and the constructor recovers it.
+ *
+ * <p>{@code creates} is true for {@code Checkpoints.get}, and false for {@code Checkpoints.find}. A new object is saved
+ * only by its first change, so being cached does not prove that it exists. {@code find} therefore asks the store, and
+ * remembers a positive answer unless another process could remove the object.
  */
 public final class KeyedObjects {
     /** Stands for the key of the only object of a class that has no {@code @Key}. */
@@ -191,6 +199,10 @@ public final class KeyedObjects {
                 + " was passed. Pass a key of that type, or its text");
     }
 
+    /**
+     * Returns an object that is requested during its own loading, as by an {@code @AfterRecovery} method. Waiting would
+     * block this thread forever.
+     */
     private Object beingLoaded(Identity identity) {
         DurableObject durable = durables.find(type.store(), identity);
         Object object = durable == null ? null : durable.context().front();

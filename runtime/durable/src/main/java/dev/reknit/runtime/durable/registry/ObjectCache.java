@@ -26,6 +26,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An object that may have unsaved changes is <i>pinned</i>: it stays in memory even after its eviction. {@link
  * PinnedObjects} limits the memory of these.
+ *
+ * <p>Lookups use the map of the object's class, to which each entry refers. The Caffeine cache {@code entries} only
+ * decides what to evict, and {@link #evicted} then removes the entry from that map. Evicting or unpinning may save an
+ * object, and so may wait. {@link #used} runs within calls, and therefore only notes the work; {@link #maintain} does
+ * it once the thread's calls have ended.
  */
 final class ObjectCache {
     private static final Duration DEFAULT_IDLE = Duration.ofMinutes(10);

@@ -32,6 +32,7 @@ final class PinnedObjects {
     @GuardedBy("this")
     private final Set<Pin> queue = new LinkedHashSet<>();
 
+    /** The sum of {@code bytes} over the queue. Likewise, {@code unsavedCount} counts its unsaved pins. */
     @GuardedBy("this")
     private long knownBytes;
 
@@ -44,6 +45,7 @@ final class PinnedObjects {
     @GuardedBy("this")
     private int untilSample;
 
+    /** The object that the next {@link #trim} saves without unpinning it, to update the estimated growth. */
     @GuardedBy("this")
     private @Nullable Pin sample;
 
@@ -93,6 +95,12 @@ final class PinnedObjects {
         return add(pin, bytes, isUnsaved, null);
     }
 
+    /**
+     * Updates what an object counts for, and moves it to the end of the queue if that has changed. Returns whether
+     * {@link #trim} is due. {@code bytes} is 0 while the cache still accounts for the object.
+     *
+     * @param previous the object that this thread has pinned before, which may become the sample
+     */
     private boolean add(Pin pin, long bytes, boolean isUnsaved, @Nullable Pin previous) {
         long charge = Math.max(MIN_BYTES, bytes);
         if (pin.bytes == charge && pin.isUnsaved == isUnsaved) {

@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives standbys the state that the object has at the start of one call: from the store if the store has that state,
  * otherwise from the primary. Used by one thread, which holds the lock of the proxy.
+ *
+ * <p>A hot standby that is merely behind copies the primary, in {@link #synchronizeStandbys} before the call. The store
+ * is preferred when the primary's state is suspect: in {@link #prepare} after it has failed, and when voting replicas
+ * differ.
  */
 final class ReplicaAlignment {
     private final ReplicaSet replicas;
@@ -104,6 +108,7 @@ final class ReplicaAlignment {
     /** Loads a standby from the store if that has all changes of the primary, and otherwise from the primary. */
     private Source restore(Replica standby) {
         logUnsavedChanges();
+        // The changes of an enclosing call are known to be in the journal only if this call is journaled.
         if (durable.store().storage().failure() == null
                 && !durable.unsaved().pending().hasUnlogged()
                 && (journaled || !enclosed)) {

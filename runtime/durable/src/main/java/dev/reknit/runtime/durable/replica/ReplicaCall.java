@@ -31,6 +31,22 @@ import org.jspecify.annotations.Nullable;
  * changes of the current primary are committed, through the caller's undo log; so the journal, checkpoints and
  * enclosing calls see an ordinary call. Standbys repeat the call with their own undo logs. If they outvote the primary,
  * all roll the call back, and it is retried with another primary. Not thread-safe.
+ *
+ * <p>{@link #run} takes one of three paths:
+ *
+ * <ul>
+ *   <li>With warm or cold standbys, only the primary executes the call. After a fault, {@link #failOver} rolls it back,
+ *       and tries each standby as the primary.
+ *   <li>With hot standbys the same happens, and those that are in sync then {@link #repeat} the call.
+ *   <li>In a {@link #vote}, all replicas execute the call before any of them commits.
+ * </ul>
+ *
+ * <p>Standbys do not repeat a call whose arguments cannot be copied for them, or that has effects outside of the
+ * replica, which would happen twice. They fall <i>behind</i> if it changes the state, and get a copy of that later.
+ *
+ * <p>{@code durable} always stands for the current primary, since a promotion exchanges the instance within it. Its
+ * {@code drift()} tracks whether it has changes that the standbys lack. Any change counts as such a divergence, unless
+ * it is found while the primary executes this call ({@code leads}), or its commit was announced as {@code repeated}.
  */
 final class ReplicaCall {
     private static final Undo REPEATED = new RepeatedUndo();
@@ -39,7 +55,10 @@ final class ReplicaCall {
     private final DurableObject durable;
     private final ReplicaMethod method;
     private final UndoLog log;
-    private final int undoStart; // The end of the undo log, log.mark(), when the call began.
+
+    /** The end of the undo log when the call began. While {@code log.mark()} equals it, nothing has changed. */
+    private final int undoStart;
+
     private final SameInputs inputs;
     private final ReplicaAlignment alignment;
     private @Nullable Object[] arguments;
@@ -165,6 +184,8 @@ final class ReplicaCall {
                 each.fallBehind();
             }
         }
+        // Announce the commit as repeated only if it has nothing but this call. That of a transaction or an enclosing
+        // call on the object may include other changes.
         durable.unsaved().drift().repeated(log.unit() == null && durable.lock().getHoldCount() == 1);
         log.begin(1, 0);
         log.put(durable);
@@ -329,6 +350,11 @@ final class ReplicaCall {
 
     // ---- votes
 
+    /**
+     * Repeats the vote until the primary is in the majority, since only its changes can be committed. An outvoted
+     * primary is replaced first. If there is no majority, the call fails once the ejected replicas have been asked too.
+     * The number of replicas limits the repetitions.
+     */
     private Attempt vote(ReplicaArguments first) throws Throwable {
         ReplicaArguments copies = first;
         boolean ejectedToo = false;

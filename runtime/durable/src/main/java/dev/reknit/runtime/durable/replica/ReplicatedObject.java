@@ -40,6 +40,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * The runtime's counterpart of an object of which each member of a cluster holds a replica. Its journaled calls go to
  * the {@link ReplicatedStore}, which executes them here in log order. Any other change is rolled back.
+ *
+ * <p>The object is used from two sides:
+ *
+ * <ul>
+ *   <li>The application's calls find this instance as the listener of the object's lock. A journaled call is encoded by
+ *       {@link #ordered}, and sent to the cluster instead of running its body. Any other call waits in
+ *       {@link #entering} for the newest state, and then reads it locally.
+ *   <li>The store executes the calls of the log by {@link #make}, or by {@link #tentatively} if the members compare
+ *       their effects before they commit. It transfers whole states by {@link #save} and {@link #load}.
+ * </ul>
+ *
+ * <p>The lock normally rejects changes ({@code lock.refuse(REFUSED)}). Only {@code make}, {@code tentatively} and
+ * {@code load} lift that, while they hold the lock. The cluster's log has every change, so the local {@code journal}
+ * has no store, and the callbacks that would write to it do nothing.
  */
 public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Replica {
     /** These methods read the local copy without asking other members. */

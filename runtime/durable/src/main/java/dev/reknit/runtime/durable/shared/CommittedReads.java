@@ -27,6 +27,18 @@ import org.jspecify.annotations.Nullable;
  * lost. Any other result comes from the live object, as in a store of one process.
  *
  * <p>Thread-safe.
+ *
+ * <p>The copy has two counters, each of which is odd (<i>open</i>) while its kind of change is under way. A read is
+ * valid if its counter was even before the getter, and is the same afterwards.
+ *
+ * <ul>
+ *   <li>{@code changes} covers both the calls of this process and the <i>updates</i>, which load the commits of other
+ *       processes. {@link #read} checks it, and so sees only committed state.
+ *   <li>{@code updates} covers only the updates. {@link #readPart} checks it, and so may see the changes of a running
+ *       call, but never a half-loaded state.
+ * </ul>
+ *
+ * <p>A getter takes the object's lock only to wait for a call or to update the copy, and releases it before it runs.
  */
 final class CommittedReads {
     /** Long enough for a typical call to commit. */
@@ -52,12 +64,19 @@ final class CommittedReads {
 
     private volatile @Nullable SoftReference<Snapshot> snapshot;
 
-    /** The value of {@link ObjectCopy#changes} at which a getter has waited in vain for a read-only call. */
+    /**
+     * The value of {@code copy.changes()} at which a getter has waited in vain for a read-only call. Until that value
+     * changes, later getters do not wait again.
+     */
     private volatile long blockedAt = -1;
 
     private record Snapshot(Object object, Image image) {}
 
-    /** A version from the database, with the copy's stored bytes and count of lookups from before it was read. */
+    /**
+     * A version from the database, with two values that the copy had before the query. {@code known} is its image; the
+     * query fetches only the bytes that this image lacks, so the version cannot update a copy that was reloaded since.
+     * {@code requests} is its count of lookups by key, which the query confirms.
+     */
     private record Seen(Version version, Image known, long requests) {}
 
     CommittedReads(VersionedStore store, Subject subject, MovableObject owner, Object self, ObjectCopy copy) {
@@ -73,7 +92,18 @@ final class CommittedReads {
         return READING.get() == self;
     }
 
-    /** As {@link MovableObject#read}. */
+    /**
+     * Runs a getter on a state that includes every call that has returned in any process. Each pass of the loop does
+     * one of three things:
+     *
+     * <ul>
+     *   <li>If the copy is current and nothing is changing it, the getter runs on it. After a concurrent change, its
+     *       result or exception is discarded.
+     *   <li>If that has happened too often, or the lock stays busy, the getter runs on a snapshot.
+     *   <li>Otherwise {@link #awaitLock} has taken the lock. The copy is updated for the next pass, and the lock is
+     *       released: here after a success, and by {@link #updateOrUnlock} after a failure.
+     * </ul>
+     */
     @Nullable
     Object read(Getter getter) throws Throwable {
         if (lock.isHeldByCurrentThread()) {
@@ -231,7 +261,10 @@ final class CommittedReads {
         return isCurrent;
     }
 
-    /** Waits for the object's lock. Returns false if a getter should read a snapshot instead. */
+    /**
+     * Takes the object's lock and returns true, or returns false without it if the getter should read a snapshot. Waits
+     * for an update up to the store's timeout, but for a call only briefly, and not at all if a snapshot is at hand.
+     */
     private boolean awaitLock(Version version) {
         if (lock.tryLock()) {
             return true;

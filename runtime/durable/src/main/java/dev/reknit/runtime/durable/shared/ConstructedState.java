@@ -39,6 +39,15 @@ import org.jspecify.annotations.Nullable;
  * {@link #resetAfterRollback} resets some fields, and reports those that may be stale. No object in a field is cleared.
  *
  * <p>Thread-safe, but the methods that read the state need the object's lock.
+ *
+ * <p>The constructed values are collected in three steps, so that a cache which the first recovery fills is not
+ * mistaken for an injected service:
+ *
+ * <ol>
+ *   <li>The constructor of this class reads the fields before that recovery.
+ *   <li>{@link #constructorReturned} reads them again after it.
+ *   <li>{@link #factoryReturned} adopts only the values that have changed since the second step.
+ * </ol>
  */
 final class ConstructedState {
     private final Object self;

@@ -45,6 +45,13 @@ import org.jspecify.annotations.Nullable;
  * with a new state from its factory. Otherwise it is closed permanently.
  *
  * <p>Any thread may read this copy. Changes need the object's lock.
+ *
+ * <p>Getters read without that lock, and detect concurrent writes by two counters, which are odd while a write may be
+ * under way. {@code updates} is odd during {@link #update}. {@code changes} is odd then too, and also while a call
+ * holds the row, from {@link #beginChanges} to {@link #endCall}.
+ *
+ * <p>Whenever memory may differ from the database, as after a failed commit or a partial catch-up, the image is
+ * <i>discarded</i>. It then matches no version, so the next use reloads the object.
  */
 final class ObjectCopy {
     private static final long MIN_CHECKPOINT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -53,7 +60,12 @@ final class ObjectCopy {
     private final Object self;
     private final ObjectExtension extension;
     private final ConstructedState constructed;
-    private final AtomicLong requests = new AtomicLong(); // Counts the lookups by Checkpoints.get.
+
+    /**
+     * Counts the lookups by {@code Checkpoints.get}. If it exceeds {@link #confirmedRequests}, a lookup may have come
+     * after a removal, and its caller expects a new object.
+     */
+    private final AtomicLong requests = new AtomicLong();
 
     /** The value that {@link #requests} had before the latest SQL statement that found the state up to date. */
     private final AtomicLong confirmedRequests = new AtomicLong();
@@ -61,6 +73,7 @@ final class ObjectCopy {
     private final AtomicLong changes = new AtomicLong();
     private final AtomicLong updates = new AtomicLong();
 
+    /** The collections over which callers may be iterating, and which an update must not change in place. */
     private final ReturnedCollections returned;
 
     /** Whether a method has returned a collection of the state since the last update. */
@@ -90,6 +103,9 @@ final class ObjectCopy {
     /** Whether the state in memory is still that of the constructor. */
     private boolean pristine;
 
+    /**
+     * Whether the store has had a state of the object. If it has none now, the object was removed, and is not just new.
+     */
     private boolean wasSaved;
 
     /** The newest checkpoint file, and the time at which this process found that it had changed. */
@@ -97,7 +113,10 @@ final class ObjectCopy {
 
     private long newestFileNanos;
 
-    /** Whether the last update has replaced the state, although no checkpoint was written. */
+    /**
+     * Whether the last update was a reload that no new checkpoint has caused. Such reloads slow down as the journal
+     * grows, so checkpoints are then not postponed.
+     */
     private boolean readsWholeJournal;
 
     ObjectCopy(SharedHome home, DurableObject durable, Image image, ObjectExtension extension) {
@@ -191,6 +210,7 @@ final class ObjectCopy {
             }
             pristine = false;
             wasSaved = true;
+            // If the writer declares other field types, as another version of the application may, reload instead.
             if (!version.hasDeclarations(declarations())) {
                 return false;
             }
@@ -264,6 +284,11 @@ final class ObjectCopy {
         return foreignChanges().declarations();
     }
 
+    /**
+     * Closes the current {@code DurableObject}, and recovers the same Java object from an image under a new one. If the
+     * image has no state, there are three cases: a {@link #pristine} object needs none; one that was never saved, or
+     * was requested again, gets a new state from its factory; any other is closed as removed.
+     */
     private void reload(Image next) {
         DurableObject former = durable;
         DurableStore store = home.open(former.type(), former.identity(), next);
@@ -566,6 +591,8 @@ final class ObjectCopy {
         DurableObject current = durable;
         ObjectState state = current.context().state();
         boolean isClosed = state == ObjectState.CLOSED || state == ObjectState.FAILED;
+        // A reload also closes a DurableObject. The last two tests exclude a reload that is unfinished, and one that
+        // has finished since this method read the field.
         return ended || (isClosed && loading == null && current == durable);
     }
 

@@ -25,6 +25,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A call first writes to each object's {@link Image}, a copy of its files in memory, which the transaction then
  * sends to the database. Discarding an image makes the next call reload its object.
+ *
+ * <p>The {@code Rows} of each store go through these steps:
+ *
+ * <ol>
+ *   <li>{@code add} registers each object, once it is locked and up to date.
+ *   <li>In an atomic call, the participants of the changed objects call {@code send}, and later {@code committed}.
+ *   <li>When the outermost call has ended, {@link #complete} commits what no participant has sent, unless the call was
+ *       rolled back. In any case it then unlocks the objects.
+ * </ol>
+ *
+ * <p>Rows that were sent but not committed have failed, or have an unknown outcome, so their images are discarded.
+ * {@code transaction.outer()} is the application's own database transaction, if that has locked the rows; this class
+ * never commits it.
  */
 final class SharedCall implements Residence.Completion {
     /** The number of instances open on this thread. Running a factory, or saving a referenced object, nests one. */
@@ -34,7 +47,11 @@ final class SharedCall implements Residence.Completion {
     private final List<Rows> stores = new ArrayList<>(1);
     private boolean hasUpdatedObject;
 
-    /** An object and its condition at the time when the call locked it. */
+    /**
+     * An object and its condition when the call locked it: the number of writes to its image, and whether it had
+     * changes that were unlogged, or collected for a record. Comparing these at the end shows whether a call that did
+     * not commit has left a trace.
+     */
     private record Locked(SharedObject object, Image image, long writes, boolean hadUnlogged, boolean hadPending) {}
 
     SharedCall(@Nullable AtomicUnit unit) {

@@ -64,6 +64,19 @@ import org.jspecify.annotations.Nullable;
  * {@code Checkpoints.get} is a {@link SharedObject}, of which every process may have a copy. Any other object is owned
  * by this process, from its construction until it is released or collected. All these objects share threads, meters and
  * one view. Thread-safe.
+ *
+ * <p>{@link #admit} chooses between the two life cycles:
+ *
+ * <ul>
+ *   <li>A copy is recovered from the latest committed version, and entered in {@link #copies}. It holds nothing in the
+ *       database between calls, so it can simply be collected.
+ *   <li>For an owned object, {@link #acquire} first excludes the other processes, and opens its store.
+ *       {@link #releaseIfUnused} closes that store and ends the ownership once no instance is alive or being
+ *       constructed. It is tried after a release, a garbage collection, and each construction, which may have failed.
+ * </ul>
+ *
+ * <p>Each store knows only its own claim, so this class ensures that an identity does not have two copies, or both a
+ * copy and an owned object. It checks that under the identity's lock in {@link #locks}.
  */
 public final class SharedHome extends StoreHome implements Viewed {
     private static final int THREADS = 16;
@@ -109,6 +122,8 @@ public final class SharedHome extends StoreHome implements Viewed {
         final Ownership ownership;
         final DurableClass type;
         final Queue<Cleaner.Cleanable> cleanups = new ConcurrentLinkedQueue<>();
+
+        /** The object; null until its recovery has succeeded, and for an object with replicas. */
         volatile @Nullable WeakReference<Object> recovered;
 
         Held(DurableStore store, Ownership ownership, DurableClass type) {
@@ -327,7 +342,8 @@ public final class SharedHome extends StoreHome implements Viewed {
     }
 
     /**
-     * Returns whether a new object may claim its identity, considering only this process's copies of shared objects.
+     * Returns whether no copy is in the way of a new object. An unused copy that a container or a recovery has
+     * constructed may be closed to make way. Any other is passed to the running activation, which returns it instead.
      */
     private boolean admits(DurableObject durable) {
         SharedObject other = copy(durable.identity());

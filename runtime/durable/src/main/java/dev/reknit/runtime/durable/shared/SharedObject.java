@@ -53,6 +53,18 @@ import org.jspecify.annotations.Nullable;
  * and unlocks. Checkpoints and deliveries write in the same way, so nothing reaches the database without the row lock.
  *
  * <p>Getters and read-only calls lock no row; they are {@link CommittedReads}. Thread-safe.
+ *
+ * <p>A call that may write goes through these steps:
+ *
+ * <ol>
+ *   <li>An atomic call on several objects may first {@link #reserve} all their rows with one statement.
+ *   <li>The object's lock calls {@code enter}, which sets {@code holder} and {@code rows}. The object is now
+ *       <i>retained</i>: it stays locked after its method returns.
+ *   <li>When the thread's outermost call has ended, the {@code SharedCall} calls {@link #unlock}. A rollback to a
+ *       savepoint of the application's transaction may do so earlier, by {@link #leaveRolledBack}.
+ * </ol>
+ *
+ * <p>{@code locked} runs the last two steps around the runtime's own work, in a separate transaction.
  */
 final class SharedObject implements MovableObject, ObjectExtension, CachedObject, CheckpointRequests, SharedOutboxes {
     private static final Executor BACKGROUND = IoThread.pool("reknit-shared-checkpoints", 4);
@@ -71,6 +83,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     /** Lets one call at a time queue for the row, so that a busy object does not occupy all connections. */
     private final Semaphore queue = new Semaphore(1, true);
 
+    /** Whether a checkpoint for the journal's size is queued or running, so that further calls request none. */
     private final AtomicBoolean fileRequested = new AtomicBoolean();
 
     /** The thread whose call has the row and the lock, and that call's transaction. */
@@ -170,6 +183,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
      */
     private <T> T awaitRows(SharedCall call, List<SharedObject> objects, long limitNanos, LongFunction<T> locking) {
         long began = System.nanoTime();
+        // A call that holds a row or a connection skips the queue, whose head may be waiting for just that.
         boolean queues = call.holdsNothing();
         Thread waiting = Thread.currentThread();
         try (Waiter waiter = Waiter.begin(() -> firstHolder(objects, waiting), () -> "waits for " + identity)) {
@@ -306,6 +320,10 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         }
     }
 
+    /**
+     * Returns whether recovery has run the initializers of fields that the stored state lacks, and their values may
+     * exist only here. Each process could compute other values, such as a random id, so even a read commits them first.
+     */
     private boolean hasUncommittedInitializers() {
         DurableObject current = copy.durable();
         return current.hasInitializedFields() && current != initialized && !copy.hasEnded();
@@ -374,6 +392,10 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
 
     // ---- checkpoints
 
+    /**
+     * Requests a checkpoint, which normally locks the row on a background thread. A request that is due to the
+     * journal's size is dropped if the copy postpones it, or if one is already under way.
+     */
     @Override
     public CompletableFuture<@Nullable Void> request(CheckpointReason reason, boolean evenIfUnchanged) {
         if (reason == CheckpointReason.ASKED && isRetained() && UndoLog.current() == null) {

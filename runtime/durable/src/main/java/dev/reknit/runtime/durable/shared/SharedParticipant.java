@@ -15,6 +15,17 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain dev.reknit.runtime.durable unit}). Usually all participants are in one SQL transaction, and each stages
  * an ordinary commit record. Only a transaction in another database needs two phases: the objects commit prepared
  * records, and any process that loads them asks that database for the outcome. Used by the thread of the unit.
+ *
+ * <p>The unit calls {@link #prepare} and {@link #awaitPrepared} on all participants but the decider, {@link #decide} on
+ * the decider, and then {@link #finish} or {@link #takeBack}. {@code journal} writes only to memory;
+ * {@code rows.send()} passes the records of all objects of the store to the database, once. There are three cases:
+ *
+ * <ul>
+ *   <li>The store's own transaction has locked the rows. One object decides, and its {@code send} commits all.
+ *   <li>The application's (<i>outer</i>) transaction has locked them, and decides. {@code send} only writes in it.
+ *   <li>The store's transaction has locked them, but the application's decides. {@code send} commits prepared records,
+ *       and the outcome is committed later in the background.
+ * </ul>
  */
 final class SharedParticipant implements RowParticipant {
     private final SharedObject object;

@@ -28,6 +28,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The fields of one class that are not saved, such as transient ones. They may cache values that are derived from the
  * state, and that become stale when another process changes a {@link SharedObject}. Thread-safe.
+ *
+ * <p>A transient field may also hold a service or listeners, which a reset would lose. After a rollback, a field with
+ * an immutable value, such as a cached total, is therefore reset ({@link #resetValues}), whereas a mutable object is
+ * normally only reported ({@link #reportMutable}). The initial values come from a <i>prototype</i>: an empty instance
+ * that is created as recovery would create it.
  */
 final class UnsavedFields {
     /** The classes whose unsaved fields do not depend on the state. */
@@ -123,8 +128,10 @@ final class UnsavedFields {
     }
 
     /**
-     * Drops a lazily created collection of values or parts if the only other transient field is a flag that is about to
-     * be reset. The flag may mark that collection as outdated. The part is then as a recovery would create it.
+     * Handles a part whose only transient fields are a lazily created collection and a flag, such as {@code List<Item>
+     * sorted} and {@code boolean dirty}. Resetting only the flag could make an outdated collection look valid. So if
+     * the flag is about to be reset, the collection returns to null, as in a recovered part. It is kept if it has
+     * anything but values and parts, since that may be a listener.
      */
     void dropCollectionBesideFlag(Object part, StateTypes types, Predicate<Object> isPart) {
         if (possibleCaches.size() != 2) {
