@@ -108,7 +108,13 @@ final class Comparators {
         }
     }
 
-    /** Registers a comparator that wraps another. */
+    /**
+     * Registers a comparator that wraps another. It is stored as its own fields, followed by the wrapped comparator.
+     *
+     * @param write writes its own fields
+     * @param make reads those fields, and returns the function that wraps a comparator
+     * @param sample an instance, which supplies the JDK's private class
+     */
     private static void addWrapping(
             String name,
             String fields,

@@ -24,6 +24,11 @@ import org.jspecify.annotations.Nullable;
  * Decides for {@link RecoveredFinals} whether a constructed JDK collection can take the contents of a saved one. If the
  * two are encoded differently, such as {@code List.of} and an {@code ArrayList}, it copies the contents. Not
  * thread-safe.
+ *
+ * <p>{@link #canTake} is asked first. If the answer is yes, the loader fills the constructed collection directly from
+ * the record. Otherwise it creates the saved collection as a separate object, the <i>recovered</i> one. Instead of
+ * assigning that to the final field, {@link #copyLater} notes the pair, and {@link #copyContents} copies the elements
+ * at the end of the load. Either way, the field keeps the collection that the constructor has created.
  */
 final class ConstructedCollections {
     private final ObjectLoader loader;
@@ -140,6 +145,7 @@ final class ConstructedCollections {
         }
         loader.outdated(); // No checkpoint has the constructed collection.
         Object earlier = sources.putIfAbsent(target, recovered);
+        // Several fields may share the target, but it can take the contents of only one saved collection.
         return earlier == null || backing(earlier) == backing(recovered);
     }
 

@@ -31,6 +31,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Restores saved state into objects that already exist: a durable object, and the objects that its constructor has put
  * into final fields. Not thread-safe.
+ *
+ * <p>A final field keeps its object, so that object is <i>paired</i> with the saved one: it takes the saved object's
+ * slot, and receives its data. {@link AssignedFinals} has the exceptions, or {@link RecoveredFinals} if the class sets
+ * {@code recoverFinals}. The loader calls these methods in order:
+ *
+ * <ol>
+ *   <li>{@link #begin} chooses between those two.
+ *   <li>{@link #refill} pairs the root. For each final field, the root's serializer then asks {@link #isReplaced}, and
+ *       if the answer is no, calls {@link #refill} again with the field's object.
+ *   <li>{@link #finish} assigns the replaced fields. That creates saved objects, so it waits for the pairing: a
+ *       reference to a slot that is not yet paired would create a second object for it.
+ *   <li>{@link #complete} follows once the loader has filled the collections.
+ * </ol>
  */
 final class ConstructedObjects {
     /** The final fields, as {@code Class.field}, whose constructed value differs from the saved one. */
@@ -92,6 +105,7 @@ final class ConstructedObjects {
         }
         FinalFields.checkStillWoven(serializer, type.descriptor);
         watchIfStatic(number, existing);
+        // An immutable library object stays as constructed. Only the mutable objects within it are filled.
         if (Form.of(serializer.descriptor()) == Form.IMMUTABLE && type.descriptor.isFixed()) {
             if (fixed.reachesMutable(number)) {
                 fixed.refill(slot, existing);
@@ -116,6 +130,7 @@ final class ConstructedObjects {
             loader.outdated(); // Later changes must not build on the record of another kind of collection.
         }
         loader.bindConstructed(slot, existing);
+        // In a reload of a shared object, PartReuse refills a live collection later, and only if it has changed.
         if (loader.reuse != null && loader.reuse.takeConstructed(slot, existing)) {
             assignFinals(slot, existing, serializer);
             return;
@@ -142,6 +157,7 @@ final class ConstructedObjects {
         }
     }
 
+    /** Offers each saved final field to the chosen rule, which assigns it now, later or not at all. */
     private void assignFinals(int slot, Object existing, Serializer serializer) {
         StoredClass type = stored.typeOf(slot);
         RecoveredFinals recoverAll = recovered;
@@ -172,6 +188,7 @@ final class ConstructedObjects {
         StoredClass type = stored.typeOf(slot);
         String name = type.descriptor.name();
         boolean isOtherClass = !name.equals(current.descriptor().name());
+        // A list of Arrays.asList cannot be cleared and filled, but its elements can be overwritten.
         if (name.equals(Descriptor.AS_LIST)) {
             if (!isOtherClass && slots.objects[slot] == null) {
                 slots.objects[slot] = existing;
@@ -219,6 +236,7 @@ final class ConstructedObjects {
         }
     }
 
+    /** Returns whether the object in a final field must not be filled from a slot, usually since it is replaced. */
     boolean isReplaced(int slot, @Nullable Object existing) {
         return recovered != null ? recovered.isReplaced(slot, existing) : assigned.isReplaced(slot);
     }

@@ -33,6 +33,11 @@ import org.jspecify.annotations.Nullable;
  * <p>A set takes the {@linkplain dev.reknit.runtime.encoding slot} of the saved list, so that the loader hashes its
  * elements only once they are complete. A list is copied from the recovered set, because only that knows the order and
  * can apply changes by key.
+ *
+ * <p>The loader calls {@link #take} for a field whose type has changed, and usually gets a collection that is still
+ * empty. Later it calls {@link #filled} whenever a slot has received contents, which is when a list is copied. A
+ * conversion must not change the data, so the load fails if the set drops a duplicate ({@link #lostElements}), or if
+ * another holder shares the mutable collection and expects its old type ({@link #checkReference}).
  */
 final class ConvertedCollections {
     private static final Set<String> LISTS = Set.of("Ljava/util/List;", "Ljava/util/ArrayList;");
@@ -85,6 +90,8 @@ final class ConvertedCollections {
         if (!(toSet ? List.class : Set.class).isAssignableFrom(saved.type())) {
             return null;
         }
+        // These are the numbered elements of an immutable collection, or the collection behind a view. An immutable
+        // list with such elements is not copied into a set now, because they may be too incomplete to be hashed.
         List<Long> neededToCreate = new ArrayList<>();
         stored.scan().made(stored.typeOf(slot), stored.atFields(slot), neededToCreate::add);
         if (isImmutable(saved) && (!toSet || neededToCreate.isEmpty())) {

@@ -25,6 +25,11 @@ import java.util.function.IntPredicate;
  * after everything else is loaded, starting with the collections that another collection's keys refer to. If the
  * collections refer to each other, some key is inevitably hashed before it is complete. So at the end, the collections
  * that cannot find their keys are refilled.
+ *
+ * <p>The loader calls {@link #add} where it stops filling a collection. At the end of the load, it calls
+ * {@link #fillAll} and then {@link #refillDefective}. An eager object, such as a {@code Set.of}, needs complete keys
+ * earlier, so {@link LoadOrder} fills some collections ahead of time, by {@link #fillAllBut} and
+ * {@link #fillIfWaiting}. While {@link #filling} is set, serializers add their keys instead of deferring again.
  */
 final class DeferredContents {
     private static final int MAX_PASSES = 10;
@@ -43,7 +48,7 @@ final class DeferredContents {
     /** The collections that were filled late since the last {@link #refillDefective}. */
     private final BitSet filled = new BitSet();
 
-    /** The collections that lack entries. */
+    /** The collections that lack entries, because keys were treated as equal, or hashing or comparing them threw. */
     private final BitSet lacking = new BitSet();
 
     private boolean filling;
@@ -145,6 +150,7 @@ final class DeferredContents {
         }
     }
 
+    /** Takes a collection off the waiting list, and creates and loads its remaining keys without adding them. */
     private Begun begin(Waiting next) {
         waiting.remove(next.slot);
         List<Integer> toVisit = new ArrayList<>();
@@ -156,6 +162,7 @@ final class DeferredContents {
         return new Begun(next, toVisit);
     }
 
+    /** Adds the remaining contents of a collection, and loads the objects that this has created. */
     private void end(Waiting next) {
         filled.set(next.slot);
         boolean before = setFilling(true);

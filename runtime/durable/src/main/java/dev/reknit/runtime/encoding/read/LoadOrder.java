@@ -14,6 +14,11 @@ import java.util.List;
  *
  * <p>An object that refers to an {@linkplain EagerObjects eager object} is postponed until all others are loaded. Its
  * fields that need no eager object are loaded at once, since it may itself be a key.
+ *
+ * <p>For example, a field holds {@code Set.of(customer)}. Creating that set hashes the customer, so the customer must
+ * be loaded first. The set's serializer therefore calls {@link #finishPartsOf} in the middle of its work, which
+ * re-enters {@link #drain}. Loading the customer may create another eager object, so these calls nest. Postponing the
+ * holders of eager objects keeps the nesting low: a nested call loads only those that its own parts lead to.
  */
 final class LoadOrder {
     /**
@@ -66,6 +71,7 @@ final class LoadOrder {
 
     /** Loads all queued objects. While an eager object is under construction, skips those that need another one. */
     void drain() {
+        // Even if the caller is filling a deferred collection, those that are loaded here must wait for their keys.
         boolean before = loader.deferred().setFilling(false);
         do {
             while (!queue.isEmpty() || (nested == 0 && !postponedInOrder.isEmpty())) {
@@ -112,6 +118,7 @@ final class LoadOrder {
                     && stored.slots().objects[next] != null
                     && (nested <= MAX_NESTED || !isWoven(next))) {
                 reached.set(next);
+                // Complete an unfinished part now, unless that needs an object whose creation is waiting for this call.
                 if ((postponed.get(next) || loader.deferred().isWaiting(next)) && !eager.needsOneOf(next, underWay)) {
                     loadIfPostponed(next);
                     loader.deferred().fillIfWaiting(next, eager::isNeededBy);

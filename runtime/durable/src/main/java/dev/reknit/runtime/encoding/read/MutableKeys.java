@@ -15,6 +15,11 @@ import java.util.SortedSet;
  * Finds the hash tables that a {@link GraphPatch} has left with a key in the wrong bucket. If another process removes a
  * key, changes it and adds it again at the same position, its record contains the changed key but no change of the
  * table, so the patch does not rehash the key. Guarded by the graph's lock.
+ *
+ * <p>The patch reports tables to {@link #add}, and calls {@link #beforeChange} to remember the hash code of each part
+ * that it changes. After a series of patches, {@link #verify()} compares these hash codes. Only if one differs does it
+ * look up keys, and it leaves each table at the first key of a class without such a difference. Nothing is repaired
+ * here: a key that is not found makes the caller reload the graph.
  */
 final class MutableKeys {
     private static final ClassValue<Boolean> HAS_HASH_CODE = new ClassValue<>() {
@@ -34,6 +39,7 @@ final class MutableKeys {
     /** The hash codes that the changed parts had before. */
     private final Map<Object, Integer> hashes = new IdentityHashMap<>(0);
 
+    /** Whether a collection has changed that may be inside a key, which {@link #hashes} would not show. */
     private boolean mayHaveMoved;
 
     /** Returns whether a key keeps its place in a collection, whatever happens to its fields. */

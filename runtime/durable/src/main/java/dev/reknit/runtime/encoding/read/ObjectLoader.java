@@ -46,12 +46,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates and fills the objects of a {@link GraphDecoding}. Each is addressed by its <i>slot</i>, an index into
- * {@link Slots}. Not thread-safe.
+ * Creates and fills the objects of a {@link GraphDecoding}, each addressed by its <i>slot</i>. Not thread-safe.
  *
- * <p>An object is created at the first reference to it, by generated code that reads its final fields. Its other fields
- * and its contents are loaded later, in {@link LoadOrder}. Hashed and sorted collections are filled last, by
- * {@link DeferredContents}.
+ * <p>After {@link #record} has added all records, {@link #read} creates a root, or {@link #fill(Object, long)} restores
+ * a constructed one. Serializers call back through {@link #reader} for each reference. At the first one to an object,
+ * {@link #make} creates it from its final fields. Its other fields and contents follow in {@link #load}, as scheduled
+ * by {@link LoadOrder}, so cycles and long chains need no recursion. Collections that hash or compare incomplete
+ * objects wait in {@link DeferredContents}. Finally, {@link #finish} runs all queued work, and completes the objects.
  */
 public final class ObjectLoader implements ReadContext {
     private final StateTypes types;
@@ -79,12 +80,13 @@ public final class ObjectLoader implements ReadContext {
     final EagerObjects eager = new EagerObjects(stored);
     private final LoadOrder order = new LoadOrder(this, stored, eager, underWay);
 
-    /** The depth at which fields are read without creating eager objects; -1 for none. */
+    /** The {@link #depth} at which {@link #loadWithoutEager} is running; -1 if it is not. */
     private int depthWithoutEager = -1;
 
+    /** The number of nested calls of {@link #make}, which recurses through final fields. */
     private int depth;
 
-    /** Whether the current value belongs to a removed field. {@link #lenientSlots} lists such fields' objects. */
+    /** Whether a removed field is read, whose classes may be gone. {@link #lenientSlots} lists its objects. */
     private boolean lenient;
 
     private boolean hasSkippedField;

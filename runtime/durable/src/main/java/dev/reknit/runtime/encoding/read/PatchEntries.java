@@ -42,6 +42,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A change by key is declined unless the key is a value or is hashed by identity, because the hash or order of any
  * other key may have changed together with the collection. Used once.
+ *
+ * <p>An <i>entry</i> has either a whole object, or changes of one. {@link #apply} has four steps:
+ *
+ * <ol>
+ *   <li>{@link #takeChanges} separates the two kinds. The loader gets only the whole objects, because it lacks the
+ *       earlier records on which changes build.
+ *   <li>{@link #bind} puts the live objects into the loader's slots, so that references lead to them. A number above
+ *       {@link #highestOldNumber} denotes a new object, which the loader creates.
+ *   <li>The live objects are changed and refilled.
+ *   <li>{@link #register} marks the results as saved, so that this process does not commit them again.
+ * </ol>
+ *
+ * <p>To <i>decline</i> is to throw {@link #declined}, after which the caller reloads the whole graph.
  */
 final class PatchEntries {
     private final GraphPatch patch;
@@ -50,8 +63,13 @@ final class PatchEntries {
     private final InstanceLock lock;
     private final ReturnedCollections returned;
     private final Consumer<Object> changed;
+
+    /** Whether a collection was copied instead of changed, because a caller may be iterating over it. */
     private boolean copiesCollection;
+
+    /** Whether another durable object may hold a changed part. An array has no mark to tell, so it always counts. */
     private boolean changesSharedPart;
+
     private final StoredGraph stored;
     private final Slots slots;
     private final StateReader reader;
@@ -120,6 +138,8 @@ final class PatchEntries {
             }
         }
         bind(wholeCount);
+        // This applies only until an object has been replaced, so that a series of such records does not cause a reload
+        // for each of them.
         if (changesSharedPart && copiesCollection && !returned.isAnyReplaced()) {
             throw declined("changes of a part that another object may hold"); // A reload gives each holder its own.
         }

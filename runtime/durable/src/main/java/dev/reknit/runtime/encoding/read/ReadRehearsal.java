@@ -44,6 +44,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Recovery fills the objects that the constructor has put into final fields. This class takes the place of {@link
  * ConstructedObjects}, and assumes that the constructor would create objects like the saved ones, as far as the declared
  * types allow that.
+ *
+ * <p>The purpose is to predict whether recovery would accept a stored state, and what it would lose. The caller passes
+ * the records to {@link #loader()}, and then calls {@link #fill} and {@link #reportClasses}. What recovery would reject
+ * is thrown. What it would ignore is reported as {@code UNREAD}, and what depends on the constructor as
+ * {@code UNCHECKED}. A rehearsal must not fail on data that recovery never reads, such as the saved value of a final
+ * field that keeps the constructor's value.
  */
 public final class ReadRehearsal {
     private static final Difference ASSUMPTION = new Difference(
@@ -59,6 +65,8 @@ public final class ReadRehearsal {
     private final List<Runnable> afterContents = new ArrayList<>(0);
 
     private boolean recoversFinals;
+
+    /** Whether the objects in the root's final fields are being created, which is the constructor's job in recovery. */
     private boolean isInFinals;
 
     /** Creates a rehearsal that passes its findings to a consumer, possibly more than once. */
@@ -136,11 +144,17 @@ public final class ReadRehearsal {
         }
     }
 
+    /**
+     * Gives a final field a stand-in for the object that the constructor would have created.
+     *
+     * @param getsSavedValue whether recovery would assign the saved object, instead of keeping the constructed one
+     */
     private void assignObject(
             Field field, Object holder, Shape.Field saved, long number, boolean getsSavedValue, boolean isGenerated) {
         int slot = stored.slot(number);
         Descriptor savedType = stored.typeOf(slot).descriptor;
         boolean isMutable = new FixedParts(loader, /* pairing= */ null).reachesMutable(number);
+        // Recovery would keep the constructed object and find nothing to fill in it, so the saved one is not read.
         if (!isMutable && !getsSavedValue && savedType.kind() != Kind.OBJECT && Form.of(savedType) != Form.RESOLVED) {
             reportConstructed(field, saved);
             return;
@@ -148,10 +162,12 @@ public final class ReadRehearsal {
         to.accept(ASSUMPTION);
         substituteCollection(number);
         List<Long> parts = new ArrayList<>();
+        // If the class of an immutable holder is gone, the field stays unset, and only the remaining parts are read.
         if (!getsSavedValue && Form.of(savedType) != Form.RESOLVED && !collectParts(number, parts)) {
             parts.forEach(loader::object);
             return;
         }
+        // Recovery would fill a constructed woven object, so the same rules apply to the final fields of that object.
         if (stored.slots().objects[slot] == null
                 && (isMutable || !getsSavedValue)
                 && loader.serializer(stored.typeOf(slot)) instanceof SaveableSerializer woven

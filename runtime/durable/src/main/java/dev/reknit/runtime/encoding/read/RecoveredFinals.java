@@ -51,6 +51,20 @@ import org.jspecify.annotations.Nullable;
  * because the constructor may have bound a listener or a view to it. The code therefore decides the class, capacity and
  * order of a collection. Every other value is replaced. Immutable objects are never overwritten, since the application
  * may share them.
+ *
+ * <p>{@link ConstructedObjects} drives these steps:
+ *
+ * <ol>
+ *   <li>{@link #assign} sees each final field. It sets a plain value at once, and queues an {@link Assignment} for a
+ *       reference to an object.
+ *   <li>If {@link #isReplaced} returns false, the constructed object takes the slot of the saved one, and is reported
+ *       to {@link #filled(Object)}. Its assignment will then find the right object in the field, and do nothing.
+ *   <li>{@link #pairIndirectly} looks into the other constructed objects. For example, a record is replaced, but the
+ *       list in it is filled, and becomes a component of the new record.
+ *   <li>The assignments run from {@link #afterFinals}. They create the saved objects that have no constructed
+ *       counterpart, which is known only now.
+ *   <li>{@link #complete} runs once the saved collections have their contents.
+ * </ol>
  */
 final class RecoveredFinals {
     private final ObjectLoader loader;
@@ -87,7 +101,11 @@ final class RecoveredFinals {
         private final Object holder;
         private final long number;
         private final @Nullable Object constructed;
+
+        /** Whether the collection behind the views is filled, so that the field keeps its constructed object. */
         private boolean isKept;
+
+        /** Whether an object within the constructed one is filled, so that the replacement should hold it too. */
         private boolean hasFilledParts;
 
         Assignment(Field field, Object holder, long number) {
@@ -250,6 +268,7 @@ final class RecoveredFinals {
         return field.getDeclaringClass().getName() + '.' + field.getName();
     }
 
+    /** Notes that a constructed object has taken the slot of a saved one. */
     void filled(Object existing) {
         filled.add(existing);
     }
@@ -371,6 +390,11 @@ final class RecoveredFinals {
                 || (assigned.get(slot) && !canFill(slot, existing));
     }
 
+    /**
+     * Returns whether a constructed object can stand for the saved object in a slot. The pairing is one to one, so
+     * neither may have another partner. A plain collection only has to accept the contents; any other object must be of
+     * the saved class.
+     */
     private boolean canFill(int slot, @Nullable Object existing) {
         Object bound = stored.slots().objects[slot];
         if (existing == null || bound != null) {
@@ -397,6 +421,7 @@ final class RecoveredFinals {
         if (!saved.isFixed() || (saved.fields().isEmpty() && saved.contents() == Contents.NONE)) {
             return true;
         }
+        // The object itself cannot change. It is kept only for the mutable objects in its fields, or behind the view.
         return saved.kind() == Kind.OBJECT
                 ? fixed.reachesMutable(stored.slots().number(slot)) && ConstantSerializer.ofConstant(existing) == null
                 : canFillBehind(slot, current.shown(existing));

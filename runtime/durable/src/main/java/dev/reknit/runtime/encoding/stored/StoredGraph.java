@@ -17,6 +17,22 @@ import org.jspecify.annotations.Nullable;
  * An index of the records of a graph: the position of each object, and the stored classes. It applies stored
  * changes to an object's bytes when they are first read, and drops superseded bytes. It creates no objects. Not
  * thread-safe.
+ *
+ * <p>The caller passes all records to {@link #record}, oldest first, and then reads objects by slot. A record of
+ * objects is a series of <i>entries</i>, each with an object's number, a type and bytes. The type decides what happens:
+ *
+ * <ul>
+ *   <li>A class number introduces a whole object. {@link #slots} points to this entry, which is called the object's
+ *       record, and everything earlier about the object is superseded.
+ *   <li>Further contents, and puts and removals by key, are appended to the object's {@link #pieces}. The reader goes
+ *       through them after the object's record.
+ *   <li>Splices are collected in {@link #edited}, and changed fields in {@link #editedFields}. At the next read,
+ *       {@link #applyEdits} turns them into a new record of the object, so the reader never sees them. It does the same
+ *       with the changes by key of the slots in {@link #byStoredKey}.
+ * </ul>
+ *
+ * <p>So {@link #slot(long)}, {@link #typeOf}, {@link #input(int)} and {@link #pieces(int)} may move an object's bytes.
+ * Its offsets in {@link Slots} and its {@link #body} are current only after one of them has been called.
  */
 public final class StoredGraph {
     /** The minimum number of superseded bytes that justifies a compaction. */
@@ -295,6 +311,7 @@ public final class StoredGraph {
         return collection == null ? null : collection.revision();
     }
 
+    /** Removes the pieces of an object, and counts them and its record as garbage for {@link #compact}. */
     private void supersede(int slot) {
         if (slots.classes[slot] != 0) {
             supersededBytes += slots.ends[slot] - slots.starts[slot];

@@ -19,7 +19,20 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link History} of each large object of one graph. Refers to no live object. Guarded by the graph's lock. */
+/**
+ * The {@link History} of each large object of one graph. Refers to no live object. Guarded by the graph's lock.
+ *
+ * <p>A history remembers what was last saved of an object, so that only its changes need to be written. Losing one is
+ * harmless, since the object is then written whole.
+ *
+ * <ul>
+ *   <li>Histories come from {@link EditWriter} when it writes a large object, from {@link #resume} after a recovery,
+ *       and from {@link ForeignEdits} when another process has changed a collection.
+ *   <li>An encoding of the whole graph calls {@link #setAside}, moves the history of each object that it reaches back
+ *       by {@link #previous(long)} and {@link #put}, and ends with {@link #forgetPrevious}. That discards the histories
+ *       of the objects that have left the graph.
+ * </ul>
+ */
 public final class EditHistories {
     /** The length from which an object gets a history even though it has never changed. Most objects never change. */
     static final int MIN_UNCHANGED_BYTES = 512;
@@ -39,7 +52,11 @@ public final class EditHistories {
     /** While the whole graph is encoded, the histories from before that encoding. */
     private Map<Key, History> previous = Map.of();
 
-    /** The revision that each collection's stored edits lead to, as of the last recovery or {@link ForeignEdits}. */
+    /**
+     * The revision that each collection's stored edits lead to, as of the last recovery or {@link ForeignEdits}. A
+     * resumed history numbers its revisions from a checksum instead, while the process that wrote those edits continues
+     * its count. This map lets the next edits of that process be recognized.
+     */
     private Map<Long, Integer> counted = Map.of();
 
     private @Nullable FieldValues values;

@@ -16,6 +16,11 @@ import org.jspecify.annotations.Nullable;
  * <p>The copy is only brought up to date for a comparison. When the edits that the copy lacks are longer than the
  * collection, both the copy and those edits are dropped; writing the whole collection after that at most doubles the
  * bytes written.
+ *
+ * <p>Each edit leads from one revision to the next, and {@link #count} is the newest revision. Only the last
+ * {@link #retained} edits are kept. They serve the journal, the checkpoint files and the copy, each of which may be at
+ * another revision. For example, with a count of 7 and 3 retained edits, {@link #writeMissing} can update a reader that
+ * has revision 4 or later. Any other reader needs the whole collection.
  */
 final class EditHistory extends History {
     /**
@@ -36,11 +41,15 @@ final class EditHistory extends History {
     /** The retained edits, each preceded by its length. */
     private byte[] edits = NO_BYTES;
 
+    /** The offset in {@link #edits} of each retained edit, oldest first. The last edit ends at {@link #end}. */
     private int[] starts = NO_STARTS;
+
     private int retained;
     private int end;
 
+    /** The body at {@link #copyRevision}. It is dropped together with any edit that it still lacks. */
     private @Nullable SoftReference<PieceTable> copy;
+
     private long copyRevision;
 
     /** The length of the body when it was last encoded whole. */

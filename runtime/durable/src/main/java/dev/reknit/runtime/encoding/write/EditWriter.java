@@ -31,6 +31,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes the collections, arrays and woven objects of one {@link GraphEncoding}: by their changes if their {@link
  * History} allows it, otherwise whole.
+ *
+ * <p>An object is first written whole, and gets a history if it is large enough. From then on, a woven object is
+ * written as its changed fields. For a collection or array, {@link #writeCollection} takes two steps:
+ *
+ * <ol>
+ *   <li>It adds the new changes to the history. They come from the collection's {@link SpliceRecorder} if that has seen
+ *       them all, or else from a comparison with the history's encoded copy. With neither, a new history begins.
+ *   <li>It writes the edits that readers lack. If those are too long or no longer retained, or if readers do not have
+ *       the collection, it writes the whole <i>body</i> (fields and elements) and its revision instead.
+ * </ol>
+ *
+ * <p>The private methods that return a history return the one to keep, or null for none. An encoding for the journal
+ * ends with {@link #logged} or {@link #discard}, and {@link #restart} prepares this writer for the next one. An
+ * encoding for a file is confirmed by {@link EditHistories#fileWritten}.
  */
 public final class EditWriter {
     /** The encoded size below which a collection is always written whole, since an edit would hardly be smaller. */
@@ -50,8 +64,13 @@ public final class EditWriter {
     private final InstanceLock lock;
     private final EditFinder finder;
     private final boolean forFile;
+
+    /** The id of the current encoding. {@link #write} stamps it on each history, for {@link #hasWritten}. */
     private long encoding;
+
+    /** The histories whose revisions readers will have once this encoding is committed. */
     private final List<History> written = new ArrayList<>();
+
     private final Map<Object, byte @Nullable []> edited = new IdentityHashMap<>(2);
 
     /** @param forFile whether the encoding is for a checkpoint file, rather than for the journal */
@@ -261,6 +280,8 @@ public final class EditWriter {
     private @Nullable History writeWithNewHistory(
             Object collection, long number, Serializer serializer, boolean isSaved) {
         SpliceRecorder recorder = SpliceRecorder.attach(collection, MIN_RECORDED, lock);
+        // A new map or set that logs its changed keys needs no history, since its changes will be written by key. A
+        // saved collection is here because it has changed, so it gets a history from a smaller size on.
         boolean isSavedByKey = !isSaved && StoredKey.isLogged(collection);
         int minBytes = isSaved ? MIN_COLLECTION_BYTES : EditHistories.MIN_UNCHANGED_BYTES;
         output.begin(number, to.classOf(serializer));
@@ -294,6 +315,7 @@ public final class EditWriter {
         serializer.write(collection, to);
         long length = output.bodyLength();
         output.end();
+        // If another thread has changed the collection meanwhile, the written bytes may match no revision.
         boolean unchanged = Objects.requireNonNull(history.recorder).isComplete(collection, lock);
         return unchanged ? writeRevision(history, length) : null;
     }

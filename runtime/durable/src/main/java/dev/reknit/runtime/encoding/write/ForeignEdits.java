@@ -18,6 +18,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Continues the {@link History} of an object with the edits that another process has committed, so that the next change
  * in this process is again written as an edit. Guarded by the graph's lock.
+ *
+ * <p>For a collection, a patch calls {@link #apply}, changes the live collection, and then calls {@link #record}. For a
+ * woven object, it sets the fields, and then calls {@link #fieldsChanged}.
+ *
+ * <p>Edits address elements by index, so they fit only the exact contents on which their writer has built. An entry
+ * names these by a revision: the checksum of the encoded contents if the writer's history began there, or else a number
+ * that the writer has incremented with each edit. Either match is accepted.
  */
 public final class ForeignEdits {
     private final ObjectTable table;
@@ -67,6 +74,8 @@ public final class ForeignEdits {
             contents = history.updateCopy();
         }
         if (contents == null) {
+            // Without a copy, the live collection is encoded. A hash table may have another order here than in the
+            // store, and only the checksum can rule that out.
             matchesByCount &= isStoredInOrder(collection);
             contents = encode(collection);
         }

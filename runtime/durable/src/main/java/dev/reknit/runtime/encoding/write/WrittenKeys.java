@@ -23,6 +23,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A concurrent writer may temporarily hide any key while it moves the collection's entries. All keys are therefore
  * looked up again later, as {@link SecondLook} does for whole objects.
+ *
+ * <p>An encoding calls {@link #lookUp}, and {@link #write} if that succeeds. Its verification calls {@link #compare},
+ * after which the instance can be reused. The three arrays are parallel.
+ *
+ * <p>For example, a case-insensitive map holds {@code "a"}, and a call puts {@code "A"}. The map keeps its key
+ * {@code "a"}, and readers match keys by their bytes, so the put must be written with {@code "a"}.
  */
 public final class WrittenKeys {
     private static final Object ABSENT = new Object();
