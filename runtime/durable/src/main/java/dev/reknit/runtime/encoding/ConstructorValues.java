@@ -42,12 +42,28 @@ import org.jspecify.annotations.Nullable;
  * comparator with mutable state. A composed comparator, such as {@code nullsFirst(lambda)}, also has a <i>whole
  * name</i>, which {@link WholeComparators} assigns. Thread-safe.
  *
+ * <p>For example, a class {@code Shop} has the field {@code orders = new TreeSet<>(lambda)}:
+ *
+ * <ol>
+ *   <li>Its constructor calls {@link #assigned}, which remembers weakly that the lambda is the first comparator in
+ *       {@code Shop.orders}. A value that is assigned to several fields has an {@link Origin} for each.
+ *   <li>When the set is saved, the writer tries {@link #putWhole(Object, StateWriter)} first. Without a whole name, a
+ *       value that has no serializer arrives in {@link #put}, and one whose class is excluded in {@link #putExcluded}.
+ *       These methods write nothing if they return false.
+ *   <li>After a restart, the constructor of the durable object runs again. {@link #of} collects its new lambdas before
+ *       the saved state overwrites the fields.
+ *   <li>{@link Named#make} reads the name, and takes the value from those lambdas. If {@code Shop} is only a part, no
+ *       constructor has run for it, so the initializer of its final field is evaluated instead.
+ *   <li>Finally, {@link #recovered} notes which fields the loaded collections belong to, for the next save.
+ * </ol>
+ *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class ConstructorValues {
     private static final String FIELDS =
             Descriptor.CONSTRUCTOR_VALUE + "\n=owner Ljava/lang/String;\n=field Ljava/lang/String;\n=index I";
 
+    /** Stores one name without a whole index. It is the simplest of the three stored layouts. */
     @Internal
     public static final Serializer SERIALIZER = new Named(Shape.parse(FIELDS));
 
@@ -80,14 +96,29 @@ public final class ConstructorValues {
     /** Whether any value has been named, so that programs without such values can skip the cache. */
     private static volatile boolean hasNamedValues;
 
-    /** The origin of a value. The index is the value's position among the values that are reachable from the field. */
+    /**
+     * The stored name of a value: a class, one of its fields, and an index. The range of the index gives its meaning:
+     *
+     * <ul>
+     *   <li>A negative index means that the field is a static constant.
+     *   <li>From 0, it is the position among the unsaveable comparators and clocks within the value of the field.
+     *   <li>From {@link NamedValueLookup#AMONG_ALL}, it also counts the saveable ones. This is used if one of them has
+     *       an unwoven class, so that the index does not depend on the allowlist.
+     *   <li>From {@link WholeComparators#FIRST}, it is a whole name, which counts only the outermost comparators. Each
+     *       has an even index, and its reverse has the next one.
+     * </ul>
+     */
     @Internal
     public record Name(String owner, String field, int index) {}
 
     /** A name of a value, and whether recovery can run the initializer of that field without a constructor. */
     @Internal
     public record Origin(Name name, boolean hasInitializer) {
-        /** Returns whether the reader of an encoding can resolve the name. */
+        /**
+         * Returns whether the reader of an encoding can resolve the name. It can read a constant, and run an
+         * initializer of an allowed class. Any other value must come from the constructed durable object, which the
+         * reader of a call's arguments does not have.
+         */
         public boolean isResolvable(StateWriter to) {
             StateTypes types = to.types();
             return types == null
@@ -183,7 +214,12 @@ public final class ConstructorValues {
         return Map.copyOf(tokens);
     }
 
-    /** @param searches those of the running recovery; null if the holder is being saved */
+    /**
+     * Tells {@link WholeComparators} which collections are now in the named fields of an object. Before a save, final
+     * fields are skipped, since no call can have replaced their collections.
+     *
+     * @param searches the searches of the running recovery, by field; null if the holder is being saved
+     */
     private static void noteCollections(Object holder, @Nullable Map<Name, StateWriter> searches) {
         boolean isRecovered = searches != null;
         for (Class<?> level = holder.getClass();
@@ -226,10 +262,12 @@ public final class ConstructorValues {
         StateTypes types = to.isForCall() ? null : to.types();
         Name constant =
                 name == null || types == null ? null : WholeComparators.constantInstead(order, name, to.sorted, types);
+        // The comparator is used outside the collection of its field, and a constant holds it too.
         if (name != null && constant != null) {
             putBoth(constant, name, to);
             return true;
         }
+        // Unless a constant names it, a reversing wrapper is left to its serializer, which calls putReversed.
         if (name == null || (ComparatorConstants.isReversing(order) && !ComparatorConstants.isConstant(name))) {
             return false;
         }
@@ -269,6 +307,10 @@ public final class ConstructorValues {
         }
     }
 
+    /**
+     * Writes a whole name. Earlier releases ignore the whole index, so it is preceded by the ordinary name that the
+     * same field has given to the comparator, if there is one.
+     */
     private static void putWhole(Object order, Name name, StateWriter to) {
         boolean isConstant = ComparatorConstants.isConstant(name);
         Name inner = name;
@@ -406,6 +448,7 @@ public final class ConstructorValues {
         }
     }
 
+    /** The serializer of the three stored layouts. Reading yields the named comparator or clock, not its name. */
     private static final class Named extends Serializer {
         Named(Shape shape) {
             super(Name.class, List.of(shape), Descriptor.of(Kind.VALUE, List.of(shape)));
@@ -452,6 +495,8 @@ public final class ConstructorValues {
                     WholeComparators.recovered(value, from.graph().types());
                 }
             } else if (name.index < WholeComparators.FIRST) {
+                // This is no whole name, so the value may be inside stored wrappers that the code no longer has. The
+                // reader warns if they now combine to another order.
                 from.checkOrders();
                 if (WholeComparators.isNamed(value)
                         || (name.index < NamedValueLookup.AMONG_ALL && ComparatorSearch.isUnwoven(value))) {

@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  * Rebuilds objects from the records of a full {@link GraphEncoding} and of the incremental encodings that follow it.
  * Pass all records first, oldest first, then read the roots. {@link ObjectLoader} creates the objects. Not thread-safe.
  *
+ * <p>Recovery calls {@link #record} for each record, and {@link #fill} for the durable object. Queries such as {@link
+ * #differingFinalFields} then say what could not be restored. Finally, {@link #know} passes the stored numbers to the
+ * object's table. Only if it returns true may {@link #resumeEdits} follow, and the next save be incremental.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class GraphDecoding {
@@ -28,6 +32,7 @@ public final class GraphDecoding {
     /** For each stored object, its number and the instance that was created for it. */
     private final Slots slots;
 
+    /** Whether other processes refer to the parts by their stored numbers; see {@link #share}. */
     private boolean keepsNumbers;
     private @Nullable Object filledRoot;
 

@@ -29,6 +29,19 @@ import org.jspecify.annotations.Nullable;
  * unless it is {@linkplain #restart restarted}. If the records do not become durable, the next encoding must write all
  * {@linkplain #written written} objects again.
  *
+ * <p>The calling order is:
+ *
+ * <ol>
+ *   <li>{@link #forLog}, {@link #forFile} or a constructor begins the encoding.
+ *   <li>{@link #root} writes the root unless it is saved. For an incremental encoding, the caller then passes each
+ *       changed object to {@code changed}. Writing a reference queues its target if that is unsaved, and each of these
+ *       calls empties the queue, so new objects need not be reported.
+ *   <li>{@link #finish} flushes the records, which the caller then stores.
+ *   <li>For the journal, {@link #logged} or {@link #discard} reports the outcome. The table has counted the new objects
+ *       as saved since they were queued.
+ *   <li>{@link #look} returns the verification that finds writes which other threads have made meanwhile.
+ * </ol>
+ *
  * @hidden Internal; not part of the API.
  */
 public final class GraphEncoding {
@@ -40,6 +53,8 @@ public final class GraphEncoding {
     private final ObjectTable table;
     private final RecordOutput output;
     private final StateWriter to;
+
+    /** The keys of each map or set that was written by key. The verification shares this list, and empties it. */
     private final List<WrittenKeys> keys = new ArrayList<>();
 
     /** A bit for each of the {@link #written} objects, set if the object had been saved before. */
@@ -207,6 +222,7 @@ public final class GraphEncoding {
         }
         boolean done;
         try {
+            // Only some elements of an array are read here, so its fingerprint is invalidated rather than renewed.
             done = collection.getClass().isArray()
                     ? edits != null && table.outdate(collection) && edits.writeElements(collection, savedNumber, keys)
                     : writeKeys(collection, savedNumber, keys);

@@ -43,6 +43,20 @@ import org.jspecify.annotations.Nullable;
  * The caller holds the lock of the state, which is called the <i>graph</i> here. Only the keeper may be notified from
  * any thread.
  *
+ * <p>An object is in one of three states:
+ *
+ * <ol>
+ *   <li>It is <i>unknown</i> until it has a number. The number 0 stands for none.
+ *   <li>It is <i>saved</i> as soon as an encoding reaches it ({@link #findOrAdd}), even before the bytes are durable,
+ *       or once recovery has registered it ({@link #put}). Further references to it write only its number.
+ *   <li>It is <i>known but unsaved</i> after {@link #forget(long)} or {@link #beginAnew}, because later records cannot
+ *       rely on its stored bytes: its commit has failed, a merge has dropped it, or a full checkpoint has begun. The
+ *       next encoding that reaches it writes it again, under the same number.
+ * </ol>
+ *
+ * <p>The table keeps no list of changes. Its caller collects them from the undo log, the {@link Listener} and {@link
+ * #compare}, and passes them to a {@link GraphEncoding}.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class ObjectTable extends Numbers {
@@ -56,18 +70,22 @@ public final class ObjectTable extends Numbers {
     /** The numbers of the objects that are saved, or are being saved. */
     private NumberSet saved = new NumberSet();
 
-    /** The numbers of the already saved objects that were referred to since {@link #forgetReferred}. */
+    /**
+     * The numbers of the already saved objects that journal records have referred to since a checkpoint file was last
+     * begun. A merge of checkpoints sees only the files, where such an object may be unreachable, and must not drop it.
+     */
     private NumberSet referred = new NumberSet();
 
     /** The fingerprints of the saved woven objects, for an {@link Audit}. */
     private Fingerprints fingerprints = new Fingerprints();
 
+    /** Whether a journal record is being encoded, so that lookups add to {@link #referred}. */
     private boolean gathersReferred;
 
     /** The number of classes that every reader of the next commit already knows. */
     private int classesInLog;
 
-    /** Whether {@link #compared} contains a {@link Marked} object. */
+    /** Whether {@link #compared} may contain a {@link Marked} object, whose mark may then lack its number. */
     private boolean comparesMarkedObjects;
 
     /** The newly numbered objects that other graphs may still contain. */
@@ -309,6 +327,10 @@ public final class ObjectTable extends Numbers {
         return known;
     }
 
+    /**
+     * Returns the number of a saved object. Any other object counts as saved from now on, and its number is returned
+     * negated, which tells the writer to queue it.
+     */
     @Override
     @Internal
     public long findOrAdd(Object object) {
@@ -351,6 +373,8 @@ public final class ObjectTable extends Numbers {
     /** Registers an object as saved under a given number. */
     @Internal
     public void put(Object object, long number) {
+        // claim tries to write the number into the mark. The object needs no entry in compared only if that succeeds,
+        // and all its writes pass barriers.
         if (isReadOnly || !(object instanceof Marked marked && claim(marked, number) && reportsWrites(object))) {
             compared.put(object, number);
             comparesMarkedObjects |= object instanceof Marked;
@@ -368,6 +392,7 @@ public final class ObjectTable extends Numbers {
      */
     private boolean claim(Marked object, long number) {
         boolean owns = keeper.takeOver(object, number);
+        // Either a former owner remains as a sharer, or this table has to become one.
         if (owns ? Keeper.isShared(object) : keeper.share(object)) {
             foreign.add(object);
         }
@@ -460,12 +485,12 @@ public final class ObjectTable extends Numbers {
         gathersReferred = now;
     }
 
-    /** Passes the recorded numbers to a consumer. */
+    /** Passes the numbers that the journal has referred to, and that a merge must keep, to a consumer. */
     public void forEachReferred(LongConsumer to) {
         referred.forEach(to);
     }
 
-    /** Clears the recorded numbers. */
+    /** Clears those numbers when a checkpoint file takes over the changes of the journal. */
     public void forgetReferred() {
         referred = new NumberSet();
     }

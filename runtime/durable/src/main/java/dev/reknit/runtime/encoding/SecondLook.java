@@ -18,6 +18,11 @@ import org.jspecify.annotations.Nullable;
  * when it is encoded, so a concurrent write may be neither reported nor encoded. Comparing each object once more closes
  * that race. The caller holds the graph's lock, and may verify in several steps.
  *
+ * <p>The caller calls {@link #lookAtKeys}, and then {@link #goOn} until {@link #isDone}. The objects are listed in the
+ * order in which they were written, so the list and the records are read side by side: each object is encoded again
+ * into the table's scratch buffer, and compared with the next whole entry. Even a skipped object must therefore consume
+ * its entry. The hash of the new bytes is kept as the fingerprint against which later changes are detected.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class SecondLook {

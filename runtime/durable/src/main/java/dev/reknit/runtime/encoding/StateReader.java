@@ -32,6 +32,22 @@ import org.jspecify.annotations.Nullable;
  * stored as its final fields, its other fields, and then its <i>contents</i>: elements or map entries. The {@code
  * mustWait} methods decide whether the contents are deferred until other objects are complete. Not thread-safe.
  *
+ * <p>One reader serves a whole graph, and its {@link ReadContext} moves it from object to object:
+ *
+ * <ol>
+ *   <li>{@link #leave} returns the current position, {@link #enter} moves to the bytes of an object, and {@link #begin}
+ *       sets its stored class.
+ *   <li>The serializer or the woven code calls one {@code take} method for each current field. If the class is
+ *       unchanged, these simply read the next value. Otherwise {@link #changed} finds and converts the stored value,
+ *       and a field that was not stored gets null, 0 or false.
+ *   <li>{@link #goBack} restores the position. These visits nest, since reading a reference may create its target.
+ * </ol>
+ *
+ * <p>An object has separate visits for its final fields, its other fields and its contents. A key may therefore still
+ * lack the fields that its hash code or order depends on. So the serializer of a hashed or sorted collection asks
+ * {@link #mustWait} before each key, and stops if that returns true. The context learns this from {@link #takeWaiting},
+ * and continues at the same position once the other objects are loaded.
+ *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class StateReader extends ByteInput {
@@ -52,7 +68,10 @@ public final class StateReader extends ByteInput {
     /** The index (slot) of the object under construction among the stored objects; -1 for none. */
     private int slot = -1;
 
+    /** The number of nested objects and inline values that are being read, which is limited to protect the stack. */
     private int depth;
+
+    /** Whether a {@code mustWait} method has returned true since the last {@link #takeWaiting}. */
     private boolean isDeferred;
 
     /** The map values that later changes replace; null until a map with changes by key is read. */
@@ -248,6 +267,7 @@ public final class StateReader extends ByteInput {
         return lastReversal.get(1);
     }
 
+    /** Makes {@link #takeElement} check the order of sorted collections from now on. */
     void checkOrders() {
         if (orders == null) {
             orders = new SavedOrders();
@@ -293,6 +313,8 @@ public final class StateReader extends ByteInput {
         if (changed != null && !changed.goToNext(this)) {
             return;
         }
+        // Only a numbered object can be restored in place. It is skipped if the field holds a container's bean that is
+        // not state (claim), or if the saved object is going to replace the existing one.
         if (at < end
                 && bytes[at] == Tag.OBJECT
                 && graph.claim(slot, existing)

@@ -44,12 +44,24 @@ import org.jspecify.annotations.Nullable;
  * classes with a {@link StateCodec}, and optionally all records, enums and woven classes of the application. No other
  * class is instantiated, whatever the stored bytes name. Thread-safe.
  *
+ * <p>The list starts with the given classes and the declared types of their fields, and grows on demand: {@link #named}
+ * <i>admits</i> a further class if a rule allows it. {@link #find} is the entry point for reading. Writers ask it too,
+ * so that they reject an object which could not be recovered.
+ *
+ * <p>{@link #ofDurable} builds the list for a durable class, and {@link #with} derives the instance for one of its
+ * objects. These instances share the admitted classes, but each has its own {@link #owners} and comparators.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class StateTypes {
+    /** The classes that are allowed so far, by their current, stored and former names. */
     private final Map<String, Class<?>> byName;
     private final @Nullable ClassLoader loader;
 
+    /**
+     * Resolves references to other durable objects. Any value but {@link StateOwners#NONE} also allows all records,
+     * enums and woven classes of the application.
+     */
     private final StateOwners owners;
     private final RenamedClasses renamed;
 
@@ -196,6 +208,7 @@ public final class StateTypes {
         String name = descriptor.name();
         Serializer built = descriptor.kind() == Kind.CODEC ? Codecs.named(name) : builtIn(descriptor);
         if (built != null) {
+            // An earlier release may have stored a built-in type with other fields.
             Serializer former = built.shapes().equals(descriptor.levels()) ? null : LegacySerializer.of(descriptor);
             return former != null ? former : requireSameKind(built, descriptor);
         }
@@ -203,6 +216,7 @@ public final class StateTypes {
         if (type == null) {
             return LibraryEntrySerializer.ofRemoved(name);
         }
+        // Only a reference was stored: the name of a constant, or the key of another durable object.
         if (descriptor.kind() == Kind.NAMED) {
             return ConstantSerializer.isOf(descriptor) ? ConstantSerializer.of(type) : OwnerSerializer.of(type);
         }
@@ -247,7 +261,11 @@ public final class StateTypes {
         return owners;
     }
 
-    /** Returns the allowed class with a name or a former name; null if there is none. */
+    /**
+     * Returns the allowed class with a name or a former name; null if there is none. A name that is not listed yet is
+     * tried as a JDK enum, as a class of the application, as one of a library, as one that the agent has woven later,
+     * and finally as the former name of a renamed class.
+     */
     @Internal
     public @Nullable Class<?> named(String name) {
         Class<?> known = byName.get(name);
@@ -418,6 +436,11 @@ public final class StateTypes {
         return byName.values().stream().anyMatch(each -> each.isAssignableFrom(type));
     }
 
+    /**
+     * Returns the serializer, or throws if its class has become another kind of type, such as an enum. A record may
+     * change between inline and numbered, and a class may become a record. A refused serializer has no real kind, and
+     * reports its own reason when it is used.
+     */
     private static Serializer requireSameKind(Serializer serializer, Descriptor stored) {
         Descriptor now = serializer.descriptor();
         boolean same = now.kind() == stored.kind()

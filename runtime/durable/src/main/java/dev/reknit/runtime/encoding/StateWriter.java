@@ -22,6 +22,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes the values of an object's fields, or of a call's arguments, in order. Called by woven code. Not thread-safe.
  *
+ * <p>{@link #putReference} writes an inline value in place. For any other object, it writes only a number, and adds the
+ * object to the {@link #queue} if it is new. The creator of the writer takes objects from that queue and has their
+ * serializers write them, until the queue is empty. So cycles and long chains need no recursion.
+ *
+ * <p>The runtime also uses writers to walk objects, and then discards the bytes: with a {@link #trace} to find the path
+ * to an unsaveable value, with a {@linkplain #unsaveable visitor} to find comparators and clocks, or as a subclass that
+ * hashes or collects the values.
+ *
  * @hidden Linkage for woven code; not part of the API.
  */
 public class StateWriter extends ByteOutput {
@@ -54,6 +62,7 @@ public class StateWriter extends ByteOutput {
         this.numbers = numbers;
     }
 
+    /** Writes null, an inline value, or the number of an object. Counts the reference, so errors can name its field. */
     public void putReference(@Nullable Object value) {
         references++;
         if (value == null || (setByConstructor && SaveableSerializer.isSupplied(value))) {

@@ -40,6 +40,16 @@ import org.jspecify.annotations.Nullable;
  * tracked collection, or a checkpoint with an array, and such hashes are not compared. For a replayed call,
  * {@link #isWhole} says whether the hash covers all writes.
  *
+ * <p>One instance serves all calls on a state, one at a time:
+ *
+ * <ol>
+ *   <li>{@link #begin} resets it.
+ *   <li>While the call runs, tracked collections report their additions to {@link #given} and {@link #mapped}.
+ *   <li>After the call, the undo log reports the written fields, array elements and copied objects. For arrays and
+ *       copies, it first asks a {@code follows} method whether they count.
+ *   <li>{@link #value} returns the result. If the call has failed, {@link #end} is called instead.
+ * </ol>
+ *
  * @hidden Internal; not part of the API.
  */
 public final class WrittenHash implements WrittenValues {
@@ -102,12 +112,16 @@ public final class WrittenHash implements WrittenValues {
      */
     private final List<Object> deferred = new ArrayList<>();
 
+    /** The sum of the hashes of the written values. It becomes the upper bits of the result. */
     private long sum;
+
+    /** The sum of the weights of the writes. It shows whether two processes have observed the call in the same way. */
     private int writes;
 
     /** The remaining budget of values; negative if the hash is unknown. */
     private int budget;
 
+    /** Whether this call is a replay, and the hash has omitted none of its writes so far. */
     private boolean coversAllWrites;
     private boolean unsteadyOrder;
     private boolean anyCopiedFields;
@@ -350,6 +364,10 @@ public final class WrittenHash implements WrittenValues {
         return --budget < 0 ? 0 : Digest.of(value);
     }
 
+    /**
+     * Hashes the contents of a record, woven object or container, but not those of another durable object. {@code
+     * depth} counts down, so {@link #MAX_DEPTH} means that the call itself has stored this value.
+     */
     private long ofObject(Object value, int depth) {
         HashedClass type = classOf(value);
         if (type.components.length > 0) {

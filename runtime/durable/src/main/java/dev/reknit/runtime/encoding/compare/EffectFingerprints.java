@@ -39,6 +39,11 @@ import org.jspecify.annotations.Nullable;
  * that other processes do the same.
  *
  * <p>Guarded by the lock of the state.
+ *
+ * <p>A replica runs calls tentatively, in one scope. It calls {@link #begin} before them, {@link #take} while the undo
+ * log still has their changes, and {@link #end} after the commit or rollback. When the calls start, every object of the
+ * state must have a label, and the recorders must be empty. {@link #end} ensures that for the objects of a commit.
+ * After {@link #rolledBack} or {@link #changedOtherwise}, the next {@link #begin} restores it.
  */
 public final class EffectFingerprints {
     /** Stands for the value of a key that a map or set does not contain. */
@@ -53,6 +58,7 @@ public final class EffectFingerprints {
     /** The objects that the last fingerprint covers. */
     private final List<Object> covered = new ArrayList<>(0);
 
+    /** Whether every object of the state has a label. A call without a fingerprint may add objects that have none. */
     private boolean allLabeled;
 
     /** Whether recorders may hold splices that were rolled back. */
@@ -77,6 +83,7 @@ public final class EffectFingerprints {
         staleSplices = false;
     }
 
+    /** Starts a new recording for a large ordered collection, or drops the recorder of one that no longer qualifies. */
     private void recordSplices(Object object) {
         SpliceRecorder recorder = SpliceRecorder.attach(object, ObjectLabels.MAX_SMALL + 1, InstanceLock.of(root));
         if (recorder != null) {

@@ -41,6 +41,10 @@ import org.jspecify.annotations.Nullable;
  * be an old object in a process that has stored it before, and a new one in a process that has loaded a copy.
  *
  * <p>Guarded by the lock of the state.
+ *
+ * <p>The root has the label 1. A new order in a map, for example, gets a hash of the map's label, the salt of the call,
+ * and the contents of its key. If a {@link Walk} reaches an object at several positions, the candidate that leaves its
+ * queue first wins. New labels are tentative until {@link #end} keeps or discards them.
  */
 final class ObjectLabels {
     /** The maximum number of objects and elements that are reachable from a small object. */
@@ -61,7 +65,10 @@ final class ObjectLabels {
     /** The labels added by calls that may still be rolled back. */
     private Map<Object, Long> tentative = new IdentityHashMap<>(4);
 
-    /** The remaining read budget of the current hash; negative if its object is not small. */
+    /**
+     * The number of objects and elements that {@link #ofContents} may still read, which also ends cycles. Its callers
+     * read this field as a second result: it is negative if the value was not small.
+     */
     private int budget;
 
     /** An object, and a label that it may get. */

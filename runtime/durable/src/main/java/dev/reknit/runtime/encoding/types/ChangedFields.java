@@ -16,7 +16,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the fields of one object whose class has changed since it was written. Not thread-safe. */
+/**
+ * Reads the fields of one object whose class has changed since it was written. Not thread-safe.
+ *
+ * <p>The class asks for its fields in their current order, which may differ from the stored one. So the constructor
+ * finds the offsets of all stored values, and each {@link #take} moves the input to the value that the mapping gives
+ * for the next field. Afterwards, {@link #keepUnknown} preserves the values that no field has asked for, and the reader
+ * continues at {@link #end}.
+ */
 public final class ChangedFields {
     /** The remedy for a saved object that the type of its field no longer accepts. */
     public static final String REMEDY =
@@ -28,6 +35,7 @@ public final class ChangedFields {
     /** The offsets at which the stored fields begin, followed by the offset at which the last field ends. */
     private final int[] offsets;
 
+    /** The index of the next current field. For each, {@code mapping.sources()} has the stored index, or -1. */
     private int nextField;
 
     /** Locates the stored fields, and leaves the input at the first one. */

@@ -105,7 +105,10 @@ public final class ComparatorSearch {
         return LibraryTypes.isUnwoven(Serializers.of(value.getClass()));
     }
 
-    /** Returns whether a value that {@link StateWriter#unsaveable} reports has no serializer. */
+    /**
+     * Returns whether a value that {@link StateWriter#unsaveable} reports cannot be saved as data. The writer reports
+     * saveable values only if they are comparators or clocks from outside the JDK, so any other value was refused.
+     */
     public static boolean isUnsaveable(Object value) {
         Serializer serializer = Serializers.of(value.getClass());
         return serializer instanceof RefusedSerializer || !serializer.isComparatorOrClock;

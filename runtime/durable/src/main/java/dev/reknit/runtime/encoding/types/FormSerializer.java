@@ -20,6 +20,15 @@ import org.jspecify.annotations.Nullable;
  * Saves a library object through the <i>form</i> that its class defines for Java serialization. Libraries keep that
  * form stable across versions, and rebuild their hash tables from it. The contents of the record are the output of a
  * {@link FormWriter}.
+ *
+ * <p>The library's deserialization code may hash or compare the objects in the form, so they must be loaded before it
+ * runs. There are two ways to achieve that:
+ *
+ * <ul>
+ *   <li>{@link #make} has those objects completed at once, and reads the form. Nothing is left for {@link #fill}.
+ *   <li>{@link #make} returns a blank instance that others can refer to, and {@link #fill} reads the form later. If
+ *       {@code readResolve} then yields another instance, its fields are copied into the blank one.
+ * </ul>
  */
 public final class FormSerializer extends Serializer {
     private static final String FORMER_VERSION_REMEDY = "Use the version of the library that wrote it.";

@@ -93,8 +93,10 @@ public final class NamedValueLookup {
         List<Object> unsaveable = ComparatorSearch.within(value, isExcluded).stream()
                 .filter(each -> ComparatorSearch.isUnsaveable(each) || isExcluded.test(each))
                 .toList();
-        // A class may have been unsaveable when the name was written. Only the last index then has a certain meaning,
-        // since it has counted all the others.
+        // The indexes from 0 count the values that were unsaveable when the name was written, and some of those may be
+        // saveable now. With two values that are both saveable now, index 0 could mean either. But index 1 shows that
+        // both were counted, and so means the second. Beyond the values that are still unsaveable, only the last index
+        // is therefore accepted, and only if those values have the same positions in both lists.
         boolean isUnshifted = IntStream.range(0, unsaveable.size()).allMatch(i -> unsaveable.get(i) == all.get(i));
         for (int i = 0; i < all.size(); i++) {
             indexed.put(AMONG_ALL + i, all.get(i));

@@ -26,6 +26,16 @@ import org.jspecify.annotations.Nullable;
  * Rejects objects of the application's generic classes that were saved with different type arguments than they are now
  * declared with, such as a {@code Box<Integer>} in a {@code Box<Long>} field. A changed declaration affects all its
  * values alike, so only a few values near the field are checked.
+ *
+ * <p>{@link #of(Class)} selects the fields once for each class. A check then walks breadth first from the value of a
+ * field, and pairs each object with its declared type. For the field above, it binds {@code T} to {@code Long}, and
+ * finds an {@code Integer} in the box's field of type {@code T}. Only a value of a final JDK class counts as a
+ * mismatch. There are two modes:
+ *
+ * <ul>
+ *   <li>{@code check} throws if the declared type is another final JDK class.
+ *   <li>{@link #reporter} only reports a {@link Difference}, and does so if the declared type is outside the JDK.
+ * </ul>
  */
 public final class TypeArguments {
     private static final int MAX_OBJECTS = 32;
@@ -94,6 +104,7 @@ public final class TypeArguments {
         Map<Field, ResolvedType> checked = new LinkedHashMap<>();
         for (Field each : fields) {
             ResolvedType resolved = ResolvedType.of(each.getGenericType(), bound);
+            // The type uses a variable that a subclass binds, as in "class Totals extends Box<Long>".
             boolean isInherited = !resolved.equals(ResolvedType.of(each.getGenericType(), Map.of()));
             if (hasCheckedArgument(resolved, isInherited, isChecked)) {
                 checked.put(each, resolved);

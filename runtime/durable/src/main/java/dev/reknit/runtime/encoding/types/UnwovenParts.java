@@ -75,6 +75,8 @@ public final class UnwovenParts {
         Set<Class<?>> unwoven = new LinkedHashSet<>();
         addUnwoven(root.getClass(), root, unwoven);
         declared.forEach(each -> addUnwoven(each, root, unwoven));
+        // Either look for an unsaveable object in the state, or explain a linkage error by the unwoven classes. The
+        // caller throws its own failure if neither applies.
         if (failure == null || failure instanceof StateRecoveryException) {
             unwoven.removeIf(each -> !isUnwoven(each));
             if (!unwoven.isEmpty()) {

@@ -32,6 +32,23 @@ import org.jspecify.annotations.Nullable;
  * <p>One comparator may serve many objects, whose constructors may use it differently. A name that recovery resolves
  * from the constructed durable object is therefore used only if that object's own constructor has given it, to the same
  * comparator or to one with the same wrappers. Thread-safe.
+ *
+ * <p>The class has two weak registries, which {@link #assigned} fills while constructors run:
+ *
+ * <ul>
+ *   <li>{@link #NAMES} has the possible names of each comparator. When the comparator is saved, {@link #name} chooses
+ *       one of them.
+ *   <li>{@link #fieldsOf} has the fields that each sorted collection belongs to, as names with the index 0. {@link
+ *       #reassigned} adds the collections that recovery or a call has put there.
+ * </ul>
+ *
+ * <p>The second is needed if collections share a comparator. Suppose that a constructor sets {@code open = new
+ * TreeSet<>(BY_DATE)}, and a method later creates another set with that constant. The first set is saved with the name
+ * {@code open}, and follows later edits of that field. The other must not follow them, so {@link #constantInstead}
+ * gives it the name {@code BY_DATE}.
+ *
+ * <p>In a store that is not <i>exclusive</i>, an earlier release may read the state during a rolling update. A
+ * comparator whose whole name that release could not read is then saved without one.
  */
 public final class WholeComparators {
     /** The first {@link Name#index} of such names. Each comparator has an even one, and its reverse the next. */
@@ -43,7 +60,10 @@ public final class WholeComparators {
             .<Object, Names>build()
             .asMap();
 
-    /** The fields that a sorted collection of the JDK, or a view of one, belongs to, unless it has a label. */
+    /**
+     * The fields that a sorted collection of the JDK, or a view of one, belongs to. A tracked collection holds this
+     * list itself, as its {@linkplain SortedLabels label}, which takes less memory.
+     */
     private static final Map<Object, List<Name>> FIELDS = Caffeine.newBuilder()
             .weakKeys()
             .executor(Runnable::run)
@@ -222,7 +242,10 @@ public final class WholeComparators {
                 && constantInstead(order, chosen == null ? fields.get(0) : chosen.name(), collection, types) != null;
     }
 
-    /** Adds tokens for the identities of a field's comparators. They do not keep alive what a lambda has captured. */
+    /**
+     * Adds the token of each comparator in a field of a durable object, before its recovery. The object's {@link
+     * StateTypes} keeps them for {@link #applies}. They do not keep alive what a lambda has captured.
+     */
     public static void addTokens(@Nullable Object value, String owner, String field, Map<Name, Object> tokens) {
         indexed(value).forEach((index, order) -> {
             Names names = NAMES.get(order);
@@ -271,6 +294,10 @@ public final class WholeComparators {
         return null;
     }
 
+    /**
+     * Returns whether recovery would resolve a name to this comparator. A name without a constant or an initializer is
+     * looked up in the durable object, so the constructor of that object must have given it.
+     */
     private static boolean applies(Origin origin, Names names, StateWriter to) {
         StateTypes types = to.types();
         return origin.isResolvable(to)
@@ -319,13 +346,18 @@ public final class WholeComparators {
                 .anyMatch(each -> !own.contains(each.name().owner()));
     }
 
+    /** Returns whether a comparator is named as that of a field (parity 0), or as its reverse (parity 1). */
     private static boolean hasName(Object order, int parity) {
         Names names = NAMES.get(order);
         return names != null
                 && names.origins.stream().anyMatch(each -> each.name().index() % 2 == parity);
     }
 
-    /** Returns the name of a comparator; null if it has none that recovery can resolve. */
+    /**
+     * Returns the whole name of a comparator. That is the name which was chosen before, if it applies to this encoding;
+     * or else a newly chosen one; or else one that another durable object has given. Returns null if recovery could
+     * resolve none of them, or if the comparator has to be saved as data.
+     */
     public static @Nullable Name name(Object order, StateWriter to) {
         Names names = NAMES.get(order);
         if (names == null || (to.types() != null && !to.owners().isExclusive() && isDataInEarlierReleases(order))) {
