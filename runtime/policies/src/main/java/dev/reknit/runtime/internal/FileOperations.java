@@ -4,6 +4,7 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -93,6 +94,7 @@ public final class FileOperations {
     /** Windows neither deletes nor replaces a read-only file. On POSIX systems, only the folder's permissions count. */
     private static void clearReadOnly(Path file) {
         if (OperatingSystem.IS_WINDOWS
+                && file.getFileSystem().equals(FileSystems.getDefault())
                 && !file.toFile().canWrite()
                 && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
             boolean unused = file.toFile().setWritable(true);
