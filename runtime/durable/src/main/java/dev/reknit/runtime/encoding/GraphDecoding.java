@@ -34,6 +34,7 @@ public final class GraphDecoding {
 
     /** Whether other processes refer to the parts by their stored numbers; see {@link #share}. */
     private boolean keepsNumbers;
+
     private @Nullable Object filledRoot;
 
     /** Creates a decoding that may instantiate the given types. */

@@ -56,6 +56,7 @@ import org.jspecify.annotations.Nullable;
 public final class StateTypes {
     /** The classes that are allowed so far, by their current, stored and former names. */
     private final Map<String, Class<?>> byName;
+
     private final @Nullable ClassLoader loader;
 
     /**
@@ -63,6 +64,7 @@ public final class StateTypes {
      * enums and woven classes of the application.
      */
     private final StateOwners owners;
+
     private final RenamedClasses renamed;
 
     /** The classes that were given by name. */

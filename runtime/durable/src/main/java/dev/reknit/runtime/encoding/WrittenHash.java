@@ -123,6 +123,7 @@ public final class WrittenHash implements WrittenValues {
 
     /** Whether this call is a replay, and the hash has omitted none of its writes so far. */
     private boolean coversAllWrites;
+
     private boolean unsteadyOrder;
     private boolean anyCopiedFields;
 

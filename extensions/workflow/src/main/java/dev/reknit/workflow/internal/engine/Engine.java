@@ -63,6 +63,7 @@ public final class Engine implements RunOwner {
     public final WorkflowSettings settings;
     /** The served workflow versions, by {@code name#version}. */
     public final Map<String, Served> served = new ConcurrentHashMap<>();
+
     private final Set<Operation> warned = ConcurrentHashMap.newKeySet();
 
     /** Null unless a test controls the time. */
@@ -76,6 +77,7 @@ public final class Engine implements RunOwner {
     private final Semaphore upkeepWakeups = new Semaphore(0);
     /** The workers by the name of their workflow, without a version. */
     private final Map<String, Workers> workers = new ConcurrentHashMap<>();
+
     private final List<Thread> pollers;
 
     /**

@@ -35,6 +35,7 @@ public final class Served extends WorkflowVersion {
     final Set<Execution> executions = ConcurrentHashMap.newKeySet();
     /** Whether the registration has allowed background executions. Direct calls work before that. */
     public volatile boolean resumed;
+
     volatile boolean closed;
 
     /** Whether this code has been tried on the runs that were blocked under another version of the code. */

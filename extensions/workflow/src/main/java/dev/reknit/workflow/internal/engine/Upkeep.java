@@ -51,6 +51,7 @@ final class Upkeep {
     private final Runnable runAgain;
     /** True from a registration to the first count after {@link #startupEnd}. Until then, more may be served. */
     private final AtomicBoolean starting = new AtomicBoolean();
+
     private volatile long startupEnd;
     private Set<SlowStep> published = Set.of();
     private volatile boolean countsAreStale;

@@ -36,6 +36,7 @@ final class BodyClock {
     private boolean replayed;
     /** Whether the time needs no further record, because it is replayed or {@link #takeRecord} has returned one. */
     private boolean recorded;
+
     private boolean bodyHasReadTime;
 
     BodyClock(RunStore store, Replay history, byte[] seed, boolean legacy) {

@@ -72,6 +72,7 @@ public final class Execution {
     public final StoredRun run;
     /** The compensations of the steps so far, newest first. They are not stored; a replay collects them again. */
     public final Deque<Undo> undos = new ArrayDeque<>();
+
     final RunOwner engine;
     public final Waits waits;
     public final Patches patches;
@@ -109,6 +110,7 @@ public final class Execution {
     private boolean undoing;
     /** Whether cancellation was requested, as of the claim, the latest written record or {@link #refresh}. */
     private boolean cancelled;
+
     private volatile @Nullable Halt halt;
 
     /**

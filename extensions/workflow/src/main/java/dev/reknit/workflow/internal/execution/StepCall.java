@@ -80,6 +80,7 @@ public final class StepCall implements DurableAttempts {
     private @Nullable StepCall outer;
     /** The number of recorded failed attempts, including those of earlier executions. */
     private int failed;
+
     private long firstFailure;
     private String lastError = "";
     private volatile long nextCancelCheck;

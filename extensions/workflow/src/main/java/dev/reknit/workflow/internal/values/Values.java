@@ -46,6 +46,7 @@ public final class Values {
     private final List<Type> declared;
     /** Whether a declared type names a table such as {@code ConcurrentHashMap}, which no linked one can replace. */
     private final boolean declaresUnlinked;
+
     private final Map<Class<?>, Values> ofExceptions = new ConcurrentHashMap<>();
     private volatile boolean reportedOrder;
 

@@ -73,6 +73,7 @@ final class CheckpointTask {
 
     /** The journal position of the state in the file. Recovery applies the records after it. */
     private long position;
+
     private long pauseNanos;
 
     /** Whether a {@link LogCheckpoint} has taken the place of the file. */

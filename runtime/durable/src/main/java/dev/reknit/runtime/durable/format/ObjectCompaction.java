@@ -45,6 +45,7 @@ public final class ObjectCompaction {
 
     /** The object's entry in the existing packs; null if it has none. */
     private final @Nullable PackedObject previous;
+
     private final long until;
 
     /**

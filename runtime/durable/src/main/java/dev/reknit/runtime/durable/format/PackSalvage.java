@@ -50,6 +50,7 @@ public final class PackSalvage {
 
     /** The identities of the objects with later records, by id. Their declarations may have been pruned. */
     private final Map<Long, Identity> names = new HashMap<>();
+
     private long position;
 
     /**
