@@ -593,7 +593,7 @@ public abstract class Keeper {
      */
     static void committed(UndoLog log, int from) {
         if (!ALL.isEmpty() && log.mark() > from) {
-            ForeignChanges.reportCommitted(log, from);
+            ForeignWriteScan.reportCommitted(log, from);
         }
     }
 
@@ -608,7 +608,7 @@ public abstract class Keeper {
             return List.of();
         }
         try {
-            return ForeignChanges.prepareRollback(log, from);
+            return ForeignWriteScan.prepareRollback(log, from);
         } catch (VirtualMachineError exhausted) {
             committed(log, from);
             return List.of();

@@ -51,7 +51,7 @@
  *       {@code PartWalk}, {@code PartLayout}, {@code KeptParts}, {@code Closures}, {@code Wrappers}.
  *   <li>Reporting changes of durable objects: {@code CommitListener}, {@code RedoListener}, {@code Changes},
  *       {@code ChangedObjects}, {@code InterimChanges}, {@code Keeper}, {@code Marked}, {@code Sharers},
- *       {@code StateParts}, {@code Orphans}, {@code ForeignChanges}, {@code PartOwners}, {@code UnlockedUse}.
+ *       {@code StateParts}, {@code Orphans}, {@code ForeignWriteScan}, {@code PartOwners}, {@code UnlockedUse}.
  *   <li>Hashes of changes: {@code Digest}, {@code Digests}, {@code Digested}, {@code WrittenValues}, {@code Additions}.
  *   <li>Verification: {@code Verification}, {@code DeepCopy}, {@code CopyComparison}, {@code JdkContents},
  *       {@code RollbackCheck}, {@code LostTransients}.

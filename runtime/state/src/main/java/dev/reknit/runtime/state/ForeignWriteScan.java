@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * commit of the catalogue reads it there. So this class scans the log, and notifies the catalogue's {@linkplain Keeper
  * change tracker}.
  */
-final class ForeignChanges {
-    private ForeignChanges() {}
+final class ForeignWriteScan {
+    private ForeignWriteScan() {}
 
     /** Reports the changes from a position of the log on. */
     static void reportCommitted(UndoLog log, int from) {
