@@ -8,7 +8,7 @@ import dev.reknit.runtime.encoding.ConstructorValues.Origin;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
-import dev.reknit.runtime.state.collections.SortedLabels;
+import dev.reknit.runtime.state.collections.Shown;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -62,7 +62,7 @@ public final class WholeComparators {
 
     /**
      * The fields that a sorted collection of the JDK, or a view of one, belongs to. A tracked collection holds this
-     * list itself, as its {@linkplain SortedLabels label}, which takes less memory.
+     * list itself, as its {@linkplain Shown#setLabel label}, which takes less memory.
      */
     private static final Map<Object, List<Name>> FIELDS = Caffeine.newBuilder()
             .weakKeys()
@@ -183,14 +183,14 @@ public final class WholeComparators {
 
     private static void assignToField(Object collection, Name field) {
         List<Name> fields = with(fieldsOf(collection), field);
-        if (!SortedLabels.set(collection, fields)) {
+        if (!Shown.setLabel(collection, fields)) {
             FIELDS.put(collection, fields);
         }
     }
 
     @SuppressWarnings("unchecked") // Only this class sets labels.
     private static List<Name> fieldsOf(Object collection) {
-        Object label = SortedLabels.get(collection);
+        Object label = Shown.label(collection);
         return label != null ? (List<Name>) label : FIELDS.getOrDefault(collection, List.of());
     }
 

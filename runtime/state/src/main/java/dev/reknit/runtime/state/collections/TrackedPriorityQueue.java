@@ -37,7 +37,7 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
 
     private transient volatile long mark;
 
-    /** See {@link SortedLabels}. */
+    /** See {@link Shown#setLabel}. */
     transient @Nullable Object label;
 
     {

@@ -37,7 +37,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
 
     private transient volatile long mark;
 
-    /** See {@link SortedLabels}. */
+    /** See {@link Shown#setLabel}. */
     transient @Nullable Object label;
 
     {

@@ -29,7 +29,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
 
     private transient volatile long mark;
 
-    /** See {@link SortedLabels}. */
+    /** See {@link Shown#setLabel}. */
     transient @Nullable Object label;
 
     {
