@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.reknit.InUnit;
 import dev.reknit.house.House.Source;
+import dev.reknit.preset.Resilient;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
@@ -37,7 +38,9 @@ class AttributesTest {
                     && title.matches()
                     && page.text().contains(TABLE)) {
                 checked.add(title.group(1));
-                Class<?> annotation = Class.forName("dev.reknit." + title.group(1));
+                Class<?> annotation = title.group(1).equals("Resilient")
+                        ? Resilient.class
+                        : Class.forName("dev.reknit." + title.group(1));
                 check(page, annotation.asSubclass(Annotation.class), wrong);
             }
         }
