@@ -10,6 +10,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -36,9 +37,18 @@ public final class MirrorServer implements Closeable {
     private final InetSocketAddress address;
 
     /** The listening socket, or null while the mirror is down. */
-    private @Nullable ServerSocket listener;
+    private @Nullable Listener listener;
 
     private boolean closed;
+
+    /** A listening socket, and the task that accepts its connections. */
+    private record Listener(ServerSocket socket, CompletableFuture<?> accepting) {
+        /** Returns when the port refuses connections. A closed socket listens until its {@code accept} has returned. */
+        void close() throws IOException {
+            socket.close();
+            accepting.join();
+        }
+    }
 
     /**
      * Starts a mirror.
@@ -83,8 +93,7 @@ public final class MirrorServer implements Closeable {
             socket.close();
             throw taken;
         }
-        listener = socket;
-        threads.execute(() -> accept(socket));
+        listener = new Listener(socket, CompletableFuture.runAsync(() -> accept(socket), threads));
         return (InetSocketAddress) socket.getLocalSocketAddress();
     }
 
