@@ -5,6 +5,7 @@ import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
+import dev.reknit.benchmarks.jit.WarmUp;
 import dev.reknit.jdbc.AtomicDataSource;
 import dev.reknit.jdbc.DataSources;
 import dev.reknit.runtime.Environment;
@@ -12,8 +13,6 @@ import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.samples.postgres.PostgresServer;
-import java.lang.management.CompilationMXBean;
-import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -36,9 +35,6 @@ public final class SharedStoreBenchmark {
     private static final int ACCOUNTS = 4;
     private static final long TURN_NANOS = 1_000_000_000;
     private static final int MAX_WARM_UP_ROUNDS = 20;
-
-    /** The JIT has settled when it compiles for less than this in an average turn. */
-    private static final long SETTLED_MILLIS = 50;
 
     private static final String ROW = "insert into ledger values (1)";
     private static final String DEPOSIT = "update account set cents = cents + ? where id = ?";
@@ -132,7 +128,8 @@ public final class SharedStoreBenchmark {
                             + " cents bigint); insert into account select generate_series(0, 99), 0");
             List<Contender> contenders = contenders();
             double[][] rates = new double[contenders.size()][turns];
-            System.out.println("rounds of warm-up: " + warmUp(contenders, instances));
+            int rounds = WarmUp.run(MAX_WARM_UP_ROUNDS, contenders, each -> turn(each, instances));
+            System.out.println("rounds of warm-up: " + rounds);
             for (int turn = 0; turn < turns; turn++) {
                 for (int i = 0; i < contenders.size(); i++) {
                     rates[i][turn] = turn(contenders.get(i), instances);
@@ -141,18 +138,6 @@ public final class SharedStoreBenchmark {
             print(contenders, rates);
             instances.forEach(Instance::close);
         }
-    }
-
-    /** Gives all contenders turns until the JIT has settled, and returns the number of rounds. */
-    private static int warmUp(List<Contender> contenders, List<Instance> instances) {
-        CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
-        int rounds = 0;
-        for (int quiet = 0; quiet < 2 && rounds < MAX_WARM_UP_ROUNDS; rounds++) {
-            long before = compiler.getTotalCompilationTime();
-            contenders.forEach(each -> turn(each, instances));
-            quiet = compiler.getTotalCompilationTime() - before < SETTLED_MILLIS * contenders.size() ? quiet + 1 : 0;
-        }
-        return rounds;
     }
 
     /** Returns the contenders in pairs: one uses plain rows, and the other uses durable objects. */

@@ -4,10 +4,10 @@ import dev.reknit.Checkpointed;
 import dev.reknit.Durability;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
+import dev.reknit.benchmarks.jit.WarmUp;
 import dev.reknit.runtime.Reknit;
 import dev.reknit.runtime.durable.Checkpoints;
 import java.io.IOException;
-import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +19,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -37,9 +38,6 @@ public final class KeyedObjectsRun {
     private static final int ROUNDS = 5;
     private static final long TURN_SECONDS = 2;
     private static final int MAX_WARM_UP_TURNS = 30;
-
-    /** The JIT has settled when it compiles for less than this in a turn. */
-    private static final long SETTLED_MILLIS = 50;
 
     private KeyedObjectsRun() {}
 
@@ -141,16 +139,8 @@ public final class KeyedObjectsRun {
     }
 
     /** Runs turns until the JIT has settled, and returns their number. */
-    private static int warmUp(int threads, int carts, Consumer<String> request)
-            throws InterruptedException, ExecutionException {
-        CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
-        int turns = 0;
-        for (int quiet = 0; quiet < 2 && turns < MAX_WARM_UP_TURNS; turns++) {
-            long before = compiler.getTotalCompilationTime();
-            long unused = rate(threads, carts, request);
-            quiet = compiler.getTotalCompilationTime() - before < SETTLED_MILLIS ? quiet + 1 : 0;
-        }
-        return turns;
+    private static int warmUp(int threads, int carts, Consumer<String> request) throws Exception {
+        return WarmUp.run(MAX_WARM_UP_TURNS, List.of(request), each -> rate(threads, carts, each));
     }
 
     private static void reopen(Path folder) throws IOException {
