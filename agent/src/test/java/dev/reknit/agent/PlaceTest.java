@@ -54,7 +54,7 @@ class PlaceTest {
     }
 
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "symbolic links need a privilege")
     void classesOfAFolder_areFoundThroughLinks_besideAnEndlessTree() throws Exception {
         Path real = Files.createDirectories(folder.resolve("real/com/acme"));
         Files.write(real.resolve("Flaky.class"), expected());

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The shell script and the layout. The tests that start PostgreSQL, S3 and SFTP servers run the launcher too. */
 @Timeout(120)
-@DisabledOnOs(OS.WINDOWS)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "runs a POSIX shell script")
 class LauncherTest {
     @TempDir
     Path folder;

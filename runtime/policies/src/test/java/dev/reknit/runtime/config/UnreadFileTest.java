@@ -40,7 +40,7 @@ class UnreadFileTest {
     }
 
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "symbolic links need a privilege")
     void danglingLink_isRejected(@TempDir Path folder) throws IOException {
         World world = new World(folder);
         Files.createSymbolicLink(world.file, folder.resolve("unmounted"));

@@ -30,7 +30,7 @@ class EndedProcessTest {
     }
 
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no SIGTERM")
     void sigterm_savesWhatWasChanged() throws Exception {
         assertThat(run(41, SIGTERM, process -> process.toHandle().destroy())).isEqualTo("found 0");
         assertThat(run(1, SIGTERM, process -> process.toHandle().destroy())).isEqualTo("found 41");
