@@ -199,7 +199,14 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
 
     @Override
     public @Nullable E poll() {
-        elements.<@Nullable E>trackReturned(deque.peekFirst());
+        // The keeper of a durable object learns of the head while that is still in its state. Any other queue tracks
+        // only the result, since another thread may take the head, and a rollback would undo what it does to it.
+        E tracked = mark == 0 ? null : peek();
+        E polled = removeHead();
+        return polled == tracked ? polled : elements.<@Nullable E>trackReturned(polled);
+    }
+
+    private @Nullable E removeHead() {
         UndoLog log = UndoLog.current();
         if (log == null) {
             E polled = nodes.poll(/* change= */ null);
