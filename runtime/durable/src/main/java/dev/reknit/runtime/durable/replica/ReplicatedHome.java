@@ -139,9 +139,14 @@ public final class ReplicatedHome implements ObjectHome {
         }
     }
 
+    /** An object under a former name exists too: its calls fail with the advice to keep that name. */
     @Override
     public boolean exists(DurableClass type, Identity identity) {
-        return store.exists(identity.member());
+        boolean exists = store.exists(identity.member());
+        for (int i = 0; !exists && i < type.formerNames().size(); i++) {
+            exists = store.exists(new Member(type.formerNames().get(i), identity.key()));
+        }
+        return exists;
     }
 
     @Override
