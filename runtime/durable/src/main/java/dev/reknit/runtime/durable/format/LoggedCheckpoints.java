@@ -58,6 +58,9 @@ public final class LoggedCheckpoints implements RecordReader {
     /** The position of the first commit that cannot be applied, since its base is missing; 0 if there is none. */
     private long gap;
 
+    /** Whether a record since the last whole state was skipped because its base had been rolled back. */
+    private boolean followsVoidBase;
+
     /**
      * Creates a reader.
      *
@@ -149,11 +152,13 @@ public final class LoggedCheckpoints implements RecordReader {
             wholeAt = at;
             wholeBytes = 0;
             gap = 0;
+            followsVoidBase = false;
             bytes = 0;
         } else if (step == RecoveryRule.Step.GAP) {
-            // Only the first skipped commit is reported. If the object has void records, the base may have been skipped
-            // because it was rolled back, so its absence does not prove damage.
-            if (gap == 0 && isCommit && !Objects.requireNonNull(logged).hasAborted()) {
+            // Only the first skipped commit is reported. The absence of a base that was rolled back does not prove
+            // damage, and neither does that of the states which build on it.
+            followsVoidBase |= !Objects.requireNonNull(logged).isTrueAt(next.base());
+            if (gap == 0 && isCommit && !followsVoidBase) {
                 gap = at;
             }
             return false;
