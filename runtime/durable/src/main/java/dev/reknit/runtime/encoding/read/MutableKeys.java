@@ -3,6 +3,7 @@ package dev.reknit.runtime.encoding.read;
 import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.CopyRules;
+import dev.reknit.runtime.state.collections.StoredKey;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -96,13 +97,18 @@ final class MutableKeys {
 
     /**
      * Throws if a table does not find a key. Returns whether to keep checking the table after later patches: false at
-     * the first key whose hash cannot change, so that a table of strings costs nothing.
+     * the first key whose hash cannot change, so that a table of strings costs nothing, unless the table is known to
+     * have held other keys too.
      */
     private boolean verify(Object table, Set<Class<?>> classesWithNewHash) {
         Set<?> keys = table instanceof Map<?, ?> map ? map.keySet() : (Set<?>) table;
         for (Object each : keys) {
             if (each != null && (CopyRules.isStable(each) || !HAS_HASH_CODE.get(each.getClass()))) {
-                return false;
+                if (!StoredKey.hasHeldUnstableKey(table)) {
+                    return false;
+                } else if (mayHaveMoved) {
+                    continue;
+                }
             }
             if (each != null && !mayHaveMoved && !classesWithNewHash.contains(each.getClass())) {
                 return true;

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state.collections;
 
+import dev.reknit.runtime.internal.Internal;
 import java.util.Collection;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -53,6 +54,20 @@ public final class StoredKey {
             return !set.contents.hasUnstableKeys();
         }
         return collection instanceof TrackedConcurrentHashMap || collection instanceof TrackedEnumMap;
+    }
+
+    /**
+     * Returns whether a hash table is known to have held a key whose hash code may change. Concurrent and untracked
+     * tables do not record that.
+     */
+    @Internal
+    public static boolean hasHeldUnstableKey(Object table) {
+        if (table instanceof TrackedLinkedHashMap<?, ?> map) {
+            return map.chain.hasUnstableKeys();
+        } else if (table instanceof TrackedLinkedHashSet<?> set) {
+            return set.chain.hasUnstableKeys();
+        }
+        return (table instanceof TrackedHashMap || table instanceof TrackedHashSet) && !isLogged(table);
     }
 
     /** Returns the stored key that matched, or null if none has. */
