@@ -5,6 +5,7 @@ import dev.reknit.Ephemeral;
 import dev.reknit.runtime.encoding.Saveable;
 import dev.reknit.runtime.encoding.StateCodec;
 import dev.reknit.runtime.encoding.StateTypes;
+import dev.reknit.runtime.encoding.types.ArraySerializer;
 import dev.reknit.runtime.encoding.types.Instances;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
@@ -61,8 +62,14 @@ public record Fingerprint(long value, int classes, int fields) {
      * without visible parts is hashed by its encoding.
      */
     public static long ofDecoded(@Nullable Object[] arguments, Values values) {
-        return new Walk(each -> hashText(new String(values.encode(each), StandardCharsets.ISO_8859_1)))
+        return new Walk(each ->
+                        hashText(new String(values.encode(each, Fingerprint::normalize), StandardCharsets.ISO_8859_1)))
                 .hash(arguments, 0);
+    }
+
+    /** Makes an array equal to the one that is decoded from the start record of an earlier release. */
+    private static Object normalize(Object part) {
+        return part instanceof Object[] array ? ArraySerializer.withFormerType(array) : part;
     }
 
     /**

@@ -123,8 +123,10 @@ final class FixedParts {
         StoredClass type = stored.typeOf(slot);
         ByteInput in = stored.input(slot);
         in.at = stored.slots().starts[slot];
+        String name = type.descriptor.name();
         return elements.stream()
-                .filter(each -> Serializers.of(each).descriptor().name().equals(type.descriptor.name()))
+                .filter(each -> Serializers.of(each).descriptor().name().equals(name)
+                        || Serializers.of(each).formerDescriptor().name().equals(name))
                 .filter(each -> FinalFields.differing(each, type, in, loader).isEmpty())
                 .toList();
     }

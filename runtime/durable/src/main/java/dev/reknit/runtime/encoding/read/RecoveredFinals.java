@@ -435,7 +435,9 @@ final class RecoveredFinals {
                 && savedWith.fillsLater()
                 && !Form.isEager(saved)
                 && FinalFields.fits(current, saved, savedWith instanceof SaveableSerializer ? savedWith : null)
-                && current.descriptor().name().equals(savedWith.descriptor().name())
+                && current.formerDescriptor()
+                        .name()
+                        .equals(savedWith.formerDescriptor().name())
                 && FinalFields.isSameKind(loader, slot, existing, current);
     }
 

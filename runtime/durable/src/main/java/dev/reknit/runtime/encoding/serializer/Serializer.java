@@ -66,6 +66,11 @@ public abstract class Serializer {
         return descriptor;
     }
 
+    /** Returns the descriptor under which earlier releases store the same bytes; usually the current one. */
+    public Descriptor formerDescriptor() {
+        return descriptor();
+    }
+
     /** Returns the serializer for an object: this one, unless the object retains fields that its class has lost. */
     public Serializer of(Object object) {
         return UnknownFields.serializer(this, object);

@@ -10,6 +10,7 @@ import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
 import java.lang.reflect.Array;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -37,9 +38,28 @@ public final class ArraySerializer extends Serializer {
     }
 
     private static String nameInStore(Class<?> type) {
-        return type.isInterface() || type == Object.class
+        return type.isInterface() || type == Object.class || type == Enum.class
                 ? type.getName()
                 : Serializers.of(type).descriptor().name();
+    }
+
+    /** Returns the class under whose name earlier releases store an array: {@code Object[]} for {@code Enum[]}. */
+    private static Class<?> formerType(Class<?> type) {
+        if (type == Enum[].class) {
+            return Object[].class;
+        }
+        return type.isArray() ? formerType(type.getComponentType()).arrayType() : type;
+    }
+
+    @Override
+    public Descriptor formerDescriptor() {
+        return Serializers.of(formerType(type())).descriptor();
+    }
+
+    /** Returns an array, or a shallow copy of it, that is encoded with the {@link #formerDescriptor}. */
+    public static Object[] withFormerType(Object[] array) {
+        Class<? extends Object[]> former = formerType(array.getClass()).asSubclass(Object[].class);
+        return former == array.getClass() ? array : Arrays.copyOf(array, array.length, former);
     }
 
     private static Contents contents(Class<?> component) {
