@@ -196,6 +196,10 @@ public final class StateTypes {
         if (type.isInterface() || type.isAnnotation()) {
             return;
         }
+        if (type.getSuperclass() != null && type.getSuperclass().isEnum()) {
+            add(type.getSuperclass()); // The body of a constant must not take the stored name of its enum.
+            return;
+        }
         Serializer serializer = Serializers.of(type);
         if (!(serializer instanceof RefusedSerializer) && !serializer.shapes().isEmpty()) {
             Shape shape = serializer.shapes().get(serializer.shapes().size() - 1);
