@@ -203,7 +203,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
         // only the result, since another thread may take the head, and a rollback would undo what it does to it.
         E tracked = mark == 0 ? null : peek();
         E polled = removeHead();
-        return polled == tracked ? polled : elements.<@Nullable E>trackReturned(polled);
+        return polled == null || polled == tracked ? polled : elements.trackReturned(polled);
     }
 
     private @Nullable E removeHead() {
