@@ -259,6 +259,11 @@ public final class LoggedObject {
         }
     }
 
+    /** Returns whether any record of this object is marked as void. */
+    public synchronized boolean hasAborted() {
+        return aborted != null && !aborted.isEmpty();
+    }
+
     /** Returns whether a record is void. */
     public synchronized boolean isAborted(long position) {
         return aborted != null && aborted.containsKey(position);
