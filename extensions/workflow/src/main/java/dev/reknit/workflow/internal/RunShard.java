@@ -118,8 +118,8 @@ final class RunShard implements StoreChoice {
         work.run();
     }
 
-    /** Reads committed state. */
-    @Checkpointed
+    /** Reads committed state. Without {@code readOnly}, storing the work's result could count as a change. */
+    @Checkpointed(readOnly = true)
     void read(Runnable work) {
         work.run();
     }
