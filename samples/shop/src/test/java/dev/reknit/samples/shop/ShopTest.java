@@ -10,6 +10,9 @@ import dev.reknit.spring.test.AutoConfigureReknit;
 import dev.reknit.testkit.Chaos;
 import dev.reknit.testkit.RecordedEvents;
 import dev.reknit.testkit.VirtualTime;
+import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.WorkflowRun;
+import dev.reknit.workflow.Workflows;
 import dev.reknit.workflow.testing.WorkflowCrashes;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import java.nio.file.Path;
@@ -158,7 +161,11 @@ class ShopTest {
 
     @Test
     void operatorAsksForACheckpoint_itIsWritten() {
-        post("/orders/tea", "");
+        post("/orders/tea?id=saved", "");
+        // The parcel's run writes to the store in the background until it waits for the payment.
+        awaitParcel("saved", "awaiting payment");
+        WorkflowRun parcel = Workflows.find("Parcels.ship", "saved").orElseThrow();
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(parcel::state, RunState.WAITING::equals);
 
         assertThat(post("/actuator/reknit/stores/default", "{\"action\":\"checkpoint\"}"))
                 .matches("\\{\"objects\":[1-9]\\d*}");
