@@ -13,12 +13,13 @@ import java.util.regex.Pattern;
  * The entries of {@code api/differences.txt} for one release. That file describes its format.
  *
  * @param failing the test methods or cases that must fail
+ * @param racing the test methods or cases that may fail, because of a race in the test itself
  * @param uncompilable the classes or packages that must not compile
  * @param slow the classes or packages that only {@code -Pslow} runs
  */
-record AcceptedDifferences(List<Entry> failing, List<Entry> uncompilable, List<Entry> slow) {
+record AcceptedDifferences(List<Entry> failing, List<Entry> racing, List<Entry> uncompilable, List<Entry> slow) {
     private static final Pattern GROUP =
-            Pattern.compile("(corrected|wording|break|break to protect data|kept|internal|slow): \\S.*");
+            Pattern.compile("(corrected|wording|break|break to protect data|kept|internal|race|slow): \\S.*");
     private static final Pattern ENTRY = Pattern.compile(" +((?:[0-9a-f]{7,} )+)(\\S+)(?: \\| (\\S.*))?");
 
     /**
@@ -48,7 +49,8 @@ record AcceptedDifferences(List<Entry> failing, List<Entry> uncompilable, List<E
     static AcceptedDifferences read(Path api, String release) throws IOException {
         Path file = api.resolve("differences.txt");
         boolean isLast = Files.readString(api.resolve("releases.txt")).strip().endsWith(release);
-        AcceptedDifferences accepted = new AcceptedDifferences(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        AcceptedDifferences accepted =
+                new AcceptedDifferences(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         String kind = "";
         for (String line : Files.readAllLines(file)) {
             Matcher group = GROUP.matcher(line);
@@ -73,6 +75,8 @@ record AcceptedDifferences(List<Entry> failing, List<Entry> uncompilable, List<E
     private void add(String kind, Entry entry) {
         if (kind.equals("slow")) {
             slow.add(entry);
+        } else if (kind.equals("race")) {
+            racing.add(entry);
         } else if (kind.equals("internal") && !entry.subject().contains("#")) {
             uncompilable.add(entry);
         } else {
@@ -80,11 +84,13 @@ record AcceptedDifferences(List<Entry> failing, List<Entry> uncompilable, List<E
         }
     }
 
-    /** Returns a message for each failure without an entry, and for each entry of these classes without its failure. */
+    /** Returns a message for each failure without an entry, and for each required failure that these classes lack. */
     List<String> violations(List<ExecutedCase> cases, List<String> classes) {
         List<String> violations = new ArrayList<>();
         for (ExecutedCase each : cases) {
-            if (each.failure().isPresent() && failing.stream().noneMatch(entry -> entry.accepts(each))) {
+            if (each.failure().isPresent()
+                    && failing.stream().noneMatch(entry -> entry.accepts(each))
+                    && racing.stream().noneMatch(entry -> entry.accepts(each))) {
                 violations.add(each.name() + " fails: " + each.failure().get());
             }
         }

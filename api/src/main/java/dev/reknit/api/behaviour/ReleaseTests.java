@@ -92,7 +92,8 @@ public final class ReleaseTests {
     }
 
     private void requireKnownEntries(List<JavaSource> sources) throws IOException {
-        List<String> unknown = Stream.of(accepted.failing(), accepted.uncompilable(), accepted.slow())
+        List<String> unknown = Stream.of(
+                        accepted.failing(), accepted.racing(), accepted.uncompilable(), accepted.slow())
                 .flatMap(List::stream)
                 .filter(entry -> sources.stream().map(JavaSource::type).noneMatch(entry::concerns))
                 .map(Entry::subject)

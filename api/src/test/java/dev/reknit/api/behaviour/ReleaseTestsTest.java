@@ -135,6 +135,14 @@ class ReleaseTestsTest {
         assertThat(judge("<failure>expected 3 but\n  was 4</failure>")).isEmpty();
     }
 
+    @Test
+    void listedRace_mayPassOrFail_butOnlyAsListed() throws IOException {
+        accept("race: the test does not wait\n  1234567 p.ApiTest#adds | was 4");
+        assertThat(judge("")).isEmpty();
+        assertThat(judge("<failure>was 4</failure>")).isEmpty();
+        assertThat(judge("<failure>was 5</failure>")).containsExactly("p.ApiTest#adds[2] fails: was 5");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
