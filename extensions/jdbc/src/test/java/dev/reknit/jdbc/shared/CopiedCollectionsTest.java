@@ -17,6 +17,8 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The other changes of a foreign commit for which a collection is copied. */
 @Tag("integration")
@@ -53,11 +55,12 @@ class CopiedCollectionsTest {
         assertThat(limits).as("a reload would replace the array").containsExactly(2);
     }
 
-    @Test
-    void rehashedKey_isFound_amongKeysOfAnotherClass() {
+    @ParameterizedTest
+    @ValueSource(strings = {"mutable", "strings"})
+    void rehashedKey_isFound_amongKeysOfAnotherClass(String others) {
         Class<?> type = WovenClasses.load("MixedKeys");
-        Object here = one.call(() -> Checkpoints.get(type, "ann"));
-        Runnable there = (Runnable) other.call(() -> Checkpoints.get(type, "ann"));
+        Object here = one.call(() -> Checkpoints.get(type, others));
+        Runnable there = (Runnable) other.call(() -> Checkpoints.get(type, others));
         ((Runnable) here).run();
         Checkpoints.checkpoint(here);
 

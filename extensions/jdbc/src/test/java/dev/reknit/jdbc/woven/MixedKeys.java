@@ -10,13 +10,13 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Has a set of mutable keys, of which the last has another class than the rest. */
+/** Has a set that ends with a mutable key. The others are of another mutable class, or strings if its key says so. */
 @Checkpointed
 public class MixedKeys implements Runnable, BooleanSupplier, Supplier<List<Integer>> {
     @Key
     private final String key;
 
-    private final Set<Code> codes = new LinkedHashSet<>();
+    private final Set<Object> codes = new LinkedHashSet<>();
     private Code last = new LastCode();
     private List<Integer> history = new ArrayList<>();
 
@@ -47,7 +47,7 @@ public class MixedKeys implements Runnable, BooleanSupplier, Supplier<List<Integ
         while (codes.size() < 300) {
             Code code = new Code();
             code.value = codes.size();
-            codes.add(code);
+            codes.add(key.equals("strings") ? "label " + code.value : code);
         }
         codes.remove(last);
         history.add(last.value++);
