@@ -142,11 +142,7 @@ public final class ReplicatedHome implements ObjectHome {
     /** An object under a former name exists too: its calls fail with the advice to keep that name. */
     @Override
     public boolean exists(DurableClass type, Identity identity) {
-        boolean exists = store.exists(identity.member());
-        for (int i = 0; !exists && i < type.formerNames().size(); i++) {
-            exists = store.exists(new Member(type.formerNames().get(i), identity.key()));
-        }
-        return exists;
+        return type.identities(identity.key()).stream().anyMatch(each -> store.exists(each.member()));
     }
 
     @Override
