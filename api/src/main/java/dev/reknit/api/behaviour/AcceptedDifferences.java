@@ -48,7 +48,10 @@ record AcceptedDifferences(List<Entry> failing, List<Entry> racing, List<Entry> 
     /** Reads the entries in the folder {@code api}. A break of the last release is rejected, unless it protects data. */
     static AcceptedDifferences read(Path api, String release) throws IOException {
         Path file = api.resolve("differences.txt");
-        boolean isLast = Files.readString(api.resolve("releases.txt")).strip().endsWith(release);
+        boolean isLast = Files.readString(api.resolve("releases.txt"))
+                .strip()
+                .replaceFirst("(?s).*\n", "")
+                .contains(release);
         AcceptedDifferences accepted =
                 new AcceptedDifferences(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         String kind = "";

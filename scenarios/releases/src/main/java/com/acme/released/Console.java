@@ -122,6 +122,17 @@ public final class Console {
             case "batch-result" -> String.valueOf(Batches.find().await(Duration.ofMinutes(5)));
             case "file-activity" -> Batches.activityOf(with[0]);
             case "approve" -> Workflows.send("file", with[0], "action", "approve");
+            case "remote" -> new Remote().run();
+            case "shelve" -> done(() -> Checkpoints.get(Shelf.class, with[0]).add(with[1]));
+            case "shelf" -> Checkpoints.get(Shelf.class, with[0]).describe();
+            case "serve-deliveries" -> done(() -> Workflows.serve(Deliveries.class));
+            case "tour" -> done(() -> Deliveries.start(with[0]));
+            case "depart" -> Workflows.send("tour", with[0], "depart", "delivered");
+            case "retry-tour" -> done(() -> Deliveries.find("tour", with[0]).retry());
+            case "sign" -> Workflows.send("stop", with[0], "signature", "signed");
+            case "tour-result" ->
+                String.valueOf(Deliveries.find("tour", with[0]).await(Duration.ofMinutes(5)));
+            case "delivery-state" -> Deliveries.state(with[0], with[1]);
             case "reknit" -> commandLine(with);
             default -> throw new IllegalArgumentException("Unknown command: " + command);
         };

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import com.acme.released.Console;
 import dev.reknit.Journaled;
 import dev.reknit.samples.postgres.PostgresServer;
+import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.FileSystem;
@@ -16,13 +17,42 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import javax.tools.ToolProvider;
 
-/** Writes the fixtures of the release that is on the class path. The README of this module says how to run it. */
+/** Writes the fixtures of the release that is on the class path. {@code .ci/release} runs it. */
 public final class Freeze {
+    private interface Kind {
+        void write(Freeze freeze) throws Exception;
+    }
+
+    private static final Map<String, Kind> KINDS = Map.ofEntries(
+            Map.entry("store", Freeze::store),
+            Map.entry("backups", Freeze::backups),
+            Map.entry("site", Freeze::site),
+            Map.entry("quorum", freeze -> freeze.quorum(Setup.FOLDER_MEMBERS, "quorum")),
+            Map.entry("cluster", Freeze::cluster),
+            Map.entry("database", Freeze::database),
+            Map.entry("packs", Freeze::packs),
+            Map.entry("runs", Freeze::runs),
+            Map.entry("shared", Freeze::shared),
+            Map.entry("directory", Freeze::directory),
+            Map.entry("messages", Freeze::messages),
+            Map.entry("shared-messages", freeze -> freeze.inSharedStore(freeze::messages)),
+            Map.entry("catalogs", Freeze::catalogs),
+            Map.entry("histories", Freeze::histories),
+            Map.entry("batches", Freeze::batches),
+            Map.entry("shared-batches", freeze -> freeze.inSharedStore(freeze::batches)),
+            Map.entry("shelves", Freeze::shelves),
+            Map.entry("shared-shelves", freeze -> freeze.inSharedStore(freeze::shelves)));
+
+    private static final Pattern ANNOTATION_PACKAGES = Pattern.compile("dev/reknit/(preset/)?\\w+\\.class");
+
     private final Path folder = Files.createTempDirectory("reknit-fixture");
     private final Path target;
 
@@ -30,31 +60,22 @@ public final class Freeze {
         this.target = target;
     }
 
-    /** Takes the target folder, then the names of the fixtures. */
+    /**
+     * Takes the release's folder, and then {@code all} for every kind of fixture, or {@code new} for the kinds that no
+     * folder beside it has.
+     */
     public static void main(String[] arguments) throws Exception {
-        freezeClasses(Files.createDirectories(Path.of(arguments[0])));
-        for (String name : List.of(arguments).subList(1, arguments.length)) {
-            Freeze freeze = new Freeze(Path.of(arguments[0]));
-            switch (name) {
-                case "store" -> freeze.store();
-                case "backups" -> freeze.backups();
-                case "site" -> freeze.site();
-                case "quorum" -> freeze.quorum(Setup.FOLDER_MEMBERS, "quorum");
-                case "cluster" -> freeze.cluster();
-                case "database" -> freeze.database();
-                case "packs" -> freeze.packs();
-                case "runs" -> freeze.runs();
-                case "shared" -> freeze.shared();
-                case "directory" -> freeze.directory();
-                case "messages" -> freeze.messages();
-                case "shared-messages" -> freeze.inSharedStore(freeze::messages);
-                case "catalogs" -> freeze.catalogs();
-                case "histories" -> freeze.histories();
-                case "batches" -> freeze.batches();
-                case "shared-batches" -> freeze.inSharedStore(freeze::batches);
-                default -> throw new IllegalArgumentException("Unknown fixture: " + name);
+        Path target = Files.createDirectories(Path.of(arguments[0]).toAbsolutePath());
+        List<Path> existing = arguments[1].equals("all")
+                ? List.of()
+                : tree(target.resolve("..").normalize());
+        freezeClasses(target);
+        for (Map.Entry<String, Kind> kind : KINDS.entrySet()) {
+            if (existing.stream().noneMatch(each -> each.endsWith(kind.getKey() + ".zip"))) {
+                Freeze freeze = new Freeze(target);
+                kind.getValue().write(freeze);
+                freeze.pack(kind.getKey());
             }
-            freeze.pack(name);
         }
     }
 
@@ -65,8 +86,8 @@ public final class Freeze {
             for (Path each : tree(jar.getPath("dev"))) {
                 String name = each.toString().replace('/', '.').replaceFirst("\\.class$", "");
                 // The jar may be that of the command line, which has the runtime, too.
-                boolean isTopLevel = Files.isRegularFile(each) && each.getNameCount() == 3;
-                if (isTopLevel && Class.forName(name).isAnnotation()) {
+                if (ANNOTATION_PACKAGES.matcher(each.toString()).matches()
+                        && Class.forName(name).isAnnotation()) {
                     annotations.add(name);
                 }
             }
@@ -291,6 +312,62 @@ public final class Freeze {
                     .until(() -> application.run("batch-status").startsWith("WAITING Status[page=2"));
             application.awaitResult("file-activity slow2", "RECEIVING");
         }
+    }
+
+    /** Leaves shelves whose articles lack a field or have had it initialized, and a failed and a retried tour. */
+    private void shelves(String... settings) throws IOException {
+        Path earlier = compileEarlierArticle();
+        try (Application application =
+                new Application(earlier + File.pathSeparator + Release.THIS_BUILD, folder, settings)) {
+            application.run("shelve unopened z", "shelve saved z", "shelve logged z", "checkpoint");
+            application.stop();
+        }
+        delete(earlier);
+        Files.createFile(folder.resolve("outage"));
+        try (Application application = start(settings)) {
+            application.run("shelve saved mmm", "checkpoint", "shelve logged mmm");
+            writeTours(application);
+        }
+        Files.delete(folder.resolve("outage"));
+    }
+
+    /** Returns a folder with the class {@code Article} as it was before its field {@code origin} was added. */
+    private Path compileEarlierArticle() throws IOException {
+        Path classes = Files.createDirectory(folder.resolve("earlier"));
+        Path source = Files.writeString(classes.resolve("Article.java"), """
+                package com.acme.released;
+
+                final class Article {
+                    private final String title;
+
+                    Article(String title) {
+                        this.title = title;
+                    }
+                }
+                """);
+        if (ToolProvider.getSystemJavaCompiler()
+                        .run(null, null, null, "-proc:none", "-d", classes.toString(), source.toString())
+                != 0) {
+            throw new IOException("Cannot compile " + source);
+        }
+        return classes;
+    }
+
+    private void writeTours(Application application) throws IOException {
+        Path closed = Files.createFile(folder.resolve("closed"));
+        application.run("serve-deliveries");
+        for (String tour : List.of("failed", "retried")) {
+            application.run("tour " + tour);
+            application.awaitResult("delivery-state stop " + tour + "1", "FAILED");
+            application.awaitResult("delivery-state stop " + tour + "2", "FAILED");
+            application.run("depart " + tour);
+            application.awaitResult("delivery-state tour " + tour, "FAILED");
+        }
+        Files.delete(closed);
+        application.run("retry-tour retried");
+        application.awaitResult("delivery-state stop retried1", "DONE");
+        application.awaitResult("delivery-state stop retried2", "WAITING");
+        application.awaitResult("delivery-state tour retried", "WAITING");
     }
 
     private interface Fixture {

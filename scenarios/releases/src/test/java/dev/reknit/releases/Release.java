@@ -50,6 +50,18 @@ record Release(Path folder) {
         return frozen().stream().filter(each -> each.has("batches")).toList();
     }
 
+    /** The releases from 6694f5d6 on. Most kinds of data are only in the folder of the release that added them. */
+    static List<Release> since6694f5d6() throws IOException, URISyntaxException {
+        List<String> commits = Milestone.all().stream().map(Milestone::commit).toList();
+        return frozen().stream()
+                .filter(each -> commits.indexOf(each.toString()) >= commits.indexOf("6694f5d6"))
+                .toList();
+    }
+
+    static List<Release> withShelves() throws IOException, URISyntaxException {
+        return frozen().stream().filter(each -> each.has("shelves")).toList();
+    }
+
     static List<Release> recent() throws IOException, URISyntaxException {
         return Boolean.getBoolean("reknit.slow") ? all() : sinceFormat4();
     }

@@ -6,9 +6,7 @@ import dev.reknit.runtime.internal.ReleaseName;
 import dev.reknit.weaver.Weaver;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,15 +32,5 @@ class OlderRuntimeTest {
         assertThat(build.weave(false))
                 .hasSize(warnings)
                 .allSatisfy(each -> assertThat(each).contains("runtime 0.0.9 (commit 01234567)", "weaver " + weaver));
-    }
-
-    @Test
-    void number_isAboveThatOfEachRelease() throws Exception {
-        List<String> listed = Files.readAllLines(Path.of("../../api/releases.txt")).stream()
-                .filter(each -> !each.isBlank() && !each.startsWith("#"))
-                .toList();
-
-        // 965233e2 is the fourth release.
-        assertThat(ReleaseName.NUMBER).isGreaterThan(3 + listed.size() - listed.indexOf("965233e2"));
     }
 }

@@ -8,15 +8,18 @@ import org.jspecify.annotations.Nullable;
 
 /** The version and the commit in the manifest of one of Reknit's jars. */
 public final class ReleaseName {
-    /** The position of this release among all releases, by which the weaver recognizes an older runtime. */
-    public static final int NUMBER = 7;
+    /**
+     * The number of this milestone, by which the weaver recognizes an older runtime. A build between two releases has
+     * the number of the next one; {@code .ci/release} increases it.
+     */
+    public static final int NUMBER = 8;
 
-    /** The length of the commits in the upgrade guide. */
+    /** The length of the commits in the table of releases. */
     private static final int COMMIT_LENGTH = 8;
 
     private ReleaseName() {}
 
-    /** Returns a text such as {@code 1.0.0 (commit 5b2a88de)}, or {@code (unpacked)} for a class outside a jar. */
+    /** Returns a text such as {@code 0.1.0-M7 (commit 6694f5d6)}, or {@code (unpacked)} for a class outside a jar. */
     public static String of(Class<?> type) throws IOException {
         String version = type.getPackage().getImplementationVersion();
         if (version == null) {

@@ -1,0 +1,80 @@
+package dev.reknit.releases;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Compares {@code api/releases.txt} with every other place that lists or counts the releases. */
+class MilestonesTest {
+    private final List<Milestone> milestones = Milestone.all();
+
+    MilestonesTest() throws IOException {}
+
+    @Test
+    void numbers_countFromOneWithoutAGap() {
+        assertThat(milestones)
+                .map(Milestone::number)
+                .isEqualTo(IntStream.rangeClosed(1, milestones.size()).boxed().toList());
+    }
+
+    @Test
+    void fixtures_existForExactlyTheseReleases() throws Exception {
+        List<String> frozen = new ArrayList<>();
+        // The first release predates the application of this module.
+        if (Files.exists(Milestone.CHECKOUT.resolve("scenarios/programs/src/test/resources/released/woven.jar"))) {
+            frozen.add(milestones.get(0).commit());
+        }
+        // The copy in the build folder would still have a deleted fixture.
+        Freeze.tree(Milestone.CHECKOUT.resolve("scenarios/releases/src/test/resources/releases")).stream()
+                .filter(each -> each.endsWith("woven.jar"))
+                .forEach(
+                        each -> frozen.add(each.getName(each.getNameCount() - 2).toString()));
+
+        assertThat(frozen)
+                .as("the folders with a woven.jar in scenarios/releases")
+                .containsExactlyInAnyOrderElementsOf(
+                        milestones.stream().map(Milestone::commit).toList());
+    }
+
+    @Test
+    void tableOfTheManual_listsExactlyTheseReleases() throws IOException {
+        String section = read("docs/compatibility.md").replaceFirst("(?s).*\n## Releases\n(.*?)(\n## .*|$)", "$1");
+        List<String> rowsWithoutDates = section.lines()
+                .filter(each -> each.startsWith("|"))
+                .skip(2)
+                .map(each -> each.replaceFirst(" \\d{4}-\\d\\d-\\d\\d \\|", ""))
+                .toList();
+
+        assertThat(rowsWithoutDates)
+                .as("the table under \"Releases\" in docs/compatibility.md")
+                .containsExactlyElementsOf(milestones.stream()
+                        .map(each -> "| " + each.version() + " | " + each.commit() + " | " + each.storeFormat() + " |")
+                        .toList());
+    }
+
+    /** Reads the source, because {@code .ci/release} runs this test with the jars of the release that it has added. */
+    @Test
+    void releaseName_hasTheNumberOfTheNextRelease() throws IOException {
+        String source = read("runtime/policies/src/main/java/dev/reknit/runtime/internal/ReleaseName.java");
+
+        assertThat(Pattern.compile("int NUMBER = (\\d+);").matcher(source).results())
+                .map(each -> Integer.parseInt(each.group(1)))
+                .as("ReleaseName.NUMBER")
+                .containsExactly(milestones.size() + 1);
+    }
+
+    @Test
+    void defaultVersion_staysTheOneThatExistingBuildsName() throws IOException {
+        assertThat(read("pom.xml").lines().map(String::strip)).contains("<revision>0.1.0-SNAPSHOT</revision>");
+    }
+
+    private static String read(String path) throws IOException {
+        return Files.readString(Milestone.CHECKOUT.resolve(path));
+    }
+}
