@@ -14,11 +14,12 @@
  *       {@code SuperCalls}, {@code Guards}, {@code Generated}, {@code Woven}.
  *   <li>Reading annotations: {@code Declared}, {@code MetaAnnotations}, {@code WrittenAttributes}, {@code Supertypes},
  *       {@code Guarded}, {@code GuardedMethod}, {@code GuardedField}, {@code PooledMethod}, {@code FallbackMethods},
- *       {@code Invoker}, {@code Violation}, {@code ConfiguredFailures}, {@code IdlePolicies}.
+ *       {@code Invoker}, {@code Violation}, {@code ConfiguredFailures}, {@code IdlePolicies},
+ *       {@code ResilientPolicies}.
  *   <li>Plans: {@code Plan}, {@code PlanBuilder}, {@code PlanContext}, {@code PlanListener}, {@code Policy},
  *       {@code PolicyFactory}, {@code PolicyFactories}, {@code Position}, {@code Way}, {@code WayCache},
  *       {@code FastPaths}, {@code SetupFailures}, {@code States}, {@code PerClass}, {@code Leasing},
- *       {@code LazyConfiguration}.
+ *       {@code LazyConfiguration}, {@code ConfigurablePolicies}.
  *   <li>Running a call: {@code Admission}, {@code CountedAdmission}, {@code MarkedAdmission}, {@code Run},
  *       {@code Attempt}, {@code Layer}, {@code LayerChain}, {@code CallDriver}, {@code StageDriver},
  *       {@code CallMemory}, {@code Pause}, {@code StandInScope}, {@code OpenResults}, {@code Suppressed}.
@@ -29,9 +30,9 @@
  *       {@code LaterWork}, {@code Coroutines}, {@code SuspendFunction}, {@code SuspendedCall}.
  *   <li>Attempts on other threads: {@code DetachedAttempt}, {@code DetachedThreads}, {@code StrayAttempt},
  *       {@code CapturedContext}, {@code Carried}.
- *   <li>Events, traces and management: {@code BrokenListeners}, {@code ListenerFrame}, {@code EventCounts},
- *       {@code CallNumbers}, {@code CallTrace}, {@code Tracing}, {@code Observer}, {@code Observers}, {@code Managed},
- *       {@code MethodStatus}, {@code Description}.
+ *   <li>Events, traces and management: {@code EventDelivery}, {@code BrokenListeners}, {@code ListenerFrame},
+ *       {@code EventCounts}, {@code CallNumbers}, {@code CallTrace}, {@code Tracing}, {@code Observer},
+ *       {@code Observers}, {@code Managed}, {@code MethodStatus}, {@code Description}.
  *   <li>Services and modules: {@code Parts}, {@code InstanceSource}, {@code FaultInjection}, {@code RateLimitStore},
  *       {@code RateLimitStores}, {@code WorkflowPolicies}, {@code OpenPackages}, {@code PackageOpener},
  *       {@code PoliciesOpener}, {@code ContainerMade}, {@code GeneratedClasses}.
