@@ -25,7 +25,8 @@ ITEM = re.compile(r"(-|\d+\.) ")
 
 # Search ranks guides first, and history and internals last. The first match applies.
 SEARCH_WEIGHTS = [
-    (re.compile(r"CHANGELOG|CONTRIBUTING|older-upgrades|architecture|format|robustness|undeclared|docs/README"), 0.3),
+    (re.compile(r"CHANGELOG|older-upgrades|format|undeclared|docs/README"), 0.3),
+    (re.compile(r"CONTRIBUTING|architecture|modules-and-tests|releasing|robustness"), 0.3),
     (re.compile(r"events|performance|samples/|scenarios/|resilience4j|spring-retry|microprofile"), 0.6),
     (re.compile(r"docs/(policies/)?[^/]+$"), 1.1),
 ]
