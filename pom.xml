@@ -40,7 +40,7 @@
     </modules>
 
     <properties>
-        <!-- The version of all artifacts. A release build sets it: -Drevision=1.0.0. -->
+        <!-- The version of all artifacts. A release build sets it: -Drevision=0.1.0-M7. -->
         <revision>0.1.0-SNAPSHOT</revision>
         <!-- True in the modules of tests, samples and benchmarks. -->
         <unpublished>false</unpublished>
@@ -56,7 +56,8 @@
         <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
         <!-- .ci/coverage passes its agent in this property. -->
         <argLine></argLine>
-        <!-- The test tiers of CONTRIBUTING.md. An execution runs by default if it is in verify.phase, with -Pfull if
+        <!-- The test tiers of docs/modules-and-tests.md.
+             An execution runs by default if it is in verify.phase, with -Pfull if
              it is in full.phase, and with -Pslow if it is in slow.phase. A module with cases tagged "smoke" sets
              smoke.phase to verify.phase. A module with only integration tests sets unit.phase to none, and
              integration.groups to "!smoke". -->
@@ -766,7 +767,7 @@
                 </pluginManagement>
             </build>
         </profile>
-        <!-- Deploys jars, sources and javadoc to the folder release.repository; see CONTRIBUTING.md. -->
+        <!-- Deploys jars, sources and javadoc to the folder release.repository; see docs/installation.md. -->
         <profile>
             <id>release</id>
             <properties>
