@@ -34,6 +34,7 @@ public final class Validity {
                     Key.NON_FALLBACK,
                     PolicyOptions.TRIALS_BY_RATIO,
                     PolicyOptions.IGNORE_SKIPPED,
+                    PolicyOptions.DISCARD_LATE_RESULT,
                     PolicyOptions.COUNT_REJECTIONS,
                     PolicyOptions.CAP_JITTER -> Values.flag(setting);
             case Key.ORDER -> Orders.parse(setting, policies);

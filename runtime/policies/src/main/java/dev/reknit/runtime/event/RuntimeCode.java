@@ -60,6 +60,12 @@ public enum RuntimeCode implements Condition {
             "at failure",
             "to retry it, add its class to retryOn, or set Classify.causes if a cause is listed"),
     RESULT_CLOSE_FAILED("plan", WARN, "discarded result could not be closed", "at resultType failure", ""),
+    LATE_RESULT_KEPT(
+            "timeout",
+            WARN,
+            "result returned after the timeout is kept, because the call has changed state",
+            "at",
+            "if the method stops early when it is interrupted, make it throw, or set Timeout/discardLateResult"),
     LOCK_STORE_OPENED("lock", INFO, "lock store opened", "location", ""),
     LOCK_FOLDER_TEMPORARY(
             "lock", WARN, "no writable home folder, locks are temporary files", "folder", "set reknit.locks.folder"),

@@ -19,6 +19,9 @@ public final class PolicyOptions {
     /** Whether a retry's {@code maxDelay} limits the wait after its jitter, instead of before. */
     public static final String CAP_JITTER = "capJitter";
 
+    /** Whether a checkpointed method that returns after its timeout fails, although its changes stay. */
+    public static final String DISCARD_LATE_RESULT = "discardLateResult";
+
     /** Narrows {@code retryOn} or {@code failOn} to the exceptions that it accepts. */
     public static final String FAILURE_TEST = "failureTest";
 
