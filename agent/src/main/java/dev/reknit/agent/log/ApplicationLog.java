@@ -4,6 +4,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.ErrorStream;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Listener;
+import dev.reknit.runtime.internal.DebugLog;
 import java.lang.ref.WeakReference;
 import java.util.Collection;
 import java.util.HashMap;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * goes to the logs of all loaders that have had events. A log lives as long as a class that used it, and does not
  * retain its class loader.
  */
-public final class ApplicationLog implements Listener {
+public final class ApplicationLog implements Listener, DebugLog {
     private final Map<ClassLoader, WeakReference<LoaderLog>> byLoader = new WeakHashMap<>();
     private final ClassValue<LoaderLog> byOwner = new ClassValue<>() {
         @Override
@@ -44,7 +45,7 @@ public final class ApplicationLog implements Listener {
         }
         listens = true;
         if (mode == LogMode.DEBUG) {
-            Environment.system().add(ErrorStream::print);
+            Environment.system().add(new EveryEvent());
         }
         ClassLoader home = Event.class.getClassLoader();
         if (home == null || !of(home).seesSlf4j()) {
@@ -59,6 +60,24 @@ public final class ApplicationLog implements Listener {
     @Override
     public void on(Event event) {
         of(event).forEach(log -> log.on(event));
+    }
+
+    @Override
+    public boolean isDebugEnabled(Class<?> owner, String topic) {
+        return byOwner.get(owner).isDebugEnabled(topic);
+    }
+
+    /** Writes every event to stderr, for {@code log=debug}. */
+    private static final class EveryEvent implements Listener, DebugLog {
+        @Override
+        public void on(Event event) {
+            ErrorStream.print(event);
+        }
+
+        @Override
+        public boolean isDebugEnabled(Class<?> owner, String topic) {
+            return true;
+        }
     }
 
     /** Returns whether an event goes to SLF4J. Does not initialize SLF4J. */

@@ -40,6 +40,16 @@ final class LoaderLog implements Sink {
     }
 
     @Override
+    public boolean isDebugEnabled(String topic) {
+        try {
+            return sink().isDebugEnabled(topic);
+        } catch (LinkageError | RuntimeException unusable) {
+            // A log that cannot start must not fail the call. The next event reports that failure.
+            return false;
+        }
+    }
+
+    @Override
     public void on(Event event) {
         try {
             sink().on(event);

@@ -7,4 +7,9 @@ import dev.reknit.runtime.event.Listener;
 public interface Sink extends Listener {
     /** Returns whether an event would be written now. */
     boolean takes(Event event);
+
+    /** Returns whether DEBUG is enabled for a topic. */
+    default boolean isDebugEnabled(String topic) {
+        return false;
+    }
 }

@@ -19,6 +19,11 @@ public final class Slf4jSink implements Sink {
     }
 
     @Override
+    public boolean isDebugEnabled(String topic) {
+        return lines.isDebugEnabled(topic);
+    }
+
+    @Override
     public void on(Event event) {
         lines.on(event);
     }

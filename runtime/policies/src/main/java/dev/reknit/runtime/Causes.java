@@ -11,6 +11,7 @@ import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -58,6 +59,18 @@ final class Causes {
                         .failures().stream()
                                 .map(AllInstancesFailedException.InstanceFailure::failure)
                                 .toList()
+                : List.of();
+    }
+
+    /**
+     * Returns the failures whose retries a {@linkplain LateRejections late rejection} has ended, and none for any other
+     * exception. The rejection shows as much about the call as these failures would have.
+     */
+    static List<Throwable> retriedBefore(Throwable failure) {
+        return failure instanceof FaultToleranceException && LateRejections.contains(failure)
+                ? Arrays.stream(failure.getSuppressed())
+                        .filter(each -> !FailureMatcher.hasCause(each, FailureMatcher::isRejection))
+                        .toList()
                 : List.of();
     }
 

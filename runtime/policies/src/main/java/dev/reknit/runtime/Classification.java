@@ -273,7 +273,7 @@ public final class Classification {
         for (Throwable each = failure; each != null && depth++ < Causes.MAX_DEPTH; each = Causes.next(each)) {
             verdict = verdict != null ? verdict : ofSingle(self, each);
             hint = hint.isZero() && each instanceof RetryAfter hinted ? hinted.retryAfter() : hint;
-            unsent |= Causes.precedesRequest(each);
+            unsent |= Causes.precedesRequest(each) || endsUnsentRetries(self, each);
         }
         verdict = verdict == null ? Verdict.TRANSIENT : verdict;
         verdict = hint.compareTo(verdict.delay()) > 0 ? verdict.after(hint) : verdict;
@@ -289,6 +289,13 @@ public final class Classification {
                     withSuppressed && wasSentEarlier(self, Causes.of(failure)) ? Repeat.IF_IDEMPOTENT : Repeat.ALWAYS);
         }
         return verdict;
+    }
+
+    /** Returns whether an exception is a late rejection that has ended the retries of requests that were not executed. */
+    private boolean endsUnsentRetries(@Nullable Object self, Throwable failure) {
+        List<Throwable> retried = Causes.retriedBefore(failure);
+        return !retried.isEmpty()
+                && retried.stream().allMatch(each -> ofFailure(self, each, true).repeat() == Repeat.ALWAYS);
     }
 
     /** Returns whether an earlier request may have been sent, judging by the suppressed exceptions in a cause chain. */
@@ -437,6 +444,9 @@ public final class Classification {
             }
             Causes.members(chain.get(chain.size() - 1))
                     .forEach(each -> found.addAll(unconfirmedConnections(self, each)));
+            for (Throwable cause : chain) {
+                Causes.retriedBefore(cause).forEach(each -> found.addAll(unconfirmedConnections(self, each)));
+            }
         }
         return found;
     }
@@ -456,7 +466,8 @@ public final class Classification {
             for (Throwable each : Causes.of(failure)) {
                 if ((HttpMessages.hidesRedirects(each) && HttpMessages.status(each) > 0)
                         || (each instanceof ResultRejectedException rejected && mayHideRedirect(rejected.result()))
-                        || Causes.members(each).stream().anyMatch(this::mayHideRedirect)) {
+                        || Causes.members(each).stream().anyMatch(this::mayHideRedirect)
+                        || Causes.retriedBefore(each).stream().anyMatch(this::mayHideRedirect)) {
                     return true;
                 }
             }
@@ -546,7 +557,8 @@ public final class Classification {
      */
     @Internal
     public void logUnlisted(FailureMatcher lists, Throwable failure, Run run) {
-        List<Listener> log = run.environment().events().debugLog("retry");
+        List<Listener> log =
+                run.environment().events().debugLogs(run.method().site().owner(), "retry");
         if (!log.isEmpty() && !excludes(lists, failure)) {
             Event event = RuntimeCode.FAILURE_NOT_RETRIED.with(run.method().site(), Redaction.describe(failure));
             run.environment().events().deliver(log, event, null, run);

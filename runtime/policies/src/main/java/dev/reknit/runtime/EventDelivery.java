@@ -8,6 +8,7 @@ import dev.reknit.runtime.event.Occurrence;
 import dev.reknit.runtime.event.OccurrenceListener;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Slf4jListener;
+import dev.reknit.runtime.internal.DebugLog;
 import dev.reknit.runtime.internal.StackReserve;
 import java.util.ArrayList;
 import java.util.List;
@@ -149,15 +150,20 @@ final class EventDelivery {
         }
     }
 
-    /** Returns the listener of the application log if that has DEBUG enabled for a topic, and otherwise none. */
-    List<Listener> debugLog(String topic) {
+    /** Returns the listeners that write a log with DEBUG enabled for a topic of a class. */
+    List<Listener> debugLogs(Class<?> owner, String topic) {
         List<Listener> all = listeners();
+        List<Listener> enabled = List.of();
         for (int i = 0; i < all.size(); i++) {
-            if (all.get(i) instanceof Slf4jListener log && log.isDebugEnabled(topic)) {
-                return List.of(log);
+            Listener each = all.get(i);
+            if (each instanceof Slf4jListener own
+                    ? own.isDebugEnabled(topic)
+                    : each instanceof DebugLog ofAgent && ofAgent.isDebugEnabled(owner, topic)) {
+                enabled = new ArrayList<>(enabled);
+                enabled.add(each);
             }
         }
-        return List.of();
+        return enabled;
     }
 
     /** Notifies the given listeners. */
