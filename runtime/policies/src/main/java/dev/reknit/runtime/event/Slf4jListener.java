@@ -27,9 +27,12 @@ import org.slf4j.helpers.SubstituteLogger;
  * @hidden Internal; not part of the API.
  */
 public final class Slf4jListener implements Listener {
-    /** The codes that are limited for each instance of a pool, so that the log names all that have failed or returned. */
+    /**
+     * The codes that are limited for each instance of a pool, so that the log names all that have failed or returned.
+     * Demotions are not among them: any success ends one, so a flaky instance is demoted again and again.
+     */
     private static final Set<String> INSTANCE_STATES =
-            Set.of("INSTANCE_EJECTED", "INSTANCE_DEMOTED", "INSTANCE_RETURNED", "INSTANCE_DOWN", "INSTANCE_UP");
+            Set.of("INSTANCE_EJECTED", "INSTANCE_RETURNED", "INSTANCE_DOWN", "INSTANCE_UP");
 
     /** The codes that are limited by their field {@code at}, since a notice has no {@link Site}. */
     private static final Set<String> NOTICES_AT_A_SITE =
