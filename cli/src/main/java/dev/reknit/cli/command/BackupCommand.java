@@ -20,6 +20,7 @@ import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.runtime.view.Json;
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.FileSystems;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.regex.PatternSyntaxException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -134,6 +136,9 @@ public final class BackupCommand implements Callable<Integer> {
         if (ofCluster != null) {
             throw new CannotException("Cannot back up " + source + ": " + ofCluster);
         }
+        if (path != null) {
+            warnOfExclusionsThroughLink(path);
+        }
         Collection<StorePlace> objects = place.objects().values();
         Collection<StorePlace> sources = objects.isEmpty() ? List.of(place) : objects;
         if (existing) {
@@ -162,6 +167,27 @@ public final class BackupCommand implements Callable<Integer> {
             }
         }
         return problems.isEmpty() ? 0 : ExitCode.FOUND;
+    }
+
+    /** Warns of each pattern that begins with the source's path as it was typed, if that path contains a link. */
+    private void warnOfExclusionsThroughLink(Path path) throws IOException {
+        if (path.toAbsolutePath().normalize().equals(path.toRealPath())) {
+            return;
+        }
+        List<String> spellings = Stream.of(path, path.toAbsolutePath())
+                .map(each -> each.normalize().toString().replace(File.separatorChar, '/') + "/")
+                .toList();
+        for (String each : excluded) {
+            String pattern = OperatingSystem.portableGlob(each).replaceFirst("^\\./", "");
+            spellings.stream()
+                    .filter(pattern::startsWith)
+                    .findFirst()
+                    .ifPresent(typed -> spec.commandLine()
+                            .getErr()
+                            .println("reknit: warning: links in --exclude " + each + " are not resolved. To exclude "
+                                    + pattern.substring(typed.length()) + " of the source, write ./"
+                                    + pattern.substring(typed.length())));
+        }
     }
 
     private void backUp(BackupRepository backups, StorePlace place, @Nullable Retention retention) throws IOException {

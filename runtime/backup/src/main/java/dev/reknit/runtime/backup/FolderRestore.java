@@ -153,7 +153,7 @@ final class FolderRestore {
                     damage);
         }
         if (files == 0) {
-            throw new IOException("there is no " + wanted + " in it");
+            throw selection.nothingFound();
         }
         return new BackupProgress(files, bytes, bytes);
     }

@@ -77,9 +77,15 @@ record Selection(Manifest manifest, String wanted, Path target, boolean besideSt
             }
         }
         if (places.isEmpty()) {
-            throw new IOException("there is no " + wanted + " in it");
+            throw nothingFound();
         }
         previewDeletions(target, places, changes);
+    }
+
+    /** Returns the error for a backup that does not contain the wanted path. */
+    IOException nothingFound() {
+        return new IOException("there is no " + wanted + " in it. PATH is relative to "
+                + Origin.path(manifest.backup().source()) + "; reknit files lists the paths");
     }
 
     private boolean differs(Path place, Entry entry, ChunkReader reader) throws IOException {
