@@ -45,6 +45,12 @@ final class WeavingCheck implements SmartInitializingSingleton {
                                 <goal>weave</goal>
                             </goals>
                         </execution>
+                        <execution>
+                            <id>late</id>
+                            <goals>
+                                <goal>weave</goal>
+                            </goals>
+                        </execution>
                     </executions>
                 </plugin>
 
