@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -47,11 +48,17 @@ record AcceptedDifferences(List<Entry> failing, List<Entry> racing, List<Entry> 
 
     /** Reads the entries in the folder {@code api}. A break of the last release is rejected, unless it protects data. */
     static AcceptedDifferences read(Path api, String release) throws IOException {
+        String lastLine = Files.readString(api.resolve("releases.txt")).strip().replaceFirst("(?s).*\n", "");
+        return read(api, commits -> commits.contains(release + " "), lastLine.contains(release));
+    }
+
+    /** Reads the races of all releases. */
+    static List<Entry> races(Path api) throws IOException {
+        return read(api, commits -> true, false).racing();
+    }
+
+    private static AcceptedDifferences read(Path api, Predicate<String> commits, boolean isLast) throws IOException {
         Path file = api.resolve("differences.txt");
-        boolean isLast = Files.readString(api.resolve("releases.txt"))
-                .strip()
-                .replaceFirst("(?s).*\n", "")
-                .contains(release);
         AcceptedDifferences accepted =
                 new AcceptedDifferences(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         String kind = "";
@@ -65,7 +72,7 @@ record AcceptedDifferences(List<Entry> failing, List<Entry> racing, List<Entry> 
             } else if (kind.isEmpty() || !entry.matches() || kind.equals("slow") != (entry.group(3) == null)) {
                 throw new IOException(file + ": expected a kind with its reason, and below it indented lines of the"
                         + " form 'COMMITS TEST | PART OF THE FAILURE', but found: " + line);
-            } else if (entry.group(1).contains(release + " ")) {
+            } else if (commits.test(entry.group(1))) {
                 if (isLast && kind.matches("break|kept")) {
                     throw new IOException(file + " lists a new break. Restore the released behaviour: " + line);
                 }

@@ -6,6 +6,8 @@ import com.sun.source.tree.IdentifierTree;
 import com.sun.source.tree.ImportTree;
 import com.sun.source.tree.LiteralTree;
 import com.sun.source.tree.MemberSelectTree;
+import com.sun.source.tree.MethodTree;
+import com.sun.source.tree.ModifiersTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreeScanner;
@@ -13,9 +15,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import javax.lang.model.element.Modifier;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
@@ -28,6 +34,9 @@ final class JavaSource {
     private final boolean isTest;
     private final Set<String> references = new HashSet<>();
     private final Set<String> strings = new HashSet<>();
+    private final Set<String> superclasses = new HashSet<>();
+    private final Map<String, Set<String>> annotationsByMethod = new HashMap<>();
+    private final Map<String, Set<String>> annotationsByAnnotation = new HashMap<>();
 
     private JavaSource(String path, CompilationUnitTree unit) {
         this.path = path;
@@ -74,6 +83,17 @@ final class JavaSource {
         return path.replaceFirst(".*?/src/\\w+/\\w+/(.*)\\.java", "$1").replace('/', '.');
     }
 
+    /** Returns the simple names of the annotations of a declaration. */
+    static Set<String> annotationsOf(ModifiersTree modifiers) {
+        return modifiers.getAnnotations().stream()
+                .map(each -> simpleName(each.getAnnotationType().toString()))
+                .collect(Collectors.toSet());
+    }
+
+    private static String simpleName(String type) {
+        return type.replaceFirst("<.*", "").replaceFirst(".*\\.", "");
+    }
+
     String path() {
         return path;
     }
@@ -106,6 +126,24 @@ final class JavaSource {
         return strings;
     }
 
+    /** Returns whether a class of this file extends the top-level class of another. */
+    boolean extendsClassOf(JavaSource other) {
+        return superclasses.contains(simpleName(other.type));
+    }
+
+    /** Returns whether the file declares a method of this name with one of these annotations. */
+    boolean declaresMethod(String name, Set<String> annotations) {
+        return !Collections.disjoint(annotationsByMethod.getOrDefault(name, Set.of()), annotations);
+    }
+
+    /** Returns the annotation types of this file that have one of these annotations, by their simple names. */
+    List<String> annotationsComposedOf(Set<String> annotations) {
+        return annotationsByAnnotation.entrySet().stream()
+                .filter(each -> !Collections.disjoint(each.getValue(), annotations))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
     private final class Names extends TreeScanner<Void, Void> {
         final Set<String> packages = new HashSet<>();
         final Set<String> simple = new HashSet<>();
@@ -125,7 +163,21 @@ final class JavaSource {
         @Override
         public Void visitClass(ClassTree tree, Void unused) {
             declared.add(tree.getSimpleName().toString());
+            if (tree.getExtendsClause() != null) {
+                superclasses.add(simpleName(tree.getExtendsClause().toString()));
+            }
+            if (tree.getKind() == Tree.Kind.ANNOTATION_TYPE) {
+                annotationsByAnnotation.put(tree.getSimpleName().toString(), annotationsOf(tree.getModifiers()));
+            }
             return super.visitClass(tree, unused);
+        }
+
+        @Override
+        public Void visitMethod(MethodTree tree, Void unused) {
+            annotationsByMethod
+                    .computeIfAbsent(tree.getName().toString(), name -> new HashSet<>())
+                    .addAll(annotationsOf(tree.getModifiers()));
+            return super.visitMethod(tree, unused);
         }
 
         @Override

@@ -3,6 +3,7 @@ package dev.reknit.api.behaviour;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,26 +25,42 @@ final class ReleaseSources {
     /** The resources that a library loads although no test names them. */
     private static final Pattern IMPLICIT = Pattern.compile("META-INF/.*|[^/]*\\.properties");
 
+    private static final Set<String> JUNIT_TESTS =
+            Set.of("Test", "ParameterizedTest", "RepeatedTest", "TestFactory", "TestTemplate");
+
     private final Path root;
     private final List<String> testFiles = new ArrayList<>();
     private final List<String> pages = new ArrayList<>();
     private final List<JavaSource> sources;
     private final Map<JavaSource, List<JavaSource>> uses = new HashMap<>();
+    private final Set<String> testAnnotations = new HashSet<>(JUNIT_TESTS);
 
     ReleaseSources(Path root) throws IOException {
         this.root = root;
-        try (Stream<Path> files = Files.walk(root)) {
-            files.filter(Files::isRegularFile).sorted().forEach(each -> add(JavaSource.relative(root, each)));
-        }
+        addFilesOf(root);
         sources = JavaSource.parse(
                 root, testFiles.stream().filter(COMPILED.asMatchPredicate()).toList());
         Map<String, List<JavaSource>> byType = sources.stream().collect(Collectors.groupingBy(JavaSource::type));
         for (JavaSource source : sources) {
+            testAnnotations.addAll(source.annotationsComposedOf(JUNIT_TESTS));
             uses.put(
                     source,
                     Stream.concat(source.references().stream(), source.strings().stream())
                             .flatMap(name -> nearest(source, byType.getOrDefault(name, List.of())).stream())
                             .toList());
+        }
+    }
+
+    /** Leaves out the root's build folder, which holds the checkouts of releases. */
+    private void addFilesOf(Path folder) throws IOException {
+        try (Stream<Path> entries = Files.list(folder)) {
+            for (Path each : entries.sorted().toList()) {
+                if (Files.isRegularFile(each)) {
+                    add(JavaSource.relative(root, each));
+                } else if (Files.isDirectory(each, LinkOption.NOFOLLOW_LINKS) && !each.equals(root.resolve("target"))) {
+                    addFilesOf(each);
+                }
+            }
         }
     }
 
@@ -69,6 +86,20 @@ final class ReleaseSources {
 
     List<JavaSource> tests() {
         return sources.stream().filter(JavaSource::isTest).toList();
+    }
+
+    /** Returns whether a test class, or a class nested in it, declares or inherits a test method. */
+    boolean hasTest(String type, String method) {
+        return tests().stream()
+                .filter(each -> each.type().equals(type))
+                .anyMatch(each -> hasTest(each, method, new HashSet<>()));
+    }
+
+    private boolean hasTest(JavaSource source, String method, Set<JavaSource> visited) {
+        return visited.add(source)
+                && (source.declaresMethod(method, testAnnotations)
+                        || uses.getOrDefault(source, List.of()).stream()
+                                .anyMatch(each -> source.extendsClassOf(each) && hasTest(each, method, visited)));
     }
 
     /** Returns the given files and all that they refer to, directly or not. */
@@ -120,12 +151,19 @@ final class ReleaseSources {
     private Set<String> changed(List<String> paths, Path current) throws IOException {
         Set<String> changed = new HashSet<>();
         for (String each : paths) {
-            if (!Files.exists(current.resolve(each))
-                    || !withoutTier(root.resolve(each)).equals(withoutTier(current.resolve(each)))) {
+            if (!Files.exists(current.resolve(each)) || isEdited(each, current)) {
                 changed.add(each);
             }
         }
         return changed;
+    }
+
+    /** A source among the resources is data for a test, so its comments count. */
+    private boolean isEdited(String path, Path current) throws IOException {
+        String before = withoutTier(root.resolve(path));
+        String after = withoutTier(current.resolve(path));
+        return !before.equals(after)
+                && !(COMPILED.matcher(path).matches() && TestCode.isSame(before, after, testAnnotations));
     }
 
     /** A test that has moved to {@code -Pfull} is still the same test. */

@@ -48,6 +48,7 @@ public final class ReleaseTests {
     public static void main(String[] arguments) throws IOException {
         ReleaseTests tests = new ReleaseTests(Path.of(arguments[0]), Path.of(arguments[1]), arguments[2]);
         if (arguments[3].equals("select")) {
+            tests.requireCurrentTestsOfRaces();
             tests.select(arguments[4].equals("all"), arguments[5].equals("slow"), Pattern.compile(arguments[6]));
             return;
         }
@@ -58,6 +59,22 @@ public final class ReleaseTests {
             System.out.println(
                     "Restore the released behaviour. api/differences.txt says which differences it accepts.");
             System.exit(1);
+        }
+    }
+
+    /** A race may excuse a failure only because the current build asserts the same without the race. */
+    void requireCurrentTestsOfRaces() throws IOException {
+        List<Entry> races = AcceptedDifferences.races(current.resolve("api"));
+        if (races.isEmpty()) {
+            return;
+        }
+        ReleaseSources sources = new ReleaseSources(current);
+        for (Entry each : races) {
+            String method = each.subject().replaceAll(".*#|\\[.*", "");
+            if (!sources.hasTest(ExecutedCase.classOf(each.subject()), method)) {
+                throw new IOException("api/differences.txt lists a race in " + each.subject() + ", but this checkout"
+                        + " has no test of that name. Keep the test under that name, without its race.");
+            }
         }
     }
 
