@@ -16,8 +16,8 @@ import java.time.temporal.ChronoUnit;
  * byte[] fetch(String name) throws IOException { ... }
  * }</pre>
  *
- * <p>Names, defaults and meaning follow MicroProfile Fault Tolerance 4.1; {@link #backoff()}, {@link #factor()},
- * {@link #maxDelay()} and {@link #on()} are additions. When no attempt is left, the caller gets the last exception,
+ * <p>Names, defaults and meaning follow MicroProfile Fault Tolerance 4.1; {@link #backoff()} and the attributes after
+ * it are additions. When no attempt is left, the caller gets the last exception,
  * unwrapped; earlier failures are attached to it as {@linkplain Throwable#getSuppressed() suppressed}, at most eight of
  * them.
  *
@@ -149,4 +149,35 @@ public @interface Retry {
      * selects the settings of that name. Methods with the same name share no state. Example: {@code name = "inventory"}.
      */
     String name() default "";
+
+    /**
+     * The exceptions that are answers of the callee, which are neither retried nor counted by a circuit breaker.
+     * Subclasses are included. Example: {@code answers = NoSuchCustomer.class}.
+     */
+    Class<? extends Throwable>[] answers() default {};
+
+    /**
+     * How long the whole call may take, in {@link #callTimeoutUnit()}; 0 for no limit. A retry is not made if its wait
+     * would use up this time, and the method's {@link Timeout} ends a running attempt when the time is up. Without a
+     * {@code Timeout}, a running attempt continues. It replaces the default of {@link #maxDuration()}.
+     */
+    @InUnit("callTimeoutUnit")
+    long callTimeout() default 0;
+
+    /** The unit of {@link #callTimeout()}. */
+    ChronoUnit callTimeoutUnit() default ChronoUnit.MILLIS;
+
+    /**
+     * Whether a call waits for the callee to recover, for up to {@link #callTimeout()}. A failed attempt then counts
+     * against {@link #maxRetries()} only if the callee has answered another call since the previous attempt. A
+     * rejection or a request to retry later never counts, and {@link CircuitBreakerOpenException} is retried even if
+     * {@link #abortOn()} lists it.
+     */
+    boolean awaitRecovery() default false;
+
+    /**
+     * Whether retries pause while fewer than one in twenty succeed. This is judged separately for each exception class
+     * or status, and for each attempt number. One retry a second is still made, and a success ends the pause.
+     */
+    boolean pauseWhenFutile() default false;
 }

@@ -29,7 +29,8 @@ import java.time.temporal.ChronoUnit;
  * HttpResponse<String> send(HttpRequest request) throws IOException, InterruptedException { ... }
  * }</pre>
  *
- * <p>A failed attempt is retried. If nearly all attempts fail, calls are rejected with
+ * <p>A failed attempt is retried, unless such retries have {@linkplain Retry#pauseWhenFutile() almost never succeeded}.
+ * If nearly all attempts fail, calls are rejected with
  * {@link CircuitBreakerOpenException} until a trial succeeds. If attempts keep timing out, those that the server could
  * not answer in time are rejected with {@link BulkheadException}. No call to a healthy server is rejected.
  *
@@ -51,7 +52,8 @@ import java.time.temporal.ChronoUnit;
         delay = 100,
         jitter = 100,
         backoff = Backoff.EXPONENTIAL,
-        abortOn = CircuitBreakerOpenException.class)
+        abortOn = CircuitBreakerOpenException.class,
+        pauseWhenFutile = true)
 @CircuitBreaker(requestVolumeThreshold = 100, failureRatio = 0.95, delay = 100, delayFactor = 1.25)
 @Timeout(5_000)
 @Bulkhead(value = 1_000_000, waitingTaskQueue = 0, gracePeriod = 0, adaptToTimeouts = true)
@@ -64,8 +66,31 @@ public @interface Resilient {
     @InUnit("timeoutUnit")
     long timeout() default 5_000;
 
-    /** The unit of {@link #timeout()}. */
+    /**
+     * How long the whole call may take, in {@link #timeoutUnit()}; 0 for no limit. It covers all attempts and the waits
+     * between them. Example: {@code 5_000} in a request handler, whose thread other requests need.
+     *
+     * @see Retry#callTimeout()
+     */
+    @InUnit("timeoutUnit")
+    long callTimeout() default 0;
+
+    /** The unit of {@link #timeout()} and {@link #callTimeout()}. */
     ChronoUnit timeoutUnit() default ChronoUnit.MILLIS;
+
+    /**
+     * The exceptions that are answers of the server, which are neither retried nor counted by the breaker. Subclasses
+     * are included. Example: {@code answers = NoSuchCustomer.class}.
+     */
+    Class<? extends Throwable>[] answers() default {};
+
+    /**
+     * Whether a call waits for the server to recover instead of failing, for up to {@link #callTimeout()}, which must be
+     * set. Use it in a batch, whose workers would otherwise discard its items during an outage.
+     *
+     * @see Retry#awaitRecovery()
+     */
+    boolean awaitRecovery() default false;
 
     /**
      * Shares the breaker and the concurrency limit among all methods with this name; empty for none. Example:

@@ -5,6 +5,7 @@ import dev.reknit.Classifier;
 import dev.reknit.Classify;
 import dev.reknit.Idempotent;
 import dev.reknit.ResultRejectedException;
+import dev.reknit.Retry;
 import dev.reknit.RetryAfter;
 import dev.reknit.TimeoutException;
 import dev.reknit.Verdict;
@@ -53,6 +54,10 @@ public final class Classification {
     private final Classifier[] classifiers;
     private final @Nullable OutcomePredicate failIf;
     private final @Nullable OutcomePredicate retryIf;
+
+    /** Excludes the {@link Retry#answers}; null if there are none. */
+    private final @Nullable FailureMatcher answers;
+
     private final boolean causes;
     private final boolean closesDiscarded;
     private final boolean inspectsResults;
@@ -73,6 +78,7 @@ public final class Classification {
         classifiers = new Classifier[0];
         failIf = null;
         retryIf = null;
+        answers = null;
         causes = false;
         closesDiscarded = true;
         inspectsResults = false;
@@ -84,7 +90,8 @@ public final class Classification {
         idempotent = null;
     }
 
-    private Classification(Guarded method, Classify classify, @Nullable Idempotent declared) {
+    private Classification(
+            Guarded method, Classify classify, @Nullable Idempotent declared, @Nullable Retry answering) {
         site = method.site();
         if (classify.maxRetryAfter() < 0) {
             throw new IllegalArgumentException(
@@ -94,6 +101,7 @@ public final class Classification {
                 Arrays.stream(classify.value()).map(Classification::create).toArray(Classifier[]::new);
         failIf = OutcomePredicate.of(method, "failIf", classify.failIf());
         retryIf = OutcomePredicate.of(method, "retryIf", classify.retryIf());
+        answers = answering == null ? null : new FailureMatcher(answering.retryOn(), answering.answers());
         causes = classify.causes();
         closesDiscarded = classify.closeDiscarded();
         maxDelay = Duration.ofNanos(Nanos.of(classify.maxRetryAfter(), classify.maxRetryAfterUnit()));
@@ -121,11 +129,20 @@ public final class Classification {
      * @throws IllegalArgumentException if a classifier cannot be created, or a predicate does not exist
      */
     public static Classification of(Guarded method, @Nullable Classify classify, @Nullable Idempotent idempotent) {
-        if (classify == null && idempotent == null) {
+        return of(method, classify, idempotent, null);
+    }
+
+    /** Resolves the settings of a method, given its retry if that lists {@link Retry#answers}. */
+    static Classification of(
+            Guarded method, @Nullable Classify classify, @Nullable Idempotent idempotent, @Nullable Retry answering) {
+        if (classify == null && idempotent == null && answering == null) {
             return DEFAULT;
         }
         return new Classification(
-                method, classify != null ? classify : SyntheticAnnotation.of(Classify.class, Map.of()), idempotent);
+                method,
+                classify != null ? classify : SyntheticAnnotation.of(Classify.class, Map.of()),
+                idempotent,
+                answering);
     }
 
     private static Classifier create(Class<? extends Classifier> type) {
@@ -168,7 +185,7 @@ public final class Classification {
     /** Classifies the failure if there is one, and otherwise the result. */
     public Verdict verdict(@Nullable Object self, @Nullable Object result, @Nullable Throwable failure) {
         if (failure != null) {
-            return ofFailure(self, failure, true);
+            return answers != null && excludes(answers, failure) ? Verdict.ANSWER : ofFailure(self, failure, true);
         }
         Verdict verdict = inspectsResults && result != null ? recognize(self, result, false) : null;
         return verdict == null ? Verdict.ANSWER : verdict;

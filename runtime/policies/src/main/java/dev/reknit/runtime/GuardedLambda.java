@@ -46,6 +46,7 @@ final class GuardedLambda implements Guarded, GuardTarget {
             settings.put(each.type(), each);
             if (each.isResilient()) {
                 names.add(MetaAnnotations.RESILIENT);
+                annotations.put(each.type(), each.annotation());
             }
             for (Annotation policy : each.isResilient()
                     ? ResilientPolicies.remaining(each.annotation(), policies)

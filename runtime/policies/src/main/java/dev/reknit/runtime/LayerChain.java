@@ -7,6 +7,7 @@ import dev.reknit.runtime.metrics.Counter;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -341,6 +342,15 @@ final class LayerChain {
             earliest = earliest.or(each.deadline());
         }
         return earliest;
+    }
+
+    /** Returns the time that is left of the retry's {@code callTimeout}, which must be set. Its layer supplies it. */
+    long callNanosLeft() {
+        int retry = 0;
+        while (!plan.isRetry(retry)) {
+            retry++;
+        }
+        return ((LongSupplier) layers[retry]).getAsLong();
     }
 
     /** Continues inward after the current layer's {@link #admission()} has completed. */

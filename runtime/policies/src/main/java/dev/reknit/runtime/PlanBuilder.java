@@ -6,8 +6,10 @@ import dev.reknit.Checkpointed;
 import dev.reknit.Classify;
 import dev.reknit.Configured;
 import dev.reknit.Idempotent;
+import dev.reknit.Retry;
 import dev.reknit.Step;
 import dev.reknit.Workflow;
+import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.config.Overrides;
 import dev.reknit.runtime.config.SettingException;
 import dev.reknit.runtime.config.SyntheticAnnotation;
@@ -108,6 +110,9 @@ final class PlanBuilder {
                 || (configured != null && (configured.isUsed() || !(method instanceof GuardedMethod)))) {
             IdlePolicies.report(method, annotations, environment, overrides());
         }
+        if (!method.isWoven() && method.mentions(MetaAnnotations.RESILIENT)) {
+            reportReplacedAttributes();
+        }
         if (policies.isEmpty() && declaresIdempotency()) {
             policies.add(new IdempotencyCheck());
         }
@@ -123,6 +128,30 @@ final class PlanBuilder {
             addWorkflow(policies);
         }
         return new Plan(policies, classification, effective, configured);
+    }
+
+    /** Reports the attributes of {@link Resilient} that another retry drops. For woven code, the weaver does that. */
+    private void reportReplacedAttributes() {
+        Resilient whole = method.annotation(Resilient.class);
+        Retry retry = method.annotation(Retry.class);
+        for (String each : whole == null || retry == null ? List.<String>of() : dropped(whole, retry)) {
+            environment
+                    .configuration()
+                    .withoutEffect(
+                            method.site(),
+                            overrides(),
+                            new UnreachedDurations.Found(
+                                    "Retry",
+                                    each,
+                                    "is set only in @Resilient, whose retry this one replaces; set it here"));
+        }
+    }
+
+    private List<String> dropped(Resilient whole, Retry retry) {
+        List<String> dropped = new ArrayList<>(ResilientParts.OF_WHOLE_CALL);
+        dropped.retainAll(SyntheticAnnotation.explicit(whole));
+        dropped.removeAll(new Explicit(method, retry).get());
+        return dropped;
     }
 
     private Overrides overrides() {
@@ -237,6 +266,9 @@ final class PlanBuilder {
             options = new HashMap<>(options);
             options.put(ResilientParts.MARKER, true);
         }
+        if (effective.get("Retry") instanceof Retry retry && (retry.callTimeout() > 0 || retry.pauseWhenFutile())) {
+            options = LinkedOptions.of(name, options, retry, effective);
+        }
         return factory.create(annotation, context, options);
     }
 
@@ -260,11 +292,12 @@ final class PlanBuilder {
     }
 
     private Classification classification() {
-        if (!mayHave("Classify") && !mayHave("Idempotent")) {
+        Retry answering = effective.get("Retry") instanceof Retry retry && retry.answers().length > 0 ? retry : null;
+        if (answering == null && !mayHave("Classify") && !mayHave("Idempotent")) {
             return Classification.DEFAULT;
         }
         Classify classify = qualifier(Classify.class);
-        Classification classification = Classification.of(method, classify, qualifier(Idempotent.class));
+        Classification classification = Classification.of(method, classify, qualifier(Idempotent.class), answering);
         if (classify != null) {
             effective.put("Classify", classify);
         }

@@ -100,6 +100,7 @@ public record MethodPlan(MethodModel method, List<Applied> applied, boolean defe
             case FALLBACK -> values.isWritten("lastKnownGood");
             case RETRY ->
                 values.isWritten("maxDuration")
+                        || values.isWritten("callTimeout")
                         || values.isWritten("on")
                         || values.isWritten("budget")
                         || values.isWritten("exposeAttempt");

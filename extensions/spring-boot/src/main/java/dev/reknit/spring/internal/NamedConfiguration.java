@@ -55,12 +55,17 @@ public record NamedConfiguration(
      * @param enabled Whether the policy is enabled.
      * @param maxAttempts The maximum number of attempts, including the first; replaces max-retries.
      * @param abortOn The exceptions that are not retried, including subclasses; takes precedence over retry-on.
+     * @param answers The exceptions that are answers of the callee, which are neither retried nor counted by a circuit
+     *     breaker.
+     * @param awaitRecovery Whether a call waits for the callee to recover, for up to call-timeout.
      * @param backoff How the wait grows from one retry to the next.
      * @param budget The name of a budget that limits the retries and hedges of all methods that name it; empty for
      *     none.
      * @param budgetFloor The number of retries and hedges per second that the budget permits regardless of traffic; 0
      *     or more.
      * @param budgetRatio The permitted ratio of retries and hedges to calls over any ten seconds; 0 to 1.
+     * @param callTimeout How long the whole call may take; 0 for no limit.
+     * @param callTimeoutUnit The unit of call-timeout.
      * @param delay The wait before the first retry; 0 or more.
      * @param delayUnit The unit of delay.
      * @param durationUnit The unit of max-duration.
@@ -76,16 +81,21 @@ public record NamedConfiguration(
      * @param maxRetries The maximum number of retries after the first attempt: 3 means at most four attempts.
      * @param name The name of this retry in exported meters; empty for none.
      * @param on The name of a method of this class that tests whether a result calls for a retry; empty for none.
+     * @param pauseWhenFutile Whether retries pause while fewer than one in twenty succeed.
      * @param retryOn The exceptions that are retried, including subclasses.
      */
     public record RetryKeys(
             Boolean enabled,
             Integer maxAttempts,
             List<Class<? extends Throwable>> abortOn,
+            List<Class<? extends Throwable>> answers,
+            Boolean awaitRecovery,
             Backoff backoff,
             String budget,
             Double budgetFloor,
             Double budgetRatio,
+            Duration callTimeout,
+            ChronoUnit callTimeoutUnit,
             Duration delay,
             ChronoUnit delayUnit,
             ChronoUnit durationUnit,
@@ -99,6 +109,7 @@ public record NamedConfiguration(
             Integer maxRetries,
             String name,
             String on,
+            Boolean pauseWhenFutile,
             List<Class<? extends Throwable>> retryOn) {}
 
     /**

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.internal;
 
+import java.util.List;
 import java.util.Map;
 
 /** How {@link dev.reknit.preset.Resilient} maps to the policies that it stands for. The weaver and the runtime share it. */
@@ -9,6 +10,9 @@ public final class ResilientParts {
      * others differ from their defaults too. It also marks the options with which a part is created.
      */
     public static final String MARKER = "@Resilient";
+
+    /** The attributes that would be lost if a {@code Retry} without them replaced the part. */
+    public static final List<String> OF_WHOLE_CALL = List.of("answers", "callTimeout", "awaitRecovery");
 
     private ResilientParts() {}
 
@@ -20,7 +24,13 @@ public final class ResilientParts {
      */
     public static Map<String, String> attributes(String policy) {
         return switch (policy) {
-            case "Retry" -> Map.of("name", "name");
+            case "Retry" ->
+                Map.of(
+                        "name", "name",
+                        "answers", "answers",
+                        "callTimeout", "callTimeout",
+                        "timeoutUnit", "callTimeoutUnit",
+                        "awaitRecovery", "awaitRecovery");
             case "Timeout" -> Map.of("name", "name", "timeout", "value", "timeoutUnit", "unit");
             case "CircuitBreaker", "Bulkhead" -> Map.of("name", "name", "scope", "scope");
             default -> Map.of();

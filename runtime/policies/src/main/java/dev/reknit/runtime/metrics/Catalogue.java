@@ -81,6 +81,10 @@ public final class Catalogue {
             "method",
             "rateLimitResult");
 
+    /** {@code ft.retry.paused.total}. */
+    public static final MeterType RETRIES_PAUSED =
+            counter(RetryMeters.PAUSED, "Retries not made because such retries almost never succeed", "method");
+
     /** {@code ft.hedge.calls.total}. */
     public static final MeterType HEDGE_CALLS =
             counter("ft.hedge.calls.total", "Attempts by whether they were hedged", "method", "hedged");
@@ -291,6 +295,7 @@ public final class Catalogue {
                 INVOCATIONS,
                 RETRY_CALLS,
                 RETRIES,
+                RETRIES_PAUSED,
                 TIMEOUT_CALLS,
                 TIMEOUT_DURATION,
                 BREAKER_CALLS,

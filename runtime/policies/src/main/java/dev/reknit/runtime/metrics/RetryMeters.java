@@ -8,6 +8,7 @@ package dev.reknit.runtime.metrics;
 public final class RetryMeters {
     static final String CALLS = "ft.retry.calls.total";
     static final String RETRIES = "ft.retry.retries.total";
+    static final String PAUSED = "ft.retry.paused.total";
 
     private final Counter retries;
     private final Counter[] retried = new Counter[End.values().length];
@@ -19,7 +20,7 @@ public final class RetryMeters {
         VALUE("valueReturned"),
         /** The failure does not qualify for a retry, the delay was interrupted, or the caller cancelled. */
         NOT_RETRYABLE("exceptionNotRetryable"),
-        /** The retries or the budget were exhausted. */
+        /** The retries or the budget were exhausted, or retries are paused. */
         NO_RETRY_LEFT("maxRetriesReached"),
         /** The retry would have started too late. */
         TOO_LATE("maxDurationReached");
@@ -38,6 +39,11 @@ public final class RetryMeters {
             retried[each.ordinal()] = set.counter(CALLS, "true", each.tag);
             notRetried[each.ordinal()] = set.counter(CALLS, "false", each.tag);
         }
+    }
+
+    /** Returns the counter of the retries that a pause has prevented. Only a method whose retries can pause has it. */
+    public static Counter paused(MeterSet set) {
+        return set.counter(PAUSED);
     }
 
     /** Returns the counter of calls whose first attempt succeeded. */

@@ -8,6 +8,7 @@ import dev.reknit.runtime.Run;
 import dev.reknit.runtime.internal.AttemptStack;
 import dev.reknit.runtime.internal.DurableAttempts;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * thread's stack until the call ends, because the woven method runs the body. An asynchronous call is on the stack only
  * while the body runs.
  */
-final class ExposingLayer implements Layer {
+final class ExposingLayer implements Layer, LongSupplier {
     private final RetryLayer retries;
     private final Run run;
     private AttemptStack.Entry attempt = AttemptStack.FIRST;
@@ -53,6 +54,11 @@ final class ExposingLayer implements Layer {
     public @Nullable CompletionStage<?> before() {
         enter(1, null);
         return retries.before();
+    }
+
+    @Override
+    public long getAsLong() {
+        return retries.getAsLong();
     }
 
     @Override

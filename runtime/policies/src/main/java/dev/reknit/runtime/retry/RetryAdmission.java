@@ -17,6 +17,10 @@ record RetryAdmission(RetryPolicy policy, Watch watch) implements Admission {
 
     @Override
     public boolean leave(long ticket, @Nullable Object self, @Nullable Object key) {
-        return !policy.testsResults() && (!policy.timesCalls() || watch.leave(ticket));
+        boolean left = !policy.testsResults() && (!policy.timesCalls() || watch.leave(ticket));
+        if (left) {
+            policy.answered(self, key);
+        }
+        return left;
     }
 }

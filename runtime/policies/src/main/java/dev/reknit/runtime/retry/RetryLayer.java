@@ -15,16 +15,26 @@ import dev.reknit.runtime.metrics.RetryMeters.End;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The retries of one call. */
-final class RetryLayer implements Layer {
+final class RetryLayer implements Layer, LongSupplier {
     private static final String STOPPED = "application is closing";
 
     private final RetryPolicy policy;
     private final Run run;
     private final RetryDeadline limit;
     private int attempts;
+
+    /** The failed attempts that have not counted against {@code maxRetries}, because the call awaits a recovery. */
+    private int excused;
+
+    /** The {@linkplain RetryPolicy#answers answers of the callee} when this layer last saw an attempt fail. */
+    private @Nullable Integer answersSeen;
+
+    /** The {@linkplain RetryPolicy#kindOfRetry kind} of the running retry; null if no pause applies to it. */
+    private @Nullable Object kind;
 
     private boolean retried;
     private boolean counted;
@@ -57,6 +67,12 @@ final class RetryLayer implements Layer {
         return limit.deadline();
     }
 
+    /** Returns the nanoseconds that are left of {@code callTimeout}, which must be set. */
+    @Override
+    public long getAsLong() {
+        return limit.begin() + (policy.callNanos() - policy.settings().maxDurationNanos());
+    }
+
     @Override
     public long after() throws Throwable {
         long wait = PASS;
@@ -85,7 +101,9 @@ final class RetryLayer implements Layer {
             policy.givesUp(run);
             return PASS;
         }
-        if (!policy.callsForRetry(run)) {
+        boolean again = policy.callsForRetry(run);
+        learn(again);
+        if (!again) {
             ended(run.failure() == null && run.verdict().isAnswer() ? End.VALUE : End.NOT_RETRYABLE);
             return PASS;
         }
@@ -96,7 +114,9 @@ final class RetryLayer implements Layer {
             return PASS;
         }
         int most = policy.settings().maxRetries();
-        if (most >= 0 && attempts > most) {
+        boolean counts = !policy.awaitsRecovery() || failedWhileCalleeIsUp();
+        excused += counts ? 0 : 1;
+        if (most >= 0 && attempts - excused > most) {
             gaveUp("no attempt left", End.NO_RETRY_LEFT);
             return PASS;
         }
@@ -108,11 +128,19 @@ final class RetryLayer implements Layer {
             gaveUp("the callee asks for a longer delay than Classify.maxRetryAfter", End.TOO_LATE);
             return PASS;
         }
+        // The wait of a call that awaits a recovery stops growing, so that the call resumes soon after it.
+        int retry = most >= 0 ? Math.min(attempts, Math.max(1, most)) : attempts;
         long wait = policy.waits()
-                .before(attempts, run.verdict().delay(), run.environment().random());
+                .before(retry, run.verdict().delay(), run.environment().random());
         String tooLate = tooLate(wait);
         if (tooLate != null) {
             gaveUp(tooLate, End.TOO_LATE);
+            return PASS;
+        }
+        // A step's retries are durable, and must not depend on the memory of one process.
+        kind = counts && step == null ? pausableKind() : null;
+        if (kind != null && policy.pauses(kind)) {
+            gaveUp("such retries almost never succeed, and are paused", End.NO_RETRY_LEFT);
             return PASS;
         }
         String unread = run.rewind();
@@ -133,13 +161,56 @@ final class RetryLayer implements Layer {
         policy.meters().retry();
         if (run.wants(AttemptFailed.class)) {
             run.publish(new AttemptFailed(
-                    run.method().site(), attempts, most < 0 ? 0 : most + 1, wait, run.failure(), status()));
+                    run.method().site(),
+                    attempts,
+                    most < 0 || policy.awaitsRecovery() ? 0 : most + 1,
+                    wait,
+                    run.failure(),
+                    status()));
         }
         if (step != null) {
             step.retryAfter(wait, run.failure());
             return 0;
         }
         return wait;
+    }
+
+    /** Passes the outcome of an attempt on to the calls that await a recovery, and to the pause of retries. */
+    private void learn(boolean failedAgain) {
+        if (kind == null && !policy.awaitsRecovery()) {
+            return;
+        }
+        boolean answered = !failedAgain && !run.verdict().failure();
+        if ((answered || failedAgain) && !wasRejected()) {
+            if (answered) {
+                policy.answered(run.self(), run.key());
+            }
+            if (kind != null) {
+                policy.retried(kind, answered);
+            }
+        }
+    }
+
+    /** Returns whether the failure belongs to this call alone, since the callee has answered others meanwhile. */
+    private boolean failedWhileCalleeIsUp() {
+        Integer before = answersSeen;
+        answersSeen = policy.answers(run);
+        return before != null && !before.equals(answersSeen) && !isToldToWait();
+    }
+
+    private @Nullable Object pausableKind() {
+        Object found = policy.kindOfRetry(run, attempts - excused);
+        return found == null || isToldToWait() ? null : found;
+    }
+
+    /** Returns whether a policy or the callee has turned the attempt away, which says nothing about the request. */
+    private boolean isToldToWait() {
+        return !run.verdict().delay().isZero() || wasRejected();
+    }
+
+    private boolean wasRejected() {
+        Throwable failure = run.failure();
+        return failure != null && FailureMatcher.hasCause(failure, FailureMatcher::isRejection);
     }
 
     @Override
@@ -158,15 +229,16 @@ final class RetryLayer implements Layer {
     /** Returns why a retry after a delay would start too late; null if it would not. */
     private @Nullable String tooLate(long wait) {
         DurableAttempts step = run.durableAttempts();
+        long most = policy.settings().maxDurationNanos();
+        boolean endsCall = most != 0 && most == policy.callNanos();
+        String exceeded = endsCall ? "callTimeout would be exceeded" : "maxDuration would be exceeded";
         if (step != null) {
-            return policy.timesCalls() && wait > policy.settings().maxDurationNanos() - step.elapsedNanos()
-                    ? "maxDuration would be exceeded"
-                    : null;
+            return policy.timesCalls() && wait > most - step.elapsedNanos() ? exceeded : null;
         }
         long all = Deadline.remainingNanos(run.environment());
         long own = limit.begin();
-        if (wait > own) {
-            return "maxDuration would be exceeded";
+        if (wait > own || (endsCall && wait == own)) {
+            return exceeded;
         }
         // The enclosing deadline was read before this call's own. If the two are equal, the time between the reads
         // therefore cannot make the enclosing deadline appear earlier.

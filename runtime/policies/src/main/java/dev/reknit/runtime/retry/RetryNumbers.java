@@ -76,6 +76,19 @@ public record RetryNumbers(
                 : List.of(new Violation("jitterRatio", Double.toString(jitterRatio), "0 (off) to 1"));
     }
 
+    /** Checks the limit of the whole call. */
+    public static List<Violation> callTimeoutViolations(long callTimeout, boolean awaitRecovery) {
+        List<Violation> found = new ArrayList<>();
+        require(callTimeout >= 0, "callTimeout", callTimeout, "0 (no limit) or more", found);
+        require(
+                callTimeout != 0 || !awaitRecovery,
+                "awaitRecovery",
+                true,
+                "true only with a callTimeout, which limits the wait",
+                found);
+        return found;
+    }
+
     private boolean durationExceedsDelay() {
         return Nanos.of(maxDuration, durationUnit) > Nanos.of(delay, delayUnit);
     }

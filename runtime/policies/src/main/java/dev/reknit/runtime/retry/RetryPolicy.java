@@ -1,5 +1,7 @@
 package dev.reknit.runtime.retry;
 
+import dev.reknit.BreakerScope;
+import dev.reknit.CircuitBreakerOpenException;
 import dev.reknit.FaultToleranceException;
 import dev.reknit.OutcomeUnknownException;
 import dev.reknit.RefusedCallException;
@@ -18,6 +20,7 @@ import dev.reknit.runtime.Run;
 import dev.reknit.runtime.budget.BudgetNumbers;
 import dev.reknit.runtime.budget.BudgetShare;
 import dev.reknit.runtime.internal.PolicyOptions;
+import dev.reknit.runtime.internal.RetryLinks;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.metrics.RetryMeters;
 import dev.reknit.runtime.time.Nanos;
@@ -25,9 +28,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.function.ToIntBiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The policy of {@link Retry}; {@link RetryLayer} decides for each call. Immutable. */
+/** The policy of {@link Retry}; {@link RetryLayer} decides for each call. Thread-safe. */
 final class RetryPolicy implements Policy {
 
     static final long DEFAULT_MAX_DURATION_NANOS = Nanos.of(180, ChronoUnit.SECONDS);
@@ -43,8 +47,18 @@ final class RetryPolicy implements Policy {
     private final String budgetName;
     private final Environment environment;
     private final RetryMeters meters;
+    private final @Nullable Counter paused;
     private final boolean intercepted;
     private final boolean exposesAttempt;
+
+    /** The limit of the whole call; 0 for none. */
+    private final long callNanos;
+
+    private final @Nullable ToIntBiFunction<@Nullable Object, @Nullable Object> calleeHash;
+    private final @Nullable FutileRetries futile;
+
+    /** Null unless calls await a recovery. */
+    private final @Nullable CalleeAnswers answers;
 
     /** Whether the annotation is on the class, so that nested calls on one object share their retries. */
     private final boolean ofClass;
@@ -61,12 +75,19 @@ final class RetryPolicy implements Policy {
         exposesAttempt = retry.exposeAttempt();
         settings = RetrySettings.of(
                 retry, context.method().mentions("Step") && context.method().annotation(Step.class) != null);
+        callNanos = Nanos.of(retry.callTimeout(), retry.callTimeoutUnit());
+        calleeHash = (ToIntBiFunction<@Nullable Object, @Nullable Object>) options.get(RetryLinks.CALLEE_HASH);
+        futile = retry.pauseWhenFutile()
+                ? context.stateOrElse(BreakerScope.METHOD, "", FutileRetries.class, new FutileRetries())
+                : null;
+        answers = retry.awaitRecovery() ? context.state(CalleeAnswers.class, CalleeAnswers::new) : null;
         budgetName = retry.budget();
         budget = budgetName.isEmpty()
                 ? null
                 : BudgetShare.of(
                         context, name(), budgetName, new BudgetNumbers(retry.budgetRatio(), retry.budgetFloor()));
         meters = new RetryMeters(context.meters());
+        paused = futile == null ? null : RetryMeters.paused(context.meters());
         waits = new BackoffDelays(settings, Boolean.TRUE.equals(options.get(PolicyOptions.CAP_JITTER)));
         matcher = new FailureMatcher(retry.retryOn(), retry.abortOn());
         failureTest = (Predicate<Object>) options.get(PolicyOptions.FAILURE_TEST);
@@ -108,12 +129,69 @@ final class RetryPolicy implements Policy {
 
     /**
      * Returns whether {@code maxDuration} is measured from the start of a call, which is the case if it differs from
-     * the default or the method is intercepted. Otherwise it is measured from the first failure, because reading the
+     * the default, is a {@code callTimeout}, or the method is intercepted. Otherwise it is measured from the first failure, because reading the
      * clock costs 25 ns, twenty times as much as the rest of a call.
      */
     boolean timesCalls() {
         return settings.maxDurationNanos() != 0
-                && (intercepted || settings.maxDurationNanos() != DEFAULT_MAX_DURATION_NANOS);
+                && (intercepted || callNanos > 0 || settings.maxDurationNanos() != DEFAULT_MAX_DURATION_NANOS);
+    }
+
+    long callNanos() {
+        return callNanos;
+    }
+
+    boolean awaitsRecovery() {
+        return answers != null;
+    }
+
+    /** Records that a callee has answered, which shows the waiting calls that it is up. */
+    void answered(@Nullable Object self, @Nullable Object key) {
+        if (answers != null) {
+            answers.add(callee(self, key));
+        }
+    }
+
+    /** Returns a number that changes whenever the callee of a call answers. */
+    int answers(Run run) {
+        return answers == null ? 0 : answers.count(callee(run.self(), run.key()));
+    }
+
+    private int callee(@Nullable Object self, @Nullable Object key) {
+        return calleeHash == null ? 0 : calleeHash.applyAsInt(self, key);
+    }
+
+    /** Returns the kind of a retry after the current outcome, for {@link FutileRetries}; null if retries never pause. */
+    @Nullable
+    Object kindOfRetry(Run run, int number) {
+        if (futile == null) {
+            return null;
+        }
+        Throwable failure = run.failure();
+        String status = run.classification().status(run.value(), failure);
+        String outcome =
+                status.isEmpty() && failure != null ? failure.getClass().getName() : status;
+        return List.of(callee(run.self(), run.key()), outcome, number);
+    }
+
+    /** Returns whether a retry of a kind is paused, and counts it if so. */
+    boolean pauses(Object kind) {
+        if (futile == null
+                || paused == null
+                || futile.permits(kind, environment.clock().nanoTime())) {
+            return false;
+        }
+        paused.increment();
+        return true;
+    }
+
+    /** Records whether a retry of a kind was answered. */
+    void retried(Object kind, boolean answered) {
+        if (futile != null && answered) {
+            futile.succeeded(kind);
+        } else if (futile != null) {
+            futile.failed(kind, environment.clock().nanoTime());
+        }
     }
 
     /** Returns whether {@link Retry#on} tests results. */
@@ -176,7 +254,8 @@ final class RetryPolicy implements Policy {
         if (failure == null) {
             return run.verdict().repeat() != Repeat.NEVER || (again != null && again.test(run.self(), run.value()));
         }
-        if (!run.classification().matches(matcher, failure)) {
+        boolean awaited = awaitsRecovery() && failure instanceof CircuitBreakerOpenException;
+        if (!awaited && !run.classification().matches(matcher, failure)) {
             run.classification().logUnlisted(matcher, failure, run);
             return false;
         }

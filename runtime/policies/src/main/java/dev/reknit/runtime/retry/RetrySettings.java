@@ -40,17 +40,29 @@ record RetrySettings(
     static RetrySettings of(Retry retry, boolean step) {
         Violation.refuseAny(RetryNumbers.of(retry).violations(step), "Retry", "");
         Violation.refuseAny(RetryNumbers.jitterViolations(retry.jitterRatio()), "Retry", "");
+        Violation.refuseAny(
+                RetryNumbers.callTimeoutViolations(retry.callTimeout(), retry.awaitRecovery()), "Retry", "");
         boolean grows = retry.backoff() != Backoff.FIXED;
         return new RetrySettings(
                 // Treat Integer.MAX_VALUE retries as unlimited, which they are in practice. Otherwise the number of
                 // attempts would overflow.
                 retry.maxRetries() == Integer.MAX_VALUE ? -1 : retry.maxRetries(),
                 Nanos.of(retry.delay(), retry.delayUnit()),
-                Nanos.of(retry.maxDuration(), retry.durationUnit()),
+                maxDurationNanos(retry),
                 Nanos.of(retry.jitter(), retry.jitterDelayUnit()),
                 retry.backoff(),
                 retry.factor(),
                 grows ? Nanos.of(retry.maxDelay(), retry.delayUnit()) : Long.MAX_VALUE,
                 retry.jitterRatio());
+    }
+
+    /** Returns the shorter of the two limits. A {@code callTimeout} replaces the default {@code maxDuration}. */
+    private static long maxDurationNanos(Retry retry) {
+        long retries = Nanos.of(retry.maxDuration(), retry.durationUnit());
+        long call = Nanos.of(retry.callTimeout(), retry.callTimeoutUnit());
+        if (call == 0) {
+            return retries;
+        }
+        return retries == 0 || retries == RetryPolicy.DEFAULT_MAX_DURATION_NANOS ? call : Math.min(retries, call);
     }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * waits for the attempt, and is interrupted by the watch at the deadline.
  */
 final class AbandonLayer implements Layer {
-    private final TimeoutPolicy policy;
+    private TimeoutPolicy policy;
     private final AttemptThreads threads;
     private final Run run;
     private long ticket = Admission.NOT_ENTERED;
@@ -29,6 +29,7 @@ final class AbandonLayer implements Layer {
 
     @Override
     public @Nullable CompletionStage<?> before() {
+        policy = policy.forAttempt(run);
         ticket = policy.watch().enter(policy.nanos(), true);
         return null;
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs each attempt on the caller's thread, which the watch interrupts at the deadline. */
 final class InterruptLayer implements Layer {
-    private final TimeoutPolicy policy;
+    private TimeoutPolicy policy;
     private final Run run;
     private long ticket;
 
@@ -23,6 +23,7 @@ final class InterruptLayer implements Layer {
 
     @Override
     public @Nullable CompletionStage<?> before() {
+        policy = policy.forAttempt(run);
         ticket = policy.watch().enter(policy.nanos(), true);
         return null;
     }

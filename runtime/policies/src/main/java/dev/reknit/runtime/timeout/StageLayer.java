@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * in a stage that fails at the deadline.
  */
 final class StageLayer implements Layer {
-    private final TimeoutPolicy policy;
+    private TimeoutPolicy policy;
     private final Run run;
     private Deadline deadline = Deadline.NONE;
 
@@ -38,6 +38,7 @@ final class StageLayer implements Layer {
 
     @Override
     public @Nullable CompletionStage<?> before() {
+        policy = policy.forAttempt(run);
         deadline = Deadline.in(run.environment(), policy.nanos());
         return null;
     }

@@ -5,6 +5,7 @@ import dev.reknit.runtime.PlanContext;
 import dev.reknit.runtime.Policy;
 import dev.reknit.runtime.PolicyFactory;
 import dev.reknit.runtime.Position;
+import java.util.Map;
 
 /** Creates timeout policies. */
 public final class TimeoutFactory implements PolicyFactory<Timeout> {
@@ -24,5 +25,10 @@ public final class TimeoutFactory implements PolicyFactory<Timeout> {
     @Override
     public Policy create(Timeout annotation, PlanContext context) {
         return new TimeoutPolicy(annotation, context);
+    }
+
+    @Override
+    public Policy create(Timeout annotation, PlanContext context, Map<String, Object> options) {
+        return new TimeoutPolicy(annotation, context).linked(options);
     }
 }

@@ -16,6 +16,7 @@ import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.event.Event.PolicyWithoutEffect;
 import dev.reknit.runtime.event.Event.TimedOut;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.RetryLinks;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.metrics.TimeoutMeters;
 import dev.reknit.runtime.threads.AttemptThreads;
@@ -25,7 +26,9 @@ import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +45,12 @@ final class TimeoutPolicy implements Policy {
     private final TimeoutMeters meters;
     private final PlanContext context;
 
+    /** Returns the time that is left of a call's {@code callTimeout}; null if there is none. */
+    private final @Nullable ToLongFunction<Run> callNanosLeft;
+
+    /** Whether {@link #nanos} is the rest of a {@code callTimeout}. */
+    private final boolean endsCall;
+
     TimeoutPolicy(Timeout timeout, PlanContext context) {
         this.context = context;
         TimeoutNumbers numbers = TimeoutNumbers.of(timeout);
@@ -57,6 +66,36 @@ final class TimeoutPolicy implements Policy {
         watch = context.environment().watch();
         threads = mode == TimeoutMode.INTERRUPT ? null : AttemptThreads.of(context, timeout.executor());
         meters = new TimeoutMeters(context.meters());
+        callNanosLeft = null;
+        endsCall = false;
+    }
+
+    /** Copies a policy, and shortens its limit to the time that is left of the call. */
+    private TimeoutPolicy(TimeoutPolicy full, long leftNanos, ToLongFunction<Run> callNanosLeft) {
+        this.callNanosLeft = callNanosLeft;
+        endsCall = full.endsCall || full.nanos == 0 || leftNanos <= full.nanos;
+        nanos = endsCall ? Math.max(1, leftNanos) : full.nanos;
+        mode = full.mode;
+        asynchronous = full.asynchronous;
+        keepsLateResults = full.keepsLateResults;
+        watch = full.watch;
+        threads = full.threads;
+        meters = full.meters;
+        context = full.context;
+    }
+
+    /** Returns the policy that also ends attempts at the {@code callTimeout} among its options, if there is one. */
+    @SuppressWarnings("unchecked") // The names of the options determine their types.
+    TimeoutPolicy linked(Map<String, Object> options) {
+        ToLongFunction<Run> left = (ToLongFunction<Run>) options.get(RetryLinks.CALL_NANOS_LEFT);
+        return left != null && options.get(RetryLinks.CALL_NANOS) instanceof Long whole
+                ? new TimeoutPolicy(this, whole, left)
+                : this;
+    }
+
+    /** Returns the policy for an attempt that begins now. */
+    TimeoutPolicy forAttempt(Run run) {
+        return callNanosLeft == null ? this : new TimeoutPolicy(this, callNanosLeft.applyAsLong(run), callNanosLeft);
     }
 
     /**
@@ -143,8 +182,9 @@ final class TimeoutPolicy implements Policy {
             run.publish(new TimedOut(site, nanos));
         }
         Duration limit = Duration.ofNanos(nanos);
+        String advice = endsCall ? ", the rest of its callTimeout; raise Retry.callTimeout" : "; raise Timeout.value";
         TimeoutException timeout = new TimeoutException(
-                site + " took longer than " + Nanos.text(nanos) + "; raise Timeout.value if that is normal", limit);
+                site + " took longer than " + Nanos.text(nanos) + advice + " if that is normal", limit);
         return run.method().translate(timeout);
     }
 

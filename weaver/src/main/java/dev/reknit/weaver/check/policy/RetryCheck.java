@@ -4,6 +4,7 @@ import dev.reknit.Backoff;
 import dev.reknit.Retry;
 import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.budget.BudgetNumbers;
+import dev.reknit.runtime.internal.ResilientParts;
 import dev.reknit.runtime.retry.RetryNumbers;
 import dev.reknit.weaver.check.Check;
 import dev.reknit.weaver.check.FailureLists;
@@ -13,6 +14,8 @@ import dev.reknit.weaver.check.Units;
 import dev.reknit.weaver.check.state.State;
 import dev.reknit.weaver.check.workflow.RecordedMethods;
 import dev.reknit.weaver.model.AnnotationValues;
+import dev.reknit.weaver.model.Declarations;
+import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MethodModel;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -29,6 +32,13 @@ public final class RetryCheck implements Check {
         for (Violation each : RetryNumbers.jitterViolations(retry.real("jitterRatio"))) {
             problems.error(subject.declaration(), each);
         }
+        for (Violation each :
+                RetryNumbers.callTimeoutViolations(retry.number("callTimeout"), retry.flag("awaitRecovery"))) {
+            problems.error(subject.declaration(), each);
+        }
+        if (retry.written().presets() == null) {
+            checkReplacedPart(subject, problems);
+        }
         FailureLists failures = new FailureLists(subject, problems, "retryOn", "abortOn");
         if (retry.text("on").isEmpty()) {
             failures.checkNotEmpty();
@@ -40,7 +50,8 @@ public final class RetryCheck implements Check {
         if (!problems.wantsHints()) {
             return;
         }
-        if (retry.number("maxRetries") == 0) {
+        if (retry.number("maxRetries") == 0
+                && ResilientParts.OF_WHOLE_CALL.stream().noneMatch(retry::isWritten)) {
             PolicyValues.warnOfUnused(
                     subject.declaration(), problems, "maxRetries", "no retry is made", "raise it, or remove @Retry");
         } else {
@@ -49,6 +60,23 @@ public final class RetryCheck implements Check {
             Transactions.warnOfOneForAll(subject, problems);
             Transactions.warnOfCallersTransaction(subject, problems);
             ReadOnceTypes.warn(subject, problems, "an attempt that has read it is the last, unless it can be rewound");
+        }
+    }
+
+    /** Rejects a retry that replaces the one of {@code @Resilient} and would silently drop what is written there. */
+    private static void checkReplacedPart(Subject subject, Problems problems) {
+        Declarations.Found whole = new Declarations(subject.type(), subject.index())
+                .find(subject.guarded(), Marks.RESILIENT)
+                .orElse(null);
+        for (String each : ResilientParts.OF_WHOLE_CALL) {
+            if (whole != null
+                    && whole.annotation().values().containsKey(each)
+                    && !subject.annotation().isWritten(each)) {
+                problems.error(
+                        subject,
+                        "replaces the retry of @Resilient, whose " + each + " would have no effect; write " + each
+                                + " in @Retry");
+            }
         }
     }
 

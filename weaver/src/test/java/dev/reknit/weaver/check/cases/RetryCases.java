@@ -406,4 +406,18 @@ final class RetryCases {
         @Expect("warning: @Retry.jitter = 10: has no effect, because jitterRatio replaces it; remove one of the two")
         void both() {}
     }
+
+    static class WholeCall {
+        @Retry(maxRetries = 0, callTimeout = 10, answers = IllegalArgumentException.class)
+        void right() {}
+
+        @Retry(callTimeout = -1)
+        @Expect("error: @Retry.callTimeout = -1: is out of range; allowed: 0 (no limit) or more")
+        void negative() {}
+
+        @Retry(awaitRecovery = true)
+        @Expect("error: @Retry.awaitRecovery = true: is out of range; allowed: true only with a callTimeout, which"
+                + " limits the wait")
+        void endless() {}
+    }
 }

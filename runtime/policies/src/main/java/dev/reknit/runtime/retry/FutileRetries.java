@@ -1,0 +1,65 @@
+package dev.reknit.runtime.retry;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Pauses the retries of one method that almost never succeed. Thread-safe.
+ *
+ * <p>Each kind of retry has a bucket of tokens. A failed retry costs one token and a successful one earns 19, so the
+ * bucket empties only if fewer than one in twenty succeed. An empty bucket allows one retry a second, whose success ends
+ * the pause. A budget, in contrast, limits retries however useful they are.
+ *
+ * <p>The attempt number is part of the kind. If permanent and transient failures share an exception class, the first
+ * retry then stays active for the transient ones, while the later retries pause.
+ */
+final class FutileRetries {
+    /** With 30 tokens, the workers of a batch would empty a bucket in a short outage. */
+    private static final int FULL = 100;
+
+    private static final int REWARD = 19;
+    private static final long PROBE_NANOS = 1_000_000_000;
+    private static final int MAX_KINDS = 1_024;
+
+    /** The buckets that are not full, least recently used first. A dropped bucket is full again. */
+    @GuardedBy("this")
+    private final Map<Object, Bucket> buckets = new LinkedHashMap<>(16, 0.75f, true);
+
+    private static final class Bucket {
+        int tokens = FULL;
+
+        /** When the bucket became empty, or last allowed a retry while it was empty. */
+        long sinceNanos;
+    }
+
+    /** Returns whether a retry of a kind may be made. */
+    synchronized boolean permits(Object kind, long nowNanos) {
+        Bucket bucket = buckets.get(kind);
+        if (bucket == null || bucket.tokens > 0) {
+            return true;
+        }
+        if (nowNanos - bucket.sinceNanos < PROBE_NANOS) {
+            return false;
+        }
+        bucket.sinceNanos = nowNanos;
+        return true;
+    }
+
+    synchronized void succeeded(Object kind) {
+        Bucket bucket = buckets.get(kind);
+        if (bucket != null && (bucket.tokens += REWARD) >= FULL) {
+            buckets.remove(kind);
+        }
+    }
+
+    synchronized void failed(Object kind, long nowNanos) {
+        Bucket bucket = buckets.computeIfAbsent(kind, any -> new Bucket());
+        if (bucket.tokens > 0 && --bucket.tokens == 0) {
+            bucket.sinceNanos = nowNanos;
+        }
+        if (buckets.size() > MAX_KINDS) {
+            buckets.remove(buckets.keySet().iterator().next());
+        }
+    }
+}
