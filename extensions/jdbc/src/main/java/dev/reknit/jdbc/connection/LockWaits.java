@@ -68,11 +68,23 @@ final class LockWaits {
         }
         return proxy(Connection.class, (self, method, arguments) -> {
             if (method.getName().equals("prepareStatement") && arguments.length == 1) {
-                return withoutFirstResult(
-                        connection.prepareStatement(setting(connection, deadline) + "; " + arguments[0]));
+                String sql = withSetting((String) arguments[0], setting(connection, deadline));
+                return withoutFirstResult(connection.prepareStatement(sql));
             }
             return invoke(connection, method, arguments);
         });
+    }
+
+    /**
+     * Puts the setting first, except that the isolation level stays before it. With {@code autosave}, the driver sets a
+     * savepoint before any other text, and the level cannot be changed within a savepoint. Neither statement returns
+     * rows, so their order does not matter to the reader of the results.
+     */
+    private static String withSetting(String sql, String setting) {
+        String isolation = OpenTransaction.READ_COMMITTED + "; ";
+        return sql.startsWith(isolation)
+                ? isolation + setting + "; " + sql.substring(isolation.length())
+                : setting + "; " + sql;
     }
 
     private boolean mayRunBlocks(Connection connection) throws SQLException {
