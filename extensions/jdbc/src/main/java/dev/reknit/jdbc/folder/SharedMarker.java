@@ -20,7 +20,8 @@ public record SharedMarker(Database database, String store) {
     /** The name of the marker file in earlier versions, which do not open a store that lacks this file. */
     public static final String FORMER_MARKER = "shared";
 
-    public static final String OF_STORE = " where folder in (select id from reknit_lease where name = ?)";
+    /** With {@code in} instead of {@code =}, outdated statistics make PostgreSQL scan the leases for each file. */
+    public static final String OF_STORE = " where folder = (select id from reknit_lease where name = ?)";
 
     /** Returns whether the store is shared, in any layout. */
     public boolean isShared() throws IOException {
