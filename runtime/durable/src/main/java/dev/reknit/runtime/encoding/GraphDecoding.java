@@ -8,6 +8,7 @@ import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.types.ResolvedClass;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
+import dev.reknit.runtime.encoding.write.ReloadedParts;
 import dev.reknit.runtime.internal.Internal;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -34,6 +35,9 @@ public final class GraphDecoding {
 
     /** Whether other processes refer to the parts by their stored numbers; see {@link #share}. */
     private boolean keepsNumbers;
+
+    /** The objects that a reload may keep; null if there are none. */
+    private @Nullable LiveParts reused;
 
     private @Nullable Object filledRoot;
 
@@ -82,6 +86,7 @@ public final class GraphDecoding {
     @Internal
     public void share(@Nullable LiveParts live) {
         keepsNumbers = true;
+        reused = live;
         if (live != null) {
             loader.reuse(live);
         }
@@ -150,6 +155,9 @@ public final class GraphDecoding {
         if (isUnchanged) {
             stored.classes().forEach(each -> table.classes().add(each.descriptor));
         }
+        if (keepsNumbers) {
+            noteReloaded(table);
+        }
         for (int i = 0; i < slots.count(); i++) {
             Object made = slots.objects[i];
             // isOwner is true of durable objects. Of those, only the root belongs to this graph.
@@ -171,6 +179,24 @@ public final class GraphDecoding {
         table.letGo();
         table.compare(any -> false, changed -> {});
         return isUnchanged;
+    }
+
+    /** Records which unwoven objects this load or an earlier one has created, and which were replaced. */
+    private void noteReloaded(ObjectTable table) {
+        LiveParts former = reused;
+        if (former != null) {
+            table.inheritReplaced(former.table());
+        }
+        for (int i = 0; i < slots.count(); i++) {
+            Object made = slots.objects[i];
+            long number = slots.number(i);
+            boolean wasDecoded = former != null
+                    && former.table().wasDecoded(number)
+                    && former.objects().get(number) == made;
+            if (made != null && (slots.isCreated(i) || wasDecoded) && ReloadedParts.isUnwoven(made)) {
+                table.reloaded().addDecoded(number);
+            }
+        }
     }
 
     /**

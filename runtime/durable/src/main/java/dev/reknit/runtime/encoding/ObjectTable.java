@@ -10,6 +10,7 @@ import dev.reknit.runtime.encoding.write.EditHistories;
 import dev.reknit.runtime.encoding.write.Fingerprints;
 import dev.reknit.runtime.encoding.write.GraphWalk;
 import dev.reknit.runtime.encoding.write.NumberSet;
+import dev.reknit.runtime.encoding.write.ReloadedParts;
 import dev.reknit.runtime.encoding.write.TableKeeper;
 import dev.reknit.runtime.encoding.write.TrialEncoding;
 import dev.reknit.runtime.internal.Internal;
@@ -101,6 +102,9 @@ public final class ObjectTable extends Numbers {
 
     /** Whether this table only reads a graph that another table owns, and so must not change the marks. */
     private boolean isReadOnly;
+
+    /** Null unless the graph is in a shared store, and has had instances of unwoven classes. */
+    private @Nullable ReloadedParts reloaded;
 
     /** Receives the writes made outside of scopes. It is called by the writing thread, and must not block. */
     public interface Listener {
@@ -380,6 +384,9 @@ public final class ObjectTable extends Numbers {
             comparesMarkedObjects |= object instanceof Marked;
             if (!(object instanceof Marked)) {
                 keeper.listener.numbered(object);
+                if (reloaded != null) {
+                    reloaded.numbered(object);
+                }
             }
         }
         saved.add(number);
@@ -615,6 +622,33 @@ public final class ObjectTable extends Numbers {
     /** Returns whether an object has been seen in the graph, saved or not. */
     public boolean isKnown(Object object) {
         return number(object) != 0;
+    }
+
+    /** Returns whether a load from a shared store has created an instance of an unwoven class under a number. */
+    @Internal
+    public boolean wasDecoded(long number) {
+        return reloaded != null && reloaded.isDecoded(number);
+    }
+
+    /** Returns whether a reload has replaced an instance of an unwoven class, or an untracked object in one. */
+    @Internal
+    public boolean wasReplaced(Object object) {
+        return reloaded != null && reloaded.isReplaced(object);
+    }
+
+    @Internal
+    public ReloadedParts reloaded() {
+        if (reloaded == null) {
+            reloaded = new ReloadedParts();
+        }
+        return reloaded;
+    }
+
+    /** Takes over the replaced objects from the table that the graph had before a reload. */
+    void inheritReplaced(ObjectTable former) {
+        if (former.reloaded != null) {
+            reloaded().inheritReplaced(former.reloaded);
+        }
     }
 
     /** Returns whether an object is saved, or is being saved. */

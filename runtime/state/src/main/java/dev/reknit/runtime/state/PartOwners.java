@@ -75,6 +75,16 @@ final class PartOwners {
         return owners == null ? null : owners.newest.get();
     }
 
+    /** Returns whether a part is registered, and all its owners that still exist are states of one durable object. */
+    static boolean isOnlyIn(Object part, @Nullable Object root) {
+        Map<Object, Owners> known = all;
+        Owners owners = known == null ? null : known.get(part);
+        return owners != null
+                && owners.list().stream()
+                        .map(each -> each == null ? null : each.root())
+                        .allMatch(each -> each == null || each == root);
+    }
+
     /** Returns the owners of a part, the newest first; none if this thread has locked one of them. */
     static List<StateParts> unlocked(Object part) {
         Map<Object, Owners> known = all;

@@ -112,6 +112,12 @@ public abstract class StateParts {
         PartOwners.add(part, asOwner);
     }
 
+    /** Returns whether this durable object {@linkplain #own owns} a part that no other one may contain. */
+    @Internal
+    public final boolean isOnlyOwner(Object part) {
+        return PartOwners.isOnlyIn(part, root());
+    }
+
     /** Returns whether any state {@linkplain #own owns} an unmarked part. */
     @Internal
     public static boolean isAnyOwned() {

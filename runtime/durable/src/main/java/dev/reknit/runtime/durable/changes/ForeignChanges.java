@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable.changes;
 import dev.reknit.StateCaptureException;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.encoding.GraphEncoding;
+import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.encoding.StateReadException;
 import dev.reknit.runtime.encoding.read.GraphPatch;
 import dev.reknit.runtime.encoding.read.LiveParts;
@@ -11,6 +12,7 @@ import dev.reknit.runtime.encoding.stored.Numbering;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.journal.CommitRecord;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -110,10 +112,7 @@ public final class ForeignChanges {
                 || section.base() > pending.baseline().position()) {
             throw new StateReadException("The record at position " + position + " does not build on the live state");
         }
-        runUntracked(() -> patch.apply(section.root(), section::forEach, returned, part -> {
-            written(part);
-            state.watchList().changedByCall(part);
-        }));
+        runUntracked(() -> patch.apply(section.root(), section::forEach, returned, this::patched));
         pending.forgetLoggedParts();
         pending.markFileStale();
         pending.baseline().logged(position);
@@ -122,8 +121,14 @@ public final class ForeignChanges {
 
     /** Completes the state after the last record has been applied. */
     public void finish(ReturnedCollections returned) {
-        runUntracked(() -> patch.finish(returned));
+        runUntracked(() -> patch.finish(returned, this::patched));
         committed();
+    }
+
+    /** Notes a part that a record has changed, so that the change is not mistaken for an unsaved one. */
+    private void patched(Object part) {
+        written(part);
+        state.watchList().changedByCall(part);
     }
 
     private void runUntracked(Runnable change) {
@@ -164,7 +169,14 @@ public final class ForeignChanges {
 
     /** Returns the parts that other processes know by the same numbers. No record may be applied afterwards. */
     public LiveParts takeParts(Set<Object> constructed, ReturnedCollections returned) {
-        return new LiveParts(state.table(), patch.takeObjects(highestCommitted), constructed, returned::replaced);
+        ObjectTable table = state.table();
+        Map<Long, Object> objects = patch.takeObjects(highestCommitted);
+        objects.forEach((number, part) -> {
+            if (table.wasDecoded(number) && !state.parts().isOnlyOwner(part)) {
+                table.reloaded().removeDecoded(number);
+            }
+        });
+        return new LiveParts(table, objects, constructed, returned::replaced);
     }
 
     /** Returns a hash of the generic field types of the state's classes, which a record's writer must share. */

@@ -535,10 +535,11 @@ public final class WatchList {
         return table.compares() || candidates != null || !isEmpty();
     }
 
-    /** Returns whether an object may be a part of the state. */
+    /** Returns whether an object may be a part of the state, or was one until a reload replaced it. */
     public boolean mayBePart(Object object) {
         return (object instanceof Marked marked && table.keeper().keeps(marked))
                 || table.isKnown(object)
+                || table.wasReplaced(object)
                 || (candidates != null && candidates.getIfPresent(object) != null);
     }
 

@@ -8,6 +8,7 @@ import dev.reknit.runtime.durable.shared.VersionedStore.Image;
 import dev.reknit.runtime.durable.shared.VersionedStore.Transaction;
 import dev.reknit.runtime.durable.shared.VersionedStore.Version;
 import dev.reknit.runtime.state.Keeper;
+import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.Residence;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.UndoLog;
@@ -105,7 +106,7 @@ final class SharedCall implements Residence.Completion {
             return;
         }
         for (Object part : WrittenObjects.since(log, from)) {
-            if (Keeper.isOrphan(part)
+            if ((Keeper.isOrphan(part) || wasReplaced(part))
                     && objects()
                             .noneMatch(each -> each.copy().durable().unsaved().has(part))) {
                 Class<?> type =
@@ -115,6 +116,14 @@ final class SharedCall implements Residence.Completion {
                         + " Get the part again and repeat the call, or get it inside the method that changes it");
             }
         }
+    }
+
+    /** Returns whether a reload has replaced an unwoven part, which has no mark that would show it. */
+    private boolean wasReplaced(Object part) {
+        return !(part instanceof Marked)
+                && objects()
+                        .anyMatch(
+                                each -> each.copy().durable().unsaved().table().wasReplaced(part));
     }
 
     @Override

@@ -116,17 +116,18 @@ public final class GraphPatch {
     /**
      * Ends a series of patches, in which each collection has been copied only once.
      *
+     * @param changed receives each object in which a copy has replaced a collection
      * @throws StateReadException as {@link #apply} does
      */
-    public void finish(ReturnedCollections returned) {
-        publish(returned);
+    public void finish(ReturnedCollections returned, Consumer<Object> changed) {
+        publish(returned, changed);
         keys.verify();
     }
 
     /** Puts the copied collections in place of their originals. */
-    void publish(ReturnedCollections returned) {
+    void publish(ReturnedCollections returned, Consumer<Object> changed) {
         if (copies != null) {
-            copies.publish(returned);
+            copies.publish(returned, changed);
         }
     }
 

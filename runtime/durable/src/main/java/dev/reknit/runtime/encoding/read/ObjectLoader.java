@@ -465,7 +465,7 @@ public final class ObjectLoader implements ReadContext {
         depth++;
         reader.begin(type);
         Object made = serializer.make(reader);
-        slots.objects[slot] = made;
+        slots.setCreated(slot, made);
         depth--;
         loadLater(slot, place);
         return made;

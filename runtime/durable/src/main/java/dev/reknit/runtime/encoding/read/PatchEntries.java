@@ -153,7 +153,8 @@ final class PatchEntries {
             changes.forEach(this::change);
             loader.drain();
             if (loader.deferred().isAnyWaiting() || loader.eager.isAny()) {
-                patch.publish(returned); // The hash or order of a key may depend on a collection that it holds.
+                // The hash or order of a key may depend on a collection that it holds.
+                patch.publish(returned, changed);
             }
             loader.finish();
             return true;

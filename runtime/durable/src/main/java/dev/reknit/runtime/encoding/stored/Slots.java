@@ -1,6 +1,7 @@
 package dev.reknit.runtime.encoding.stored;
 
 import java.util.Arrays;
+import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +47,11 @@ public final class Slots {
 
     public @Nullable Object[] objects = new @Nullable Object[INITIAL_CAPACITY];
 
+    /** The slots whose objects were created from their records, and did not exist before. */
+    private final BitSet created = new BitSet(0);
+
     void clear() {
+        created.clear();
         Arrays.fill(table, 0);
         Arrays.fill(objects, 0, count, null);
         Arrays.fill(classes, 0, count, 0);
@@ -59,6 +64,15 @@ public final class Slots {
 
     public long number(int slot) {
         return numbers[slot];
+    }
+
+    public void setCreated(int slot, Object object) {
+        objects[slot] = object;
+        created.set(slot);
+    }
+
+    public boolean isCreated(int slot) {
+        return created.get(slot);
     }
 
     public long highestNumber() {
