@@ -8,10 +8,10 @@ import dev.reknit.runtime.time.Watch;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A call that goes on asynchronously keeps its deadline, however long the thread stands still while that is handed over. */
+/** An asynchronous call keeps its deadline, however long the thread pauses while the deadline is handed over. */
 class DeadlineOfCallTest {
     @Test
-    void clockThatMovesBetweenReadings_doesNotPutItOff() {
+    void clockAdvancesBetweenReadings_doesNotPostponeTheCallsDeadline() {
         Hasty clock = new Hasty();
         Environment environment = new Environment(clock, SystemTime.INSTANCE, null);
         long ticket = environment.watch().enter(100, false);
@@ -23,7 +23,7 @@ class DeadlineOfCallTest {
     }
 
     @Test
-    void clockThatMovesBetweenReadings_doesNotPutOffThatOfTheThread() {
+    void clockAdvancesBetweenReadings_doesNotPostponeTheThreadsDeadline() {
         Hasty clock = new Hasty();
         Environment environment = new Environment(clock, SystemTime.INSTANCE, null);
         try (Environment.Binding ignored = environment.bind()) {
@@ -37,7 +37,7 @@ class DeadlineOfCallTest {
     }
 
     @Test
-    void inTheTimeOfTheMachine_itIsThatOfTheWatch() {
+    void inRealTime_deadlineMatchesTheWatch() {
         Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
         Watch watch = environment.watch();
         long ticket = watch.enter(Duration.ofHours(1).toNanos(), false);

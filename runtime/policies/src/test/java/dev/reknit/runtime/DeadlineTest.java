@@ -15,14 +15,14 @@ class DeadlineTest {
     private final Environment environment = Environment.system();
 
     @Test
-    void noCallWithADeadline_noneRemains() {
+    void noCallWithADeadline_hasNoRemainingTime() {
         assertThat(Deadline.remaining()).isEmpty();
         assertThat(Deadline.remainingNanos(environment)).isEqualTo(Watch.NEVER);
         assertThat(Deadline.current()).isSameAs(Deadline.NONE);
     }
 
     @Test
-    void withinACall_itsTimeRemains() {
+    void insideACall_returnsItsRemainingTime() {
         Watch watch = environment.watch();
         long ticket = watch.enter(HOUR.toNanos(), false);
         assertThat(Deadline.remaining().orElseThrow()).isBetween(HOUR.dividedBy(2), HOUR);
@@ -31,7 +31,7 @@ class DeadlineTest {
     }
 
     @Test
-    void bound_theEarliestCountsUntilClosed() {
+    void boundDeadlines_earliestAppliesUntilClosed() {
         try (Environment.Binding outer = hours(2).bind()) {
             try (Environment.Binding later = hours(3).bind()) {
                 assertThat(hoursLeft()).isEqualTo(1);
@@ -48,7 +48,7 @@ class DeadlineTest {
     }
 
     @Test
-    void current_isTakenToAnotherThreadByBinding() {
+    void currentDeadline_canBeBoundOnAnotherThread() {
         try (Environment.Binding ignored = hours(2).bind()) {
             Deadline current = Deadline.current();
             CompletableFuture<Optional<Duration>> before = new CompletableFuture<>();
@@ -66,14 +66,14 @@ class DeadlineTest {
     }
 
     @Test
-    void overTime_nothingRemains() {
+    void expiredDeadline_leavesNoTime() {
         try (Environment.Binding ignored = Deadline.in(environment, 0).bind()) {
             assertThat(Deadline.remaining()).contains(Duration.ZERO);
         }
     }
 
     @Test
-    void environmentsOfTheSameTime_shareTheWatchOverCalls() {
+    void environmentsWithTheSameClock_shareAWatch() {
         assertThat(new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null).watch())
                 .isSameAs(environment.watch());
     }

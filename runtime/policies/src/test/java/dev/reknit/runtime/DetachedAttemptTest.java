@@ -24,7 +24,7 @@ class DetachedAttemptTest {
     }
 
     @Test
-    void attempt_hasWhatItsCallerHas() throws Exception {
+    void attempt_inheritsTheContextOfItsCaller() throws Exception {
         Environment own = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
         ClassLoader loader = new URLClassLoader(new URL[0]);
         Thread.currentThread().setContextClassLoader(loader);
@@ -48,7 +48,7 @@ class DetachedAttemptTest {
     }
 
     @Test
-    void attemptAfterAnother_findsNothingOfIt() throws Exception {
+    void laterAttempt_seesNoContextOfThePreviousOne() throws Exception {
         for (int i = 0; i < 20; i++) {
             DetachedAttempt attempt =
                     new DetachedAttempt(CapturedContext.of(Environment.system(), DetachedAttemptTest.class), () -> {
@@ -64,7 +64,7 @@ class DetachedAttemptTest {
     }
 
     @Test
-    void failure_isTheObjectThatWasThrown() {
+    void failure_isTheThrownException() {
         Error failure = new Error("own");
         DetachedAttempt attempt =
                 new DetachedAttempt(CapturedContext.of(Environment.system(), DetachedAttemptTest.class), () -> {
@@ -78,7 +78,7 @@ class DetachedAttemptTest {
     }
 
     @Test
-    void interrupted_theBodyIs() {
+    void interrupt_reachesTheBody() {
         CountDownLatch running = new CountDownLatch(1);
         DetachedAttempt attempt =
                 new DetachedAttempt(CapturedContext.of(Environment.system(), DetachedAttemptTest.class), () -> {
@@ -94,7 +94,7 @@ class DetachedAttemptTest {
     }
 
     @Test
-    void interruptedBeforeItBegan_doesNotBegin() {
+    void interruptedBeforeItsStart_doesNotRun() {
         DetachedAttempt attempt =
                 new DetachedAttempt(CapturedContext.of(Environment.system(), DetachedAttemptTest.class), () -> "ran");
         attempt.interrupt();

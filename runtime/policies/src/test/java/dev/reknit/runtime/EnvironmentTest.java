@@ -27,12 +27,12 @@ class EnvironmentTest {
             (listener, failure) -> broken.add(String.valueOf(failure.getMessage())));
 
     @Test
-    void nothingBound_systemsEnvironment() {
+    void nothingBound_usesTheSystemEnvironment() {
         assertThat(Environment.current()).isSameAs(Environment.system());
     }
 
     @Test
-    void bound_untilClosed() {
+    void boundEnvironment_appliesUntilClosed() {
         Environment other = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
         try (Environment.Binding outer = environment.bind()) {
             try (Environment.Binding inner = other.bind()) {
@@ -44,7 +44,7 @@ class EnvironmentTest {
     }
 
     @Test
-    void threadOfAPool_forgetsWhatItInheritedOnceThatIsUnbound() throws Exception {
+    void poolThread_dropsItsInheritedEnvironmentOnceThatIsUnbound() throws Exception {
         ExecutorService pool = Executors.newSingleThreadExecutor();
         try {
             try (Environment.Binding ignored = environment.bind()) {
@@ -60,7 +60,7 @@ class EnvironmentTest {
     }
 
     @Test
-    void listenerThrows_othersAreToldAndSoIsTheOneWhoCares() {
+    void listenerThrows_othersAreNotified_andTheFailureIsReported() {
         List<Event> told = new ArrayList<>();
         environment.add(event -> {
             throw new IllegalStateException("on");
@@ -72,7 +72,7 @@ class EnvironmentTest {
     }
 
     @Test
-    void listenerThrowsWhenAsked_othersAreAsked() {
+    void listenerThrowsWhenQueried_othersAreStillQueried() {
         environment.add(new Listener() {
             @Override
             public void on(Event event) {}
@@ -89,7 +89,7 @@ class EnvironmentTest {
     }
 
     @Test
-    void eventThatAListenerCauses_isToldToTheOthers() {
+    void eventCausedByAListener_isDeliveredToTheOthers() {
         List<String> told = new ArrayList<>();
         environment.add(event -> {
             told.add("alarm");
@@ -102,7 +102,7 @@ class EnvironmentTest {
     }
 
     @Test
-    void listenerToMetersOrPlansThrows_theOneWhoCaresIsTold() throws Exception {
+    void meterOrPlanListenerThrows_failureIsReported() throws Exception {
         environment.onPlans(method -> {
             throw new IllegalStateException("plan");
         });

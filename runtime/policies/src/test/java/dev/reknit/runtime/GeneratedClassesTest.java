@@ -12,7 +12,7 @@ class GeneratedClassesTest {
         static class Nested extends Foo {}
     }
 
-    @SuppressWarnings("TypeName") // as containers name theirs
+    @SuppressWarnings("TypeName") // Named like the classes that containers generate.
     static class Foo$$SpringCGLIB$$0 extends Foo {}
 
     @SuppressWarnings("TypeName")
@@ -36,7 +36,7 @@ class GeneratedClassesTest {
                 "com.acme.$Foo$Definition$Intercepted",
                 "com.acme.Foo$$anon$1$$SpringCGLIB$$0"
             })
-    void nameOfAContainer_isKnown(String name) {
+    void containerGeneratedName_isRecognized(String name) {
         assertThat(GeneratedClasses.isContainerMade(name, false)).isTrue();
     }
 
@@ -53,7 +53,7 @@ class GeneratedClassesTest {
                 "com.acme.Foo$$anon$1",
                 "com.acme.Foo$$anonfun$bar$1"
             })
-    void nameThatSomebodyWrote_isNotTakenForOne(String name) {
+    void handWrittenName_isNotMistakenForAGeneratedOne(String name) {
         assertThat(GeneratedClasses.isContainerMade(name, false)).isFalse();
     }
 
@@ -65,7 +65,7 @@ class GeneratedClassesTest {
                 "com.acme.Foo$HibernateProxy$AbC",
                 "com.acme.Foo_ClientProxy"
             })
-    void proxyOfCdiOrHibernate_isKnownToPassOn(String name) {
+    void cdiOrHibernateProxy_isKnownToDelegate(String name) {
         assertThat(GeneratedClasses.isKnownToPassOn(name)).isTrue();
     }
 
@@ -77,17 +77,17 @@ class GeneratedClassesTest {
                 "com.acme.Foo_Subclass",
                 "com.acme.$Foo$Definition$Intercepted"
             })
-    void otherSubclass_mayBeTheObjectItself(String name) {
+    void otherGeneratedSubclass_mayBeTheTargetItself(String name) {
         assertThat(GeneratedClasses.isKnownToPassOn(name)).isFalse();
     }
 
     @Test
-    void synthetic_isMadeWhateverItsName() {
+    void syntheticClass_countsAsGeneratedWhateverItsName() {
         assertThat(GeneratedClasses.isContainerMade("com.acme.Foo", true)).isTrue();
     }
 
     @Test
-    void writtenClass_isItsOwnBean() {
+    void handWrittenClass_isItsOwnBeanClass() {
         assertThat(GeneratedClasses.bean(Foo.Nested.class)).isSameAs(Foo.Nested.class);
         assertThat(GeneratedClasses.bean(Runnable.class)).isSameAs(Runnable.class);
         assertThat(GeneratedClasses.bean(int[].class)).isSameAs(int[].class);
@@ -95,13 +95,13 @@ class GeneratedClassesTest {
     }
 
     @Test
-    void madeClass_isTheNearestWrittenSuperclass() {
+    void generatedClass_resolvesToTheNearestHandWrittenSuperclass() {
         assertThat(GeneratedClasses.bean(Foo$$SpringCGLIB$$0.class)).isSameAs(Foo.class);
         assertThat(GeneratedClasses.bean(Foo$$SpringCGLIB$$0_ClientProxy.class)).isSameAs(Foo.class);
     }
 
     @Test
-    void lambdaAndProxy_areOfTheJdk() {
+    void lambdaAndProxy_resolveToJdkClasses() {
         Runnable lambda = () -> {};
         Object proxy = Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Runnable.class}, (self, method, arguments) -> null);

@@ -8,7 +8,7 @@ import dev.reknit.Timeout;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** A program that takes this module for its guards, and none of the others. */
+/** An application that depends only on this module, for its guards. */
 class GuardAloneTest {
     @Test
     void guard_needsNeitherStateNorDurableObjects() throws Exception {

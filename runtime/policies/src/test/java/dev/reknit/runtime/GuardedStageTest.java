@@ -22,7 +22,7 @@ class GuardedStageTest {
     private final GuardedStage stage = new GuardedStage(CapturedContext.of(environment, GuardedStageTest.class));
 
     @Test
-    void waitIsOverBeforeItsHandleIsThere_cancellingStillReachesTheAttempt() {
+    void waitEndsBeforeItsHandleIsStored_cancellationStillReachesTheAttempt() {
         CompletableFuture<Object> attempt = new CompletableFuture<>();
         stage.after(AT_ONCE, 1, () -> stage.follow(attempt, (value, failure) -> {}, () -> {}));
         stage.cancel(true);
@@ -30,7 +30,7 @@ class GuardedStageTest {
     }
 
     @Test
-    void goingOnFails_theCallerHearsOfIt() {
+    void continuationThrows_failsTheCallersStage() {
         IllegalStateException broken = new IllegalStateException();
         stage.after(AT_ONCE, 1, () -> {
             throw broken;
@@ -51,7 +51,7 @@ class GuardedStageTest {
     }
 
     @Test
-    void attemptCompletesLater_goesOnInTheEnvironmentOfTheCall() {
+    void attemptCompletesLater_continuesInTheEnvironmentOfTheCall() {
         CompletableFuture<Object> attempt = new CompletableFuture<>();
         Environment[] seen = new Environment[1];
         assertThat(stage.follow(attempt, (value, failure) -> {}, () -> seen[0] = Environment.current()))
@@ -61,7 +61,7 @@ class GuardedStageTest {
     }
 
     @Test
-    void callerHasCancelled_nothingFurtherIsBegun() {
+    void callerHasCancelled_nothingFurtherIsStarted() {
         CompletableFuture<Object> attempt = new CompletableFuture<>();
         boolean[] wentOn = {false};
         stage.follow(attempt, (value, failure) -> {}, () -> wentOn[0] = true);
@@ -71,7 +71,7 @@ class GuardedStageTest {
     }
 
     @Test
-    void listenerThrowsWhenAsked_isTakenToWantNothing() {
+    void listenerThrowsWhenQueried_isTreatedAsUninterested() {
         environment.add(new Listener() {
             @Override
             public void on(Event event) {}

@@ -19,14 +19,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Exporters do not depend on one another. */
 class ObserversTest {
-    /** What exporters say; all copies of them see this. */
+    /** The output of the exporters, shared by all their copies. */
     public static final class Begun extends LinkedBlockingQueue<String> {
         private static final long serialVersionUID = 1;
     }
 
     private final Begun begun = Environment.system().part(Begun.class, any -> new Begun());
 
-    /** Each application has a copy of its own. */
+    /** Each application has its own copy. */
     public static final class Exporter implements Observer {
         @Override
         public void observe(Environment system) {
@@ -35,7 +35,7 @@ class ObserversTest {
         }
     }
 
-    /** Loads the exporter itself, and sees the file that names it. */
+    /** Defines the exporter itself, and sees its service file. */
     private static final class Application extends URLClassLoader {
         Application(String name, Path services) throws IOException {
             super(name, new URL[] {services.toUri().toURL()}, ObserversTest.class.getClassLoader());
@@ -63,7 +63,7 @@ class ObserversTest {
     }
 
     @Test
-    void eachApplication_hasItsExporterBegunOnce(@TempDir Path folder) throws Exception {
+    void eachApplication_startsItsExporterOnce(@TempDir Path folder) throws Exception {
         Path services = Files.createDirectories(folder.resolve("META-INF/services"));
         Files.writeString(services.resolve(Observer.class.getName()), Exporter.class.getName());
         try (Application one = new Application("one", folder);
@@ -81,7 +81,7 @@ class ObserversTest {
     }
 
     @Test
-    void observerThatThrowsOrGoesOn_doesNotHoldUpOthers() throws Exception {
+    void observerThatThrowsOrBlocks_doesNotDelayOthers() throws Exception {
         Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
         CountDownLatch over = new CountDownLatch(1);
         CompletableFuture<Environment> last = new CompletableFuture<>();

@@ -5,31 +5,31 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 
-/** The file of services names one that is not there, then {@link Beside}, then {@link Own}. */
+/** The service file names a missing class, then {@link Beside}, then {@link Own}. */
 class PartsTest {
-    /** A kind of parts. */
+    /** A service interface. */
     public interface Kind {}
 
-    /** Named in code, and in the file of services too. */
+    /** Named both in code and in the service file. */
     public static final class Own implements Kind {}
 
-    /** Named in the file of services. */
+    /** Named only in the service file. */
     public static final class Beside implements Kind {}
 
     @Test
-    void ownAreThereOnceAndOthersBesideThem() {
+    void builtInParts_appearOnceBeforeOtherProviders() {
         assertThat(Parts.of(Kind.class, "PartsTest$Own"))
                 .extracting(Object::getClass)
                 .containsExactly(Own.class, Beside.class);
     }
 
     @Test
-    void brokenOneBeside_leavesTheOthers() {
+    void brokenProvider_doesNotAffectTheOthers() {
         assertThat(Parts.of(Kind.class)).extracting(Object::getClass).containsExactly(Beside.class, Own.class);
     }
 
     @Test
-    void ownIsGone_isSaidWithTheCure() {
+    void missingBuiltInPart_isReportedWithTheRemedy() {
         assertThatThrownBy(() -> Parts.of(Kind.class, "Gone"))
                 .hasMessageContainingAll("dev.reknit.runtime.Gone is missing", "keep dev.reknit.runtime.**");
     }

@@ -9,7 +9,7 @@ import dev.reknit.testkit.ReknitTest;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** Where an annotation may stand, and where its fallback is looked for. */
+/** Where an annotation may be placed, and where its fallback is looked up. */
 @ReknitTest
 class AnnotationPlacesTest {
     interface Greeting {
@@ -28,7 +28,7 @@ class AnnotationPlacesTest {
         }
     }
 
-    /** Each method fails, after it has counted its attempt. */
+    /** Each method counts its attempt, and then fails. */
     @Retry(maxRetries = 1, jitter = 0)
     static class Service extends Base implements Greeting {
         int attempts;
@@ -128,7 +128,7 @@ class AnnotationPlacesTest {
     }
 
     @Test
-    void classAnnotated_privateMethodIsNotMeant() {
+    void classAnnotated_privateMethodIsNotGuarded() {
         assertAttempts(service::ofPrivate, 1);
     }
 
@@ -171,7 +171,7 @@ class AnnotationPlacesTest {
     }
 
     @Test
-    void staticMethod_ownAnnotationHoldsAndTheClassIsNotMeant() {
+    void staticMethod_usesOnlyItsOwnAnnotation() {
         assertThat(Service.ofStatic("Ada")).isEqualTo("static Ada after attempt 1");
     }
 

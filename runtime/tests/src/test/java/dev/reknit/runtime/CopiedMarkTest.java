@@ -28,7 +28,7 @@ class CopiedMarkTest {
     }
 
     @Test
-    void markWithANumberThatWasNeverGiven_isNotReportedAsOrphaned() {
+    void markWithAnUnassignedNumber_isNotReportedAsOrphaned() {
         Keeper keeper = new Keeper() {
             @Override
             protected void told(Marked object) {}

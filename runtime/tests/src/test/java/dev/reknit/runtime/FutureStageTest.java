@@ -24,7 +24,7 @@ class FutureStageTest {
     }
 
     @Test
-    void futureIsDone_stageIsDoneAtOnce() {
+    void futureIsDone_stageCompletesImmediately() {
         FutureTask<String> future = new FutureTask<>(() -> "done");
         future.run();
         assertThat(stage(future)).isCompletedWithValue("done");
@@ -64,7 +64,7 @@ class FutureStageTest {
     }
 
     @Test
-    void stageIsCancelled_soIsTheFutureAndNobodyLooksAgain() {
+    void stageIsCancelled_cancelsTheFutureAndStopsPolling() {
         FutureTask<String> future = new FutureTask<>(() -> "done");
         assertThat(stage(future).cancel(true)).isTrue();
         assertThat(future).isCancelled();
@@ -72,7 +72,7 @@ class FutureStageTest {
     }
 
     @Test
-    void futureIsCancelled_soIsTheStage() {
+    void futureIsCancelled_cancelsTheStage() {
         FutureTask<String> future = new FutureTask<>(() -> "done");
         CompletableFuture<@Nullable Object> stage = stage(future);
         future.cancel(false);
@@ -81,7 +81,7 @@ class FutureStageTest {
     }
 
     @Test
-    void whatIsAStageAlready_staysAsItIs() {
+    void futureThatIsAlreadyAStage_isReturnedUnchanged() {
         CompletableFuture<String> future = new CompletableFuture<>();
         assertThat(FutureStage.of(future, environment)).isSameAs(future);
         assertThat(FutureStage.of(null, environment)).isNull();

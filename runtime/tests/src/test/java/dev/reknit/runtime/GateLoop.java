@@ -2,7 +2,7 @@ package dev.reknit.runtime;
 
 import org.jspecify.annotations.Nullable;
 
-/** What is left of a woven method that does not return a stage, without slots, for tests with several of them. */
+/** The attempt loop of a woven blocking method, without slots, for tests that need several such methods. */
 final class GateLoop {
     /** The body. */
     interface Body {

@@ -33,7 +33,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
-/** What is a guard's own; that policies do for it as for methods, the suites of the policies show. */
+/** Behaviour specific to guards. The suites of the policies check that guards and methods behave alike. */
 @ReknitTest
 class GuardTest {
     private int attempts;
@@ -50,7 +50,7 @@ class GuardTest {
     }
 
     @Test
-    void attributesGiven_areThoseOfThePolicy(VirtualTime time) throws IOException {
+    void givenAttributes_configureThePolicy(VirtualTime time) throws IOException {
         Guard guard = Guard.of(
                 "prices",
                 retry().with(Retry::maxRetries, 3)
@@ -63,7 +63,7 @@ class GuardTest {
     }
 
     @Test
-    void configuration_namesAGuardAsAMethodOfItsClass(Environment environment, RecordedEvents events) {
+    void configurationKey_addressesAGuardAsAMethodOfItsClass(Environment environment, RecordedEvents events) {
         Guard guard = Guard.of("configured", retry());
         String key = GuardTest.class.getName() + "/configured/";
         assertThat(attemptsOf(guard)).isEqualTo(4);
@@ -85,7 +85,7 @@ class GuardTest {
     }
 
     @Test
-    void policyThatNeverActs_isTold(RecordedEvents events) {
+    void policyThatNeverActs_isReported(RecordedEvents events) {
         Guard guard = Guard.of("prices", policy(Timeout.class).with(Timeout::value, 80), policy(Hedge.class));
         guard.run(() -> {});
         assertThat(events.only(Event.PolicyWithoutEffect.class))
@@ -97,7 +97,7 @@ class GuardTest {
     }
 
     @Test
-    void listsThatLeaveNoFailure_areTold(RecordedEvents events) {
+    void exceptionListsThatExcludeEveryFailure_areReported(RecordedEvents events) {
         Class<?>[] none = {};
         Class<?>[] all = {Throwable.class};
         PolicySettings<Fallback> fallback = policy(Fallback.class).answer(Fallback::fallbackMethod, failure -> "other");
@@ -133,7 +133,7 @@ class GuardTest {
     }
 
     @Test
-    void callThatReturnsAFuture_isToldOnceToBeGuardedByItselfOnly(RecordedEvents events) {
+    void callThatReturnsAFuture_isReportedOnceAsUnguarded(RecordedEvents events) {
         Guard guard = Guard.of("prices", retry());
         for (int i = 0; i < 3; i++) {
             assertThat(guard.<String, RuntimeException>call(() -> "done")).isEqualTo("done");
@@ -150,7 +150,7 @@ class GuardTest {
     }
 
     @Test
-    void callThatReturnsAnotherFuture_isToldHowItCanBeGuarded(RecordedEvents events) {
+    void callThatReturnsAnotherKindOfFuture_isReportedWithTheRemedy(RecordedEvents events) {
         Guard guard = Guard.of("prices", retry());
         FutureTask<String> task = guard.call(() -> new FutureTask<>(() -> "done"));
         assertThat(task).isNotDone();
@@ -159,7 +159,7 @@ class GuardTest {
     }
 
     @Test
-    void callThatReturnsData_isNoMatter(RecordedEvents events) {
+    void callThatReturnsData_isNotReported(RecordedEvents events) {
         Guard guard = Guard.of("prices", retry());
         assertThat(guard.<List<String>, RuntimeException>call(() -> List.of("done")))
                 .containsExactly("done");
@@ -168,7 +168,7 @@ class GuardTest {
     }
 
     @Test
-    void guardForEachCustomer_isToldToBeKept(RecordedEvents events) {
+    void oneGuardPerCustomer_isReportedAsTooMany(RecordedEvents events) {
         for (int round = 0; round < 2; round++) {
             for (int i = 0; i < 1_100; i++) {
                 assertThat(Guard.of(Many.class, "customer" + i, retry())).isNotNull();
@@ -180,7 +180,7 @@ class GuardTest {
     private static final class Many {}
 
     @Test
-    void guardsOfOneClass_haveMetersOfTheirOwn(Environment environment) throws IOException {
+    void guardsOfOneClass_haveSeparateMeters(Environment environment) throws IOException {
         Guard.of("fetch", retry()).call(() -> failTimes(1));
         attempts = 0;
         Guard.of("store", retry()).call(() -> failTimes(3));
@@ -193,7 +193,7 @@ class GuardTest {
     }
 
     @Test
-    void checkedException_isDeclaredAndTheSameObject() {
+    void checkedException_isDeclaredAndRethrownUnchanged() {
         Guard guard = Guard.of("prices", retry().with(Retry::abortOn, FileNotFoundException.class));
         FileNotFoundException missing = new FileNotFoundException();
         try {
@@ -208,7 +208,7 @@ class GuardTest {
     }
 
     @Test
-    void lambdas_takeThePlaceOfNames() {
+    void lambdas_replaceMethodNames() {
         Guard guard = Guard.of(
                 "prices",
                 retry().with(Retry::maxRetries, 1).test(Retry::on, (String price) -> price.isEmpty()),
@@ -251,7 +251,7 @@ class GuardTest {
     }
 
     @Test
-    void stageThatIsComplete_isHandedOnAsItIs() {
+    void completedStage_isReturnedUnchanged() {
         CompletableFuture<String> done = CompletableFuture.completedFuture("done");
         assertThat(Guard.of("prices", retry()).stage(() -> done)).isSameAs(done);
     }
@@ -274,7 +274,7 @@ class GuardTest {
     }
 
     @Test
-    void orderGiven_isKept() {
+    void explicitOrder_isPreserved() {
         List<String> said = new ArrayList<>();
         Guard guard = Guard.inOrder(
                 "prices",
@@ -288,12 +288,12 @@ class GuardTest {
     }
 
     @Test
-    void guardWithoutPolicies_calls() throws IOException {
+    void guardWithoutPolicies_runsTheBody() throws IOException {
         assertThat(Guard.of("prices").call(() -> failTimes(0))).isEqualTo("done");
     }
 
     @Test
-    void annotationThatStandsSomewhere_mayBeTaken() throws IOException {
+    void existingAnnotation_canDefineAPolicy() throws IOException {
         @Retry(maxRetries = 1, jitter = 0)
         final class Annotated {}
 
@@ -303,7 +303,7 @@ class GuardTest {
     }
 
     @Test
-    void stateOfAName_isThatOfTheClass(RecordedEvents events) {
+    void namedState_belongsToTheClass(RecordedEvents events) {
         GuardedLambda one = new GuardedLambda(new Site(GuardTest.class, "prices"), false, List.of(), false);
         GuardedLambda same = new GuardedLambda(new Site(GuardTest.class, "prices"), true, List.of(), false);
         GuardedLambda other = new GuardedLambda(new Site(GuardTest.class, "others"), false, List.of(), false);
@@ -318,7 +318,7 @@ class GuardTest {
     }
 
     @Test
-    void wrongValue_isRefusedByName() {
+    void invalidValue_isRejectedWithItsName() {
         refuses(
                 "Guard GuardTest.prices: Retry.maxRetries = -2; allowed: -1 (no limit), 0 or more",
                 retry().with(Retry::maxRetries, -2));
@@ -337,7 +337,7 @@ class GuardTest {
     }
 
     @Test
-    void referenceToNoAttribute_isRefused() {
+    void lambdaThatNamesNoAttribute_isRejected() {
         assertThatThrownBy(() -> policy(Retry.class).with((Retry any) -> 5, 5))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("Retry: the reference names no attribute; allowed: one such as Retry::maxRetries");

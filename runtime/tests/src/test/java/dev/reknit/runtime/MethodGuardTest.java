@@ -22,7 +22,7 @@ class MethodGuardTest {
     private final Subject subject = new Subject();
     private int attempts;
 
-    /** Annotated, and not woven: its methods are led to their guards by {@link #call}. */
+    /** Annotated but not woven; {@link #call} routes its methods to their guards. */
     static final class Subject {
         @Retry(maxRetries = 3, jitter = 0)
         String retried(String text) {
@@ -90,12 +90,12 @@ class MethodGuardTest {
     }
 
     @Test
-    void fails_bodyIsMadeAgain() throws Throwable {
+    void bodyFails_isRetried() throws Throwable {
         assertThat(call("retried", String.class, failing(2))).isEqualTo("result 3");
     }
 
     @Test
-    void failsToTheEnd_lastFailureIsTheSameObject() {
+    void everyAttemptFails_rethrowsTheLastFailure() {
         Exception failure = new IllegalStateException();
         assertThat(catchThrowable(() -> call("retried", String.class, () -> {
                     throw failure;
@@ -105,7 +105,7 @@ class MethodGuardTest {
     }
 
     @Test
-    void stageFails_bodyIsMadeAgain() throws Throwable {
+    void stageFails_isRetried() throws Throwable {
         Object stage = call(
                 "later",
                 CompletionStage.class,
@@ -116,7 +116,7 @@ class MethodGuardTest {
     }
 
     @Test
-    void policyWithAdmission_refusesWithoutAnAttempt() {
+    void admissionPolicy_rejectsWithoutAnAttempt() {
         Throwable first = catchThrowable(() -> call("broken", String.class, failing(9)));
         Throwable second = catchThrowable(() -> call("broken", String.class, failing(9)));
         Throwable third = catchThrowable(() -> call("broken", String.class, failing(9)));
@@ -127,7 +127,7 @@ class MethodGuardTest {
     }
 
     @Test
-    void methodAnswers_hasTheArgumentsOfTheCall() throws Throwable {
+    void fallbackMethod_receivesTheArgumentsOfTheCall() throws Throwable {
         assertThat(call("answered", String.class, failing(9))).isEqualTo("instead of text for attempt 1");
     }
 
@@ -139,7 +139,7 @@ class MethodGuardTest {
     }
 
     @Test
-    void noPolicy_bodyIsMadeOnce() throws Throwable {
+    void noPolicy_runsTheBodyOnce() throws Throwable {
         assertThat(call("plain", String.class, failing(0))).isEqualTo("result 1");
         attempts = 0;
         assertThat(catchThrowable(() -> call("plain", String.class, failing(9))))

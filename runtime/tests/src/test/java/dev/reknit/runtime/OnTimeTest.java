@@ -29,7 +29,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** In the machine's time: what policies do later waits for nobody's code. Whatever blocks is released at the end only. */
+/**
+ * In real time, application code never delays a policy's scheduled actions. Blocked tasks are released only at the end.
+ */
 @org.junit.jupiter.api.Timeout(120)
 class OnTimeTest {
     private static final int CORES = Runtime.getRuntime().availableProcessors();
@@ -54,7 +56,7 @@ class OnTimeTest {
         return policy(Timeout.class).with(Timeout::value, millis);
     }
 
-    /** Each policy that does something later. */
+    /** Has a method for each policy that schedules an action. */
     private static void allAreOnTime() throws Exception {
         stageThatNeverCompletes_timesOut();
         stageThatFails_isRetried();
@@ -120,7 +122,7 @@ class OnTimeTest {
             try {
                 release.await();
             } catch (InterruptedException ignored) {
-                // It goes on all the same.
+                // Ignore the interrupt and keep blocking.
             }
         }
     }
@@ -192,10 +194,10 @@ class OnTimeTest {
         allAreOnTime();
     }
 
-    /** They have the machine's cores, but not the threads of others: also not the carriers of virtual ones. */
+    /** They occupy the cores, but neither the threads of other calls nor the carriers of virtual threads. */
     @Test
     @Tag("integration")
-    void attemptsLeftBehindCompute_othersGoOn() throws Exception {
+    void abandonedAttemptsKeepComputing_otherCallsProceed() throws Exception {
         for (TimeoutMode mode : List.of(TimeoutMode.ABANDON, TimeoutMode.DETACH)) {
             Guard runaway = Guard.of("runaway " + mode, limit(20).with(Timeout::mode, mode));
             for (int i = 0; i < CORES; i++) {
@@ -228,20 +230,20 @@ class OnTimeTest {
 
     @Test
     @Tag("integration")
-    void shareOfThreadsIsUsedUp_thatIsReportedAndAttemptsAreRejected() throws Exception {
+    void threadQuotaIsExhausted_isReportedAndAttemptsAreRejected() throws Exception {
         run("-Dreknit/threads/max=1", WithOneThread.class, "[BULKHEAD_FULL]");
     }
 
     @Test
     @Tag("integration")
-    void virtualThreadsAreConfigured_attemptsRunOnThemOrAreRefused() throws Exception {
+    void virtualThreadsAreConfigured_attemptsRunOnThemOrAreRejected() throws Exception {
         run(
                 "-Dreknit/threads/virtual=true",
                 WithVirtualThreads.class,
                 Runtime.version().feature() >= 21 ? "VirtualThread" : "RefusedCallException");
     }
 
-    /** Runs a program to its end; the last line that it says is to be a certain one. */
+    /** Runs a process to its end, and checks its last line of output. */
     private static void run(String option, Class<?> program, String lastLine) throws Exception {
         Process process = ChildJvm.java()
                 .options(option)
@@ -254,7 +256,7 @@ class OnTimeTest {
         assertThat(process.waitFor()).isZero();
     }
 
-    /** Runs in a process of its own, whose attempts have one thread. */
+    /** Runs in a separate process, with one thread for attempts. */
     static final class WithOneThread {
         private WithOneThread() {}
 
@@ -264,7 +266,7 @@ class OnTimeTest {
             Guard abandoning = Guard.of("abandoning", limit(20).with(Timeout::mode, TimeoutMode.ABANDON));
             OnTimeTest body = new OnTimeTest();
             Throwable failure;
-            do { // On a slow machine, the time may be up before an attempt begins.
+            do { // On a slow machine, the timeout may expire before an attempt begins.
                 failure = catchThrowable(() -> abandoning.run(body::block));
             } while (failure instanceof TimeoutException);
             assertThat(failure).isInstanceOf(BulkheadException.class);
@@ -273,7 +275,7 @@ class OnTimeTest {
         }
     }
 
-    /** Runs in a process of its own, whose attempts are to have virtual threads. */
+    /** Runs in a separate process that is configured to run attempts on virtual threads. */
     static final class WithVirtualThreads {
         private WithVirtualThreads() {}
 
@@ -288,7 +290,7 @@ class OnTimeTest {
         }
     }
 
-    /** Runs in a process of its own, whose common pool has no threads. */
+    /** Runs in a separate process whose common pool has no threads. */
     static final class WithoutCommonPool {
         private WithoutCommonPool() {}
 

@@ -9,7 +9,7 @@ import dev.reknit.testkit.ReknitTest;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** What state belongs to: the class of the object, and the method. */
+/** Policy state belongs to the object's class and the method. */
 @ReknitTest
 class StatePlacesTest {
     private static class Base {
@@ -35,7 +35,7 @@ class StatePlacesTest {
 
     private static class Archive extends Base {}
 
-    /** Named as containers name what they make. */
+    /** Named like a proxy class that a container generates. */
     private static class Mirror$$Proxy extends Mirror {}
 
     private static void open(Base on) {
@@ -49,26 +49,26 @@ class StatePlacesTest {
     }
 
     @Test
-    void otherClassWithTheSameMethod_hasStateOfItsOwn() throws Throwable {
+    void otherClassWithTheSameMethod_hasSeparateState() throws Throwable {
         open(new Mirror());
         assertThat(new Archive().fetch("fine")).isEqualTo("fine");
         assertThat(new Base().fetch("fine")).isEqualTo("fine");
     }
 
     @Test
-    void otherMethodOfTheClass_hasStateOfItsOwn() throws Throwable {
+    void otherMethodOfTheClass_hasSeparateState() throws Throwable {
         open(new Mirror());
         assertThat(new Mirror().store("fine")).isEqualTo("fine");
     }
 
     @Test
-    void classMadeByAContainer_hasTheStateOfTheClassBehindIt() {
+    void containerProxy_sharesTheStateOfItsTargetClass() {
         open(new Mirror());
         assertThatThrownBy(() -> new Mirror$$Proxy().fetch("fine")).isInstanceOf(CircuitBreakerOpenException.class);
     }
 
     @Test
-    void otherEnvironment_hasStateOfItsOwn() throws Throwable {
+    void otherEnvironment_hasSeparateState() throws Throwable {
         open(new Mirror());
         Environment own = Environment.current();
         Environment other = new Environment(own.clock(), own.scheduler(), null);

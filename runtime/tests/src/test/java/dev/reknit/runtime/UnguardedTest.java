@@ -23,7 +23,7 @@ import java.lang.invoke.MethodHandles;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Methods whose policies cannot be put together: an error is logged, and the body runs as if not woven. */
+/** If the policies of a method cannot be assembled, an error is logged and the body runs unguarded. */
 class UnguardedTest {
     @Retry(delay = -1)
     @Fallback(fallbackMethod = "last")
@@ -75,7 +75,7 @@ class UnguardedTest {
     }
 
     @EveryMode
-    void wrongAttribute_bodyRunsOnceAndItsOutcomeIsTheCallers(Mode mode) {
+    void invalidAttribute_bodyRunsOnceAndItsOutcomeReachesTheCaller(Mode mode) {
         assumeTrue(mode.isMethod(), "a guard is refused when it is made");
         IOException own = new IOException();
         Outcome failing = play(mode, WrongDelay.class, Script.throwing(own));
@@ -86,7 +86,7 @@ class UnguardedTest {
 
     @Test
     @ReknitTest
-    void stageReturned_isHandedOverAsItIs() throws Throwable {
+    void returnedStage_isPassedOnUnchanged() throws Throwable {
         var stage = new CompletableFuture<Object>();
         assertThat(Play.guarded(WrongDelay.class).stage(Staged.returning(stage)))
                 .isSameAs(stage);
@@ -94,7 +94,7 @@ class UnguardedTest {
 
     @Test
     @ReknitTest
-    void stageMethodThrows_callerSeesItThrow() {
+    void stageMethodThrows_exceptionReachesTheCaller() {
         IOException own = new IOException();
         assertThat(catchThrowable(() -> Play.guarded(WrongDelay.class).stage(Script.throwing(own))))
                 .isSameAs(own);

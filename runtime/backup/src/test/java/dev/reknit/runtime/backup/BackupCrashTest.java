@@ -25,20 +25,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups and restores, crashed at each operation on the files of the repository, which also fails and runs full. */
+/** Crashes backups and restores at each file operation of the repository, which can also fail or fill up. */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 @Tag("integration")
 class BackupCrashTest {
     private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
     private static final int VERSIONS = 4;
 
-    /** So that a backup has several packs. */
+    /** Small enough that a backup has several packs. */
     private static final int PACK_BYTES = 2_000;
 
     @TempDir
     static Path above;
 
-    /** What each version of the folder is. */
+    /** The expected contents of each version of the folder. */
     private static final List<Map<String, String>> EXPECTED = new ArrayList<>();
 
     @BeforeAll
@@ -72,7 +72,7 @@ class BackupCrashTest {
         assertThat(Tree.of(target)).as("backup of version %s", version).isEqualTo(EXPECTED.get(version));
     }
 
-    /** Three backups, and the oldest deleted. */
+    /** Takes three backups, and deletes the oldest. */
     private static final class Scenario implements CrashScenario {
         private final Map<Long, String> acknowledged = new HashMap<>();
 
@@ -99,7 +99,7 @@ class BackupCrashTest {
     }
 
     @Test
-    void crashAtEachOperationOfABackup_leavesTheOldOnesWhole() {
+    void crashAtEachOperationOfABackup_leavesOlderBackupsIntact() {
         CrashSuite suite = CrashSuite.of(Scenario::new);
         CrashSuite.Report report = SLOW
                 ? suite.seeds(0, 12).secondCrashes(4).run()
@@ -108,11 +108,11 @@ class BackupCrashTest {
         assertThat(report.crashes()).isGreaterThan(70);
     }
 
-    /** Backups of which most are deleted, so that what is left moves to new packs. */
+    /** Deletes most backups, so that the remaining chunks move to new packs. */
     private static final class Collecting implements CrashScenario {
         private long acknowledged;
 
-        /** Whether a recovery may have deleted that one, for a later one that was not acknowledged. */
+        /** Whether a recovery may have deleted that backup in favour of a later, unacknowledged one. */
         private boolean mayBeReplaced;
 
         @Override
@@ -151,7 +151,7 @@ class BackupCrashTest {
     }
 
     @Test
-    void crashAtEachOperationOfDeletingOldBackups_leavesTheOthersWhole() {
+    void crashAtEachOperationOfRetention_leavesTheOtherBackupsIntact() {
         CrashSuite suite = CrashSuite.of(Collecting::new);
         CrashSuite.Report report = SLOW
                 ? suite.seeds(0, 12).secondCrashes(4).run()
@@ -159,7 +159,7 @@ class BackupCrashTest {
         assertThat(report.crashes()).isGreaterThan(50);
     }
 
-    /** The oldest and the newest of four backups with names are deleted by hand. */
+    /** Manually deletes the oldest and the newest of four named backups. */
     private static final class Deleting implements CrashScenario {
         private static final List<Long> DELETED = List.of(1L, 4L);
         private static final List<Long> KEPT = List.of(2L, 3L);
@@ -208,7 +208,7 @@ class BackupCrashTest {
     }
 
     @Test
-    void crashAtEachOperationOfDeletingByHand_leavesTheOthersWholeAndTheNextFreesTheRoom() throws IOException {
+    void crashAtEachOperationOfAManualDeletion_leavesTheOthersIntact_andTheNextFreesTheSpace() throws IOException {
         SimulatedDisk disk = new SimulatedDisk();
         try (BackupRepository backups = open(disk.open())) {
             for (int i = 0; i < VERSIONS; i++) {
@@ -223,7 +223,7 @@ class BackupCrashTest {
     }
 
     @Test
-    void restoreThatFailsAtAnyOperation_isDoneByTheNext() throws IOException {
+    void restoreThatFailsAtAnyOperation_isCompletedByTheNext() throws IOException {
         SimulatedDisk disk = new SimulatedDisk();
         BackupRepository writing = open(disk.open());
         Backup backup = backUp(writing, 0);

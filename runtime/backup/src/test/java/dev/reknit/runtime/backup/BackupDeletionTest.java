@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups that are deleted by hand. The first has two files in one pack; the others have only the larger one. */
+/** Manual deletion of backups. The first has two files in one pack; the others have only the larger file. */
 @Timeout(120)
 @Tag("integration")
 class BackupDeletionTest {
@@ -69,7 +69,7 @@ class BackupDeletionTest {
     }
 
     @Test
-    void fullBackupWithAName_goesWithWhatOnlyItHad() {
+    void namedFullBackup_isDeletedWithItsUnsharedChunks() {
         long before = bytes();
         Deletion deletion = backups.delete(List.of(backups.numberOf("first")));
         assertThat(deletion.numbers()).containsExactly(1L);
@@ -78,7 +78,7 @@ class BackupDeletionTest {
     }
 
     @Test
-    void numbers_areNotGivenAgain() {
+    void backupNumbers_areNotReused() {
         backups.delete(List.of(1L, 3L));
         backups.delete(List.of(2L));
         assertThat(disk.files()).containsOnlyKeys("00000000000000000003.backup.deleted");
@@ -87,7 +87,7 @@ class BackupDeletionTest {
     }
 
     @Test
-    void backupThatIsNotThereOrNotClear_isRefusedBeforeAnyIsDeleted() {
+    void missingOrAmbiguousBackup_isRejectedBeforeAnyIsDeleted() {
         assertThatThrownBy(() -> backups.delete(List.of(1L, 9L)))
                 .isInstanceOf(StoreException.class)
                 .hasMessage(
@@ -102,7 +102,7 @@ class BackupDeletionTest {
     }
 
     @Test
-    void damagedBackup_keepsAllPiecesUntilItIsDeleted() {
+    void damagedBackup_retainsAllChunksUntilItIsDeleted() {
         damage(BackupFile.BACKUP.name(2), 160);
         Deletion first = backups.delete(List.of(1L));
         assertThat(first.freed()).isZero();
@@ -113,7 +113,7 @@ class BackupDeletionTest {
     }
 
     @Test
-    void packWithADamagedPieceThatIsNeeded_stays() {
+    void packWithANeededDamagedChunk_isRetained() {
         damage(BackupFile.PACK.name(1), 1_000);
         assertThat(backups.delete(List.of(1L)).freed()).isZero();
         damage(BackupFile.PACK.name(1), 1_000);
@@ -129,7 +129,7 @@ class BackupDeletionTest {
     }
 
     @Test
-    void backupThatAKilledProcessHasLeft_isSafeBeforeOthersGoForIt() throws IOException {
+    void backupLeftByAKilledProcess_isMadeDurableBeforeOlderOnesAreDeleted() throws IOException {
         String newest = BackupFile.BACKUP.name(3);
         int ended = 0;
         for (int at = 1; ended == 0; at++) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Folders of the user's own: backed up, and brought back to what they were. */
+/** Backup and restore of application folders. */
 @Timeout(300)
 @Tag("integration")
 class FolderBackupTest {
@@ -66,7 +66,7 @@ class FolderBackupTest {
     }
 
     @Test
-    void folder_comesBackWithLinksPermissionsAndTimes() throws IOException {
+    void folder_isRestoredWithLinksPermissionsAndTimes() throws IOException {
         fill();
         try (BackupRepository backups = open()) {
             Backup backup = made.backUp(backups, data(), BackupOptions.DEFAULTS);
@@ -76,7 +76,7 @@ class FolderBackupTest {
     }
 
     @Test
-    void unchangedFiles_areNotReadAndOfOthersOnlyChangedPiecesAreStored() throws IOException {
+    void unchangedFiles_areNotRead_andOnlyChangedChunksAreStored() throws IOException {
         fill();
         Tree.awaitClock();
         try (BackupRepository backups = open()) {
@@ -95,7 +95,7 @@ class FolderBackupTest {
     }
 
     @Test
-    void kinds_sayWhichFilesAreRead() throws IOException {
+    void backupKind_determinesWhichFilesAreRead() throws IOException {
         Tree.write(data().resolve("one"), "1");
         Tree.write(data().resolve("two"), "22");
         Tree.awaitClock();
@@ -133,7 +133,7 @@ class FolderBackupTest {
     }
 
     @Test
-    void folderWithOtherFiles_isReplacedOnlyIfAsked() throws IOException {
+    void nonEmptyTarget_isReplacedOnlyOnRequest() throws IOException {
         fill();
         Map<String, String> before = Tree.of(data());
         try (BackupRepository backups = open()) {
@@ -153,7 +153,7 @@ class FolderBackupTest {
     }
 
     @Test
-    void randomChanges_comeBackAsTheyWereAtEachBackup() throws IOException {
+    void randomChanges_areRestoredAsOfEachBackup() throws IOException {
         Random random = new Random(24);
         Files.createDirectory(data());
         try (BackupRepository backups = BackupRepository.open(DiskFolder.open(above.resolve("history")), null)) {
@@ -193,7 +193,7 @@ class FolderBackupTest {
     }
 
     @Test
-    void repositoryInTheFolder_isLeftOutAndSoIsWhatIsExcluded() throws IOException {
+    void nestedRepositoryAndExcludedFiles_areSkipped() throws IOException {
         Tree.write(above.resolve("kept"), "x");
         Tree.write(above.resolve("sub/cache.tmp"), "x");
         try (BackupRepository backups = BackupRepository.open(DiskFolder.open(above.resolve("within")), null)) {
@@ -213,7 +213,7 @@ class FolderBackupTest {
     }
 
     @Test
-    void interruptedBackup_goesOnWhereItWas() throws IOException {
+    void interruptedBackup_resumes() throws IOException {
         for (int i = 0; i < 10; i++) {
             Files.createDirectories(data());
             Files.write(data().resolve("" + i), Tree.random(i, 1_000_000));
@@ -245,7 +245,7 @@ class FolderBackupTest {
     }
 
     @Test
-    void damagedPack_isToldAndMendedByTheNextFullBackup() throws IOException {
+    void damagedPack_isReported_andRepairedByTheNextFullBackup() throws IOException {
         Files.createDirectories(data());
         Files.write(data().resolve("file"), Tree.random(1, 100_000));
         Path pack = above.resolve("backups/00000000000000000001.pack");

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class RetentionTest {
     private static final Instant END = Instant.parse("2026-12-24T20:30:00Z");
 
-    /** One each half an hour, for so many days. */
+    /** Returns one backup every half hour for a number of days. */
     private static List<Backup> backups(int days) {
         List<Backup> all = new ArrayList<>();
         for (int i = days * 48; i >= 0; i--) {
@@ -51,7 +51,7 @@ class RetentionTest {
     }
 
     @Test
-    void rulesOfAnotherForm_areRefused() {
+    void malformedRules_areRejected() {
         for (String each : List.of("", "7", "0 daily", "7 days", "daily 7", "7 daily; 2 weekly")) {
             assertThatThrownBy(() -> Retention.of(each))
                     .isInstanceOf(IllegalArgumentException.class)

@@ -9,11 +9,11 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Makes the backups of a test, and sees to it that each is restored and compared with what its folder was. */
+/** Takes the backups of a test, and ensures that each is restored and compared with its source. */
 final class MadeBackups {
     private final Map<Long, Map<String, String>> trees = new HashMap<>();
 
-    /** Restores it at once, since the test may delete or damage it. */
+    /** Restores the backup immediately, because the test may delete or damage it. */
     Backup backUp(BackupRepository backups, Path folder, BackupOptions options) {
         Map<String, String> tree = Tree.of(folder);
         Backup backup = backups.backUp(folder, options);
@@ -22,7 +22,7 @@ final class MadeBackups {
         return backup;
     }
 
-    /** For the end of a test; fails for one that was made in another way. */
+    /** Call at the end of a test; fails if a backup was taken in another way. */
     void assertAllComeBack(BackupRepository backups) {
         backups.backups().forEach(each -> assertComesBack(backups, each));
     }
@@ -31,7 +31,7 @@ final class MadeBackups {
         assertThat(restored(backups, backup)).as("backup %s", backup.number()).isEqualTo(trees.get(backup.number()));
     }
 
-    /** What a backup brings back, as {@link Tree#of} describes it. */
+    /** Returns the restored contents of a backup, as {@link Tree#of} describes them. */
     static Map<String, String> restored(BackupRepository backups, Backup backup) {
         try {
             Path scratch = Files.createTempDirectory("restored");

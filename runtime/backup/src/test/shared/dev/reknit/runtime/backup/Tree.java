@@ -14,11 +14,11 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Folders of a test: filled, changed at random, and described so that two can be compared. */
+/** Fills test folders, changes them at random, and describes them for comparison. */
 final class Tree {
     private Tree() {}
 
-    /** By its path, all that a backup has to bring back of each file: permissions, time, and content or target. */
+    /** Returns, by path, what a backup must restore of each file: permissions, time, and content or link target. */
     static Map<String, String> of(Path root) {
         Map<String, String> tree = new TreeMap<>();
         try (Stream<Path> all = Files.walk(root)) {
@@ -51,7 +51,7 @@ final class Tree {
         Files.write(file, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Waits until a later change of a file has a later time, however coarse the clock of files is. */
+    /** Waits until a file change gets a later timestamp, however coarse the file system's clock is. */
     static void awaitClock() {
         long begun = System.currentTimeMillis();
         while (System.currentTimeMillis() - begun < 30) {

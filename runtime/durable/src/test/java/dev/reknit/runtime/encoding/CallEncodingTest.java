@@ -21,7 +21,7 @@ class CallEncodingTest {
     }
 
     @Test
-    void arguments_areThereAgain() {
+    void arguments_roundTrip() {
         Node node = new Node(5);
         node.any = new ArrayList<>(List.of("x", node));
         CallShape shape = CallShape.of(
@@ -42,7 +42,7 @@ class CallEncodingTest {
     }
 
     @Test
-    void parametersThatWereMovedAndAdded_areFoundByName() {
+    void movedAndAddedParameters_areMatchedByName() {
         CallShape stored = CallShape.of("put", List.of("a", "b"), List.of("I", "Ljava/lang/String;"));
         CallShape today = CallShape.of("put", List.of("b", "c", "a"), List.of("Ljava/lang/Object;", "D", "J"));
         StateWriter to = encoding.begin();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each case loads the runtime anew, because codecs and serializers are looked up once. */
+/** Each case loads the runtime again, because codecs and serializers are looked up once. */
 class CodecPrecedenceTest {
     private static final List<Class<?>> YIELDING =
             List.of(MathContext.class, GregorianCalendar.class, DoubleAdder.class, ArrayBlockingQueue.class);

@@ -12,7 +12,7 @@ class ComparatorNamesHashTest {
     private static final Comparator<Integer> DESCENDING = (a, b) -> b - a;
 
     @Test
-    void setThatHasTheNameOfTheField_doesNotCount_butElementsDo() {
+    void comparatorNamedAfterAField_doesNotAffectTheHash_butElementsDo() {
         StateHash first = hash(0, 7);
 
         assertThat(hash(1, 7)).isEqualTo(first);

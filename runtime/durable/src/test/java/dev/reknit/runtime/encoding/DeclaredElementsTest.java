@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Elements of collections that are declared with other types than when they were saved. */
+/** Collections whose declared element types have changed since they were saved. */
 class DeclaredElementsTest {
     private static final class Fields {
         private @Nullable Map<Long, List<Double>> wider;
@@ -47,14 +47,14 @@ class DeclaredElementsTest {
     private record Line(List<Long> ids) {}
 
     @Test
-    void whatCannotBeChanged_isReplaced() throws NoSuchFieldException {
+    void immutableContainer_isReplacedByAConvertedOne() throws NoSuchFieldException {
         assertThat(replaced("wider", Map.of(7, List.of(1.5f)))).isEqualTo(Map.of(7L, List.of(1.5)));
         assertThat(replaced("optional", Optional.of(Set.of(1, 2)))).isEqualTo(Optional.of(Set.of(1L, 2L)));
         assertThat(replaced("optional", Optional.empty())).isEqualTo(Optional.empty());
     }
 
     @Test
-    void atomicReference_getsTheWiderNumber() throws NoSuchFieldException {
+    void atomicReference_getsTheWidenedNumber() throws NoSuchFieldException {
         AtomicReference<Object> holder = new AtomicReference<>(1);
         assertThat(convert("holder", holder)).isTrue();
         assertThat(holder).hasValue(1L);
@@ -62,7 +62,7 @@ class DeclaredElementsTest {
 
     @Test
     @SuppressWarnings("unchecked")
-    void componentOfARecord_isConvertedInPlaceOrRefused() {
+    void recordComponent_isConvertedInPlaceOrRejected() {
         Line line = new Line((List<Long>) (List<?>) new ArrayList<>(List.of(1)));
         assertThat(Settling.of(Line.class).convert(line, false)).isTrue();
         assertThat(line.ids()).containsExactly(1L);
@@ -72,7 +72,7 @@ class DeclaredElementsTest {
     }
 
     @Test
-    void numbers_areMadeWider_alsoInCollectionsWithin() throws NoSuchFieldException {
+    void numbers_areWidened_alsoInNestedCollections() throws NoSuchFieldException {
         Map<Object, Object> map = new HashMap<>(Map.of(7, new ArrayList<>(List.of(1.5f, 2))));
         assertThat(convert("wider", map)).isTrue();
         assertThat(map).isEqualTo(Map.of(7L, List.of(1.5, 2.0)));
@@ -80,7 +80,7 @@ class DeclaredElementsTest {
     }
 
     @Test
-    void whatDoesNotFit_isRefused() {
+    void unconvertibleElement_isRejected() {
         assertThatThrownBy(() -> convert("narrower", new HashMap<>(Map.of(7L, "a"))))
                 .isInstanceOf(StateReadException.class)
                 .hasMessageContainingAll("has a java.lang.Long in", "narrower, which is for java.lang.Integer now");

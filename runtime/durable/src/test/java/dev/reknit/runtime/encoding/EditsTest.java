@@ -174,7 +174,7 @@ class EditsTest {
     }
 
     @Test
-    void checkpointOfUnknownOutcome_mayBeThereOrNot() {
+    void checkpointWithAnUnknownOutcome_mayBePresentOrAbsent() {
         List<Integer> list = numbers(300);
         commit(list);
         list.add(-1);

@@ -33,7 +33,7 @@ class EvolutionTest {
     }
 
     @Test
-    void fieldsThatWereRenamedWidenedMovedAndAdded_areFound() {
+    void renamedWidenedMovedAndAddedFields_areMatched() {
         Now now = (Now) Saved.copy(then(), Now.class, Client.class);
         assertThat(now.quantity).isEqualTo(12);
         assertThat(now.boxed).isEqualTo(5);
@@ -43,7 +43,7 @@ class EvolutionTest {
     }
 
     @Test
-    void fieldsThatWereRemoved_areWrittenAgain() {
+    void removedFields_arePreservedInTheNextWrite() {
         Now now = (Now) Saved.copy(then(), Now.class, Client.class);
         Saved again = Saved.all(new ObjectTable(), new Object[] {now, now});
         Object[] read = (Object[]) Saved.decoding(List.of(again), Now.class, Client.class, Vanished.class, Node.class)
@@ -65,7 +65,7 @@ class EvolutionTest {
     }
 
     @Test
-    void fieldThatWasNarrowed_isRefusedWithItsName() {
+    void narrowedField_isRejectedByName() {
         assertThatThrownBy(() -> Saved.copy(then(), Versions.Narrower.class))
                 .isInstanceOf(StateReadException.class)
                 .hasMessage("Field " + Versions.Narrower.class.getName()
@@ -75,7 +75,7 @@ class EvolutionTest {
     }
 
     @Test
-    void collectionThatAFieldDoesNotTake_isRefusedWithWhatToDo() {
+    void collectionThatDoesNotFitItsField_isRejectedWithTheRemedy() {
         Object saved = new HashMap<>();
         assertThatThrownBy(() -> ApplicationCode.run(() -> (TreeMap<?, ?>) saved))
                 .isInstanceOf(StateReadException.class)
@@ -88,7 +88,7 @@ class EvolutionTest {
     }
 
     @Test
-    void classThatIsNotNamed_isNotLoaded() {
+    void unlistedClass_isNotLoaded() {
         Then then = new Then(1);
         then.customer = new Customer("Ann", 30, "Bern");
         assertThatThrownBy(() -> Saved.copy(then, Then.class))
@@ -103,7 +103,7 @@ class EvolutionTest {
     }
 
     @Test
-    void enumsOfThePlatform_needNotBeNamed() {
+    void jdkEnums_needNotBeListed() {
         Object[] state = {DayOfWeek.MONDAY, EnumSet.of(TimeUnit.DAYS), Map.of(RoundingMode.DOWN, Month.MAY)};
         assertThat((Object[]) Saved.copy(state)).containsExactly(state);
     }
@@ -115,7 +115,7 @@ class EvolutionTest {
     record Square(int side) implements Figure {}
 
     @Test
-    void chainOfAnOlderClass_isToldToBeSo() {
+    void checkpointChainOfAnOlderClassVersion_isDetected() {
         GraphDecoding decoding = Saved.decoding(List.of(Saved.all(new ObjectTable(), then())), Now.class, Client.class);
         decoding.read(1);
         assertThat(decoding.know(new ObjectTable())).isFalse();
@@ -125,7 +125,7 @@ class EvolutionTest {
     }
 
     @Test
-    void codec_isToldItsVersion() {
+    void codec_receivesTheStoredVersion() {
         Object[] copy = (Object[]) Saved.copy(new Object[] {new MoneyCodec.Money(java.math.BigDecimal.TEN, "EUR")});
         assertThat(((MoneyCodec.Money) copy[0]).currency).isEqualTo("EUR 3");
     }

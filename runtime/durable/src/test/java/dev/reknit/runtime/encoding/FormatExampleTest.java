@@ -10,7 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The example of a graph in {@code docs/format.md} is what the code writes. */
+/** The example of a graph in {@code docs/format.md} matches the encoder's output. */
 class FormatExampleTest {
     private static final class Order implements Saveable {
         static final String reknit$state = """
@@ -66,7 +66,7 @@ class FormatExampleTest {
     }
 
     @Test
-    void example_isWhatTheCodeWrites() throws IOException {
+    void documentedExample_matchesTheWrittenBytes() throws IOException {
         Order order = new Order();
         order.lines.add("\u00e9");
         order.lines.add(order);

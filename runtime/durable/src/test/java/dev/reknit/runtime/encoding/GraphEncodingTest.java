@@ -13,7 +13,7 @@ class GraphEncodingTest {
     private static final Class<?>[] CLASSES = {Node.class, Cell.class, Book.class};
 
     @Test
-    void fieldsOfAllLevels_areThereAgain() {
+    void inheritedAndDeclaredFields_roundTrip() {
         Book book = new Book("main");
         book.count = -3;
         book.price = 1.5;
@@ -31,7 +31,7 @@ class GraphEncodingTest {
     }
 
     @Test
-    void aliasesAndCycles_areKept() {
+    void aliasesAndCycles_arePreserved() {
         Book book = new Book("main");
         Node shared = new Node(1);
         shared.any = book;
@@ -66,7 +66,7 @@ class GraphEncodingTest {
 
     @Test
     @Tag("integration")
-    void chainOfAMillionByFinalFields_isReadWithoutRecursion() {
+    void chainOfAMillionFinalFields_isReadWithoutRecursion() {
         Cell cells = null;
         for (int i = 0; i < 1_000_000; i++) {
             cells = new Cell(i, cells);
@@ -81,7 +81,7 @@ class GraphEncodingTest {
     }
 
     @Test
-    void rootThatIsThere_isFilledInPlace() {
+    void existingRoot_isFilledInPlace() {
         Book book = new Book("main");
         book.count = 5;
         book.lines.add("x");
@@ -96,7 +96,7 @@ class GraphEncodingTest {
     }
 
     @Test
-    void changes_areWrittenAlone() {
+    void increment_containsOnlyTheChanges() {
         Book book = new Book("main");
         for (int i = 0; i < 100; i++) {
             book.orders.put(i, new Node(i));
@@ -123,7 +123,7 @@ class GraphEncodingTest {
     }
 
     @Test
-    void largeContents_goOverSeveralRecords() {
+    void largeContents_spanSeveralRecords() {
         Book book = new Book("main");
         List<Object> numbers = new ArrayList<>();
         for (int i = 0; i < 300_000; i++) {
@@ -143,7 +143,7 @@ class GraphEncodingTest {
     }
 
     @Test
-    void sortedMap_hasItsComparatorAgain() {
+    void sortedMap_keepsItsComparator() {
         Map<String, Object> map = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         map.put("b", 1);
         map.put("A", 2);

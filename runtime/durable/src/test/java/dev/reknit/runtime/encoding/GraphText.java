@@ -16,8 +16,8 @@ import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Describes a graph as text that is the same for graphs that cannot be told apart: every object by the number in which it is come upon, and what it
- * refers to. The naive twin of writing and reading; shares no code with them.
+ * Describes a graph as a string that is equal for indistinguishable graphs: each object by its traversal number, with
+ * its references. It is the reference model for the encoder and decoder, and shares no code with them.
  */
 final class GraphText {
     private final Map<Object, Integer> numbers = new IdentityHashMap<>();
@@ -69,7 +69,7 @@ final class GraphText {
         return object.getClass().getName().startsWith("java.util.ImmutableCollections");
     }
 
-    /** Keys are told apart by what they hold. */
+    /** Keys are distinguished by their contents. */
     private String keyText(Object key) {
         return key instanceof Name ? key.toString() : ref(key);
     }

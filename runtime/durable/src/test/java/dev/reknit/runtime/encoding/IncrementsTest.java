@@ -11,7 +11,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** A graph that changes by chance between checkpoints: read from the full one and the increments, from their merger, and from increments upon that. */
+/**
+ * Changes a graph at random between checkpoints. Reads it from the full checkpoint and its increments, from their
+ * merge, and from further increments on that merge.
+ */
 class IncrementsTest {
     private static final int ROUNDS = Boolean.getBoolean("reknit.slow") ? 5_000 : 100;
 
@@ -23,7 +26,7 @@ class IncrementsTest {
     private final Set<Object> names = new HashSet<>();
 
     @Test
-    void incrementsAndMergers_giveWhatIsThere() {
+    void incrementsAndMerges_reproduceTheLiveGraph() {
         for (int i = 0; i < ROUNDS; i++) {
             run(new Random(seed + i), "-Dreknit.seed=" + (seed + i));
         }

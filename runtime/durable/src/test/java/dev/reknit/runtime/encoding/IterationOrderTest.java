@@ -15,13 +15,13 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Calls that are made again go through maps and sets in the order in which they did at first. */
+/** Replayed calls iterate over maps and sets in the same order as the original calls. */
 class IterationOrderTest {
     private static final int TRIES = 4_000;
     private static final int KEYS = 300;
 
     @Test
-    void mapsHaveTheirOrderAgain_andGoOnAsTheyWould() {
+    void recoveredMaps_keepTheirOrder_alsoAfterFurtherChanges() {
         for (int seed = 0; seed < TRIES; seed++) {
             Random random = new Random(seed);
             Map<Integer, Integer> map = map(random);
@@ -30,7 +30,7 @@ class IterationOrderTest {
             Map<Integer, Integer> read = (Map<Integer, Integer>) Saved.copy(map);
             assertSameOrder(seed, read.keySet(), map.keySet());
             if (map.isEmpty()) {
-                continue; // One with a capacity may have no table yet, and putAll may choose another.
+                continue; // A map with an initial capacity may have no table yet, and putAll may choose another size.
             }
             long next = random.nextLong();
             use(map, new Random(next));
@@ -40,7 +40,7 @@ class IterationOrderTest {
     }
 
     @Test
-    void setsHaveTheirOrderAgain() {
+    void recoveredSets_keepTheirOrder() {
         for (int seed = 0; seed < TRIES; seed++) {
             Random random = new Random(seed);
             Set<Integer> set = random.nextBoolean() ? new TrackedHashSet<>() : new TrackedHashSet<>(random.nextInt(70));
@@ -53,7 +53,7 @@ class IterationOrderTest {
     }
 
     @Test
-    void mapsForSeveralThreads_haveTheirOrderAgain() {
+    void recoveredConcurrentMaps_keepTheirOrder() {
         for (int size = 0; size < KEYS; size++) {
             Map<Integer, Integer> map = new ConcurrentHashMap<>();
             IntStream.range(0, size).forEach(key -> map.put(key * 17, key));
@@ -93,7 +93,7 @@ class IterationOrderTest {
         }
     }
 
-    /** Few or many, and all hashes differ in few bits. */
+    /** Uses few or many keys, whose hash codes differ in only a few bits. */
     private static void some(Random random, IntConsumer to) {
         int most = random.nextBoolean() ? 5 : 60;
         random.ints(random.nextInt(most), 0, KEYS).forEach(to);

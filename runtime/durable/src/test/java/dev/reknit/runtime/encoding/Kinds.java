@@ -2,7 +2,7 @@ package dev.reknit.runtime.encoding;
 
 import java.util.List;
 
-/** Records and enums of all sorts. */
+/** Records and enums of all kinds. */
 final class Kinds {
     static final Class<?>[] CLASSES = {
         Node.class,

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What woven code has in the place of linked maps and sets is another class on Java 17 than on later ones. */
+/** Woven code replaces linked maps and sets with different classes on Java 17 and on later versions. */
 class LinkedCollectionsTest {
     private static final String PACKAGE = "dev.reknit.runtime.state.collections.";
     private static final String[] TWINS =
@@ -20,7 +20,7 @@ class LinkedCollectionsTest {
     }
 
     @Test
-    void linkedMapOfWovenCode_comesBackInItsOrder() throws ReflectiveOperationException {
+    void trackedLinkedMap_isRecoveredInOrder() throws ReflectiveOperationException {
         for (String twin : TWINS) {
             Map<Object, Object> map = make(twin, "LinkedHashMap");
             map.put("z", 1);
@@ -31,7 +31,7 @@ class LinkedCollectionsTest {
     }
 
     @Test
-    void linkedSetOfWovenCode_comesBackInItsOrder() throws ReflectiveOperationException {
+    void trackedLinkedSet_isRecoveredInOrder() throws ReflectiveOperationException {
         for (String twin : TWINS) {
             Set<Object> set = make(twin, "LinkedHashSet");
             set.addAll(List.of("z", "a"));

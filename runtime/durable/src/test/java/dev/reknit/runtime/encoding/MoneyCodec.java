@@ -3,9 +3,9 @@ package dev.reknit.runtime.encoding;
 import java.math.BigDecimal;
 import java.util.List;
 
-/** Takes apart a value of a class that is neither woven nor known. */
+/** A codec for a class that is neither woven nor built in. */
 public final class MoneyCodec implements StateCodec<MoneyCodec.Money> {
-    /** Foreign. */
+    /** A class of a third party. */
     static final class Money {
         final BigDecimal amount;
         final String currency;

@@ -1,6 +1,8 @@
 package dev.reknit.runtime.encoding;
 
-/** A key that can be changed: its hash and order depend on a field that it gets late. As the weaver would write it. */
+/**
+ * A mutable key whose hash code and order depend on a field that is read late. Written as the weaver would write it.
+ */
 final class Name implements Saveable, Comparable<Name> {
     static final String reknit$state = """
             dev.reknit.Name

@@ -3,7 +3,7 @@ package dev.reknit.runtime.encoding;
 import org.jspecify.annotations.Nullable;
 
 /** An object that may be part of a long chain, as the weaver would write it. */
-@SuppressWarnings("MemberName") // The names are those of woven code.
+@SuppressWarnings("MemberName") // The names match those of woven code.
 class Node implements Saveable {
     static final String reknit$state = """
             dev.reknit.Node

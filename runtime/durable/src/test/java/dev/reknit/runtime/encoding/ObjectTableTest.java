@@ -14,7 +14,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Against maps by identity, with objects that bear marks and others. */
+/** Compares the table with identity maps, for objects with and without marks. */
 @Timeout(300)
 class ObjectTableTest {
     private static final int ROUNDS = Boolean.getBoolean("reknit.slow") ? 20_000 : 500;
@@ -23,7 +23,7 @@ class ObjectTableTest {
     private final List<Object> written = new ArrayList<>();
     private final ObjectTable table = new ObjectTable(written::add);
 
-    /** What the table must know; it holds all objects that it was ever told of. */
+    /** The reference model; it retains every object that was ever added. */
     private static final class Twin {
         final Random random;
         final ObjectTable table = new ObjectTable();
@@ -70,7 +70,7 @@ class ObjectTableTest {
             }
         }
 
-        /** All of a kind are equal. */
+        /** All instances of a kind are equal. */
         private Object another() {
             Object object = random.nextBoolean() ? new String("equal") : new Thing(null);
             all.add(object);
@@ -94,7 +94,7 @@ class ObjectTableTest {
     }
 
     @Test
-    void numbers_areThoseOfTheTwin() {
+    void objectNumbers_matchTheModel() {
         for (int i = 0; i < ROUNDS; i++) {
             Twin twin = new Twin(seed + i);
             try {
@@ -109,7 +109,7 @@ class ObjectTableTest {
     }
 
     @Test
-    void hashesThatAreTheSame_areToldApart() {
+    void objectsWithEqualIdentityHashes_areDistinguished() {
         List<Object> objects = new ArrayList<>();
         Set<Integer> hashes = new HashSet<>();
         for (int same = 0; same < 5; ) {
@@ -158,7 +158,7 @@ class ObjectTableTest {
     }
 
     @Test
-    void markedObject_isToldOnceWhenItIsWritten_andAgainWhenItWasWatchedAnew() {
+    void markedObject_reportsOnlyTheFirstWriteUntilWatchedAgain() {
         Thing thing = new Thing(1);
         long number = table.add(thing);
 
@@ -174,9 +174,9 @@ class ObjectTableTest {
         assertThat(table.find(thing)).isEqualTo(number);
     }
 
-    /** Two durable objects may hold one that is not durable by itself. */
+    /** Two durable objects may share a part that is not durable itself. */
     @Test
-    void objectThatAnotherTableKeeps_isComparedByThisOne() {
+    void objectWatchedByAnotherTable_isComparedByThisOne() {
         ObjectTable first = new ObjectTable();
         Thing shared = new Thing(1);
         first.add(shared);

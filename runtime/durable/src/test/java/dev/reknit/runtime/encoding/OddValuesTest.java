@@ -24,9 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Values of the platform whose text would not bring them back, or not in time. */
+/** JDK values that their string form would restore incorrectly or too slowly. */
 class OddValuesTest {
-    /** A zone whose rules are changed, as by an update of the database. */
+    /** A zone whose rules change, as after an update of the time zone database. */
     private static final class MovingZone extends ZoneRulesProvider {
         static final String ID = "Reknit/Moving";
 
@@ -72,13 +72,13 @@ class OddValuesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {Year.MIN_VALUE, -1, 0, 9_999, 10_000, Year.MAX_VALUE})
-    void monthThatAnEarlierVersionHasSavedAsText_isRead(int year) {
+    void monthStoredAsAStringByAnEarlierVersion_isRead(int year) {
         YearMonth month = YearMonth.of(year, 12);
         assertThat(LegacySerializer.yearMonth(month.toString())).isEqualTo(month);
     }
 
     @Test
-    void largeNumber_takesAsManyBytesAsItHas() {
+    void largeNumber_isStoredInItsBinarySize() {
         BigInteger number = BigInteger.ONE.shiftLeft(3_000_000).subtract(BigInteger.TEN);
         Saved saved = saved(number);
         assertThat(saved.records.stream().mapToInt(each -> each.length).sum()).isLessThan(376_000);
@@ -86,7 +86,7 @@ class OddValuesTest {
     }
 
     @Test
-    void largeBitSet_goesOverSeveralRecords() {
+    void largeBitSet_spansSeveralRecords() {
         BitSet bits = new BitSet();
         bits.set(3, 24_000_000);
         Saved saved = saved(bits);

@@ -27,7 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Builds a graph of everything that can be saved, with aliases and cycles, by chance. */
+/** Builds a random graph of all types that can be saved, with aliases and cycles. */
 final class RandomGraph {
     private final Random random;
     private final List<Object> made = new ArrayList<>();
@@ -50,7 +50,7 @@ final class RandomGraph {
         return book;
     }
 
-    /** Something that is in the graph already, or a value. */
+    /** Returns an existing object of the graph, or a value. */
     Object any() {
         return random.nextBoolean() && !made.isEmpty() ? made.get(random.nextInt(made.size())) : value();
     }

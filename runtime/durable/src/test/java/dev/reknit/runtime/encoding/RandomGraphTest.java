@@ -7,7 +7,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Graphs of chance, written and read, against {@link GraphText}; and the same bytes with damage. */
+/** Encodes and decodes random graphs, and compares them by {@link GraphText}. Also decodes corrupted bytes. */
 @Tag("integration")
 class RandomGraphTest {
     private static final int ROUNDS = Boolean.getBoolean("reknit.slow") ? 20_000 : 300;
@@ -15,7 +15,7 @@ class RandomGraphTest {
     private final long seed = Long.getLong("reknit.seed", new Random().nextLong());
 
     @Test
-    void graph_isTheSameAfterwards() {
+    void randomGraph_roundTrips() {
         for (int i = 0; i < ROUNDS; i++) {
             Book book = new RandomGraph(seed + i).build(size(seed + i, 60));
             assertThat(GraphText.of(Saved.copy(book, Kinds.CLASSES)))
@@ -25,7 +25,7 @@ class RandomGraphTest {
     }
 
     @Test
-    void graphThatIsThere_isFilledWithTheSame() {
+    void existingGraph_isFilledWithTheSavedState() {
         for (int i = 0; i < ROUNDS; i++) {
             Book book = new RandomGraph(seed + i).build(size(seed + i, 60));
             Saved saved = Saved.all(new ObjectTable(), book);
@@ -37,7 +37,7 @@ class RandomGraphTest {
     }
 
     @Test
-    void damagedBytes_giveAnErrorOfOurs() {
+    void corruptedBytes_throwOnlyReknitExceptions() {
         int harmless = 0;
         for (int i = 0; i < ROUNDS; i++) {
             harmless += harmless(seed + i, size(seed + i, 30));
@@ -45,20 +45,20 @@ class RandomGraphTest {
         assertThat(harmless).isLessThan(ROUNDS * 10);
     }
 
-    /** Found in a long run: a map of one entry that had none. */
+    /** Found in a long run: a singleton map without an entry. */
     @Test
-    void damagedBytes_thatOnceGaveAnother_giveAnErrorOfOurs() {
+    void corruptedBytesOfKnownRegressions_throwOnlyReknitExceptions() {
         for (int size = 1; size <= 30; size++) {
             assertThat(harmless(4818289872985982270L, size)).isLessThan(10);
         }
     }
 
-    /** Of the graph of a seed, so that the seed alone gives it again. */
+    /** Derives the graph and the corruption from the seed, so that the seed reproduces a failure. */
     private static int size(long seed, int most) {
         return 1 + Math.floorMod(seed, most);
     }
 
-    /** How many of ten damages nobody sees. */
+    /** Returns how many of ten corruptions go undetected. */
     private static int harmless(long seed, int size) {
         Random random = new Random(seed);
         Saved saved = Saved.all(new ObjectTable(), new RandomGraph(seed).build(size));

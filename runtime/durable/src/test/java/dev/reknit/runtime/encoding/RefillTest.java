@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Objects in final fields, which the constructor makes and which stay. */
+/** Recovery fills, and does not replace, the objects that a constructor assigns to final fields. */
 class RefillTest {
     private static void fill(Object there, Object saved) {
         Saved.decoding(List.of(Saved.all(new ObjectTable(), saved)), Kinds.CLASSES)
@@ -27,14 +27,14 @@ class RefillTest {
     }
 
     @Test
-    void arrayOfAnotherLength_isRefused() {
+    void arrayOfAnotherLength_isRejected() {
         assertThatThrownBy(() -> fill(new Cell(new int[3], null), new Cell(new int[4], null)))
                 .isInstanceOf(StateReadException.class)
                 .hasMessageContaining("an array of 3 elements, and the saved state has one of 4");
     }
 
     @Test
-    void finalFieldOfAnotherClass_isRefused() {
+    void finalFieldOfAnotherClass_isRejected() {
         assertThatThrownBy(() -> fill(new Cell(new Node(1), null), new Cell(new Name("n"), null)))
                 .isInstanceOf(StateReadException.class)
                 .hasMessageContaining("A final field refers to a dev.reknit.runtime.encoding.Node");
@@ -43,7 +43,7 @@ class RefillTest {
     }
 
     @Test
-    void objectOfAnotherClassThanWasSaved_isRefusedWithBoth() {
+    void objectOfAnotherClassThanTheSavedOne_isRejectedWithBothNames() {
         assertThatThrownBy(() -> fill(new Node(1), new Cell(null, null)))
                 .isInstanceOf(StateReadException.class)
                 .hasMessage("it was saved as dev.reknit.Cell, and is constructed as " + Node.class.getName()
@@ -52,7 +52,7 @@ class RefillTest {
     }
 
     @Test
-    void oneObjectForTwoFinalFields_isRefused() {
+    void oneObjectForTwoFinalFields_isRejected() {
         Node node = new Node(1);
         assertThatThrownBy(() ->
                         fill(new Cell(new Node(1), new Cell(new Node(1), null)), new Cell(node, new Cell(node, null))))

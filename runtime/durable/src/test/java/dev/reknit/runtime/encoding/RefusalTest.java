@@ -19,7 +19,7 @@ class RefusalTest {
     }
 
     @Test
-    void threadInAMapOfAnObject_isNamedByItsPath() {
+    void threadInAMap_isRejectedWithItsPath() {
         Node node = new Node(1);
         node.any = new TreeMap<>(java.util.Map.of("worker", new Thread()));
         book.lines.add("first");
@@ -28,13 +28,13 @@ class RefusalTest {
     }
 
     @Test
-    void lambdaAsComparator_isNamedByItsPath() {
+    void lambdaAsComparator_isRejectedWithItsPath() {
         book.any = new TreeMap<Object, Object>(Comparator.comparing(Object::toString));
         assertRefused("Book.any.comparator refers to ", "which is a lambda");
     }
 
     @Test
-    void streamsAndForeignObjects_areRefused() {
+    void streamsAndUnwovenObjects_areRejected() {
         book.any = new java.io.ByteArrayInputStream(new byte[0]);
         assertRefused("Book.any refers to a java.io.ByteArrayInputStream", "@Ephemeral");
         book.any = new Object();
@@ -44,7 +44,7 @@ class RefusalTest {
     }
 
     @Test
-    void classThatWouldNotBeFoundAgain_isRefused() {
+    void classThatRecoveryCouldNotResolve_isRejected() {
         ObjectTable table = new ObjectTable();
         table.allow(StateTypes.of(getClass().getClassLoader(), List.of(Book.class.getName())));
         book.any = new Versions.Customer("Ann", 30, "Bern");
@@ -58,7 +58,7 @@ class RefusalTest {
     }
 
     @Test
-    void whatWasRefusedInAnArgument_isToldAtOnce() {
+    void unsaveableArgument_isRejectedImmediately() {
         StateWriter to = new CallEncoding(new ClassTable()).begin();
         assertThatThrownBy(() -> to.putReference(new Thread()))
                 .isInstanceOf(StateCaptureException.class)
@@ -72,7 +72,7 @@ class RefusalTest {
     }
 
     @Test
-    void whatAnEncodingThatFailedHasNumbered_isWrittenByTheNext() {
+    void objectsNumberedByAFailedEncoding_areWrittenByTheNext() {
         ObjectTable table = new ObjectTable();
         Saved base = Saved.all(table, book);
         Node node = new Node(1);

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Records that were encoded, and what makes objects of them. */
+/** Holds encoded records, and decodes them. */
 final class Saved implements RecordSink {
     private static final ClassLoader LOADER = Saved.class.getClassLoader();
 
@@ -17,7 +17,7 @@ final class Saved implements RecordSink {
         records.add(Arrays.copyOf(bytes, length));
     }
 
-    /** A copy with a few bits flipped, or cut off. */
+    /** Returns a copy that is truncated or has a few bits flipped. */
     Saved damaged(java.util.Random random) {
         Saved copy = new Saved();
         int victim = random.nextInt(records.size());
@@ -38,7 +38,7 @@ final class Saved implements RecordSink {
         return copy;
     }
 
-    /** Encodes all that a root refers to. */
+    /** Encodes everything that is reachable from a root. */
     static Saved all(ObjectTable table, Object root) {
         Saved saved = new Saved();
         GraphEncoding encoding = new GraphEncoding(table, saved);
@@ -56,7 +56,7 @@ final class Saved implements RecordSink {
         return tree;
     }
 
-    /** One full checkpoint of several. */
+    /** Merges several checkpoints into a full one. */
     static Saved merged(List<Saved> all) {
         GraphMerge merge = new GraphMerge();
         for (Saved each : all) {

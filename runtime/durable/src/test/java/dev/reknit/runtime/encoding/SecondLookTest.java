@@ -34,9 +34,9 @@ class SecondLookTest {
         }
     }
 
-    /** Large ones stand in several records, and some records have several objects. */
+    /** Large objects span several records, and some records hold several objects. */
     @Test
-    void objectsThatAreAsTheyWereWritten_areNotNamed_andTheOthersAre() {
+    void verification_reportsOnlyTheObjectsChangedSinceTheyWereWritten() {
         List<Object> all = new ArrayList<>();
         List<Thing> things = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
@@ -57,9 +57,9 @@ class SecondLookTest {
                         all, things.get(7), things.get(500), things.get(900).any());
     }
 
-    /** As if another thread had moved the entries of the map while it was asked for them. */
+    /** Simulates another thread that changes the entries while the map is being encoded. */
     @Test
-    void keysThatAreNotAsTheyWereWritten_areNamedOnce() {
+    void keysChangedSinceTheyWereWritten_areReportedOnce() {
         Map<String, Object> map = new TrackedHashMap<>(Map.of("a", 1, "b", 2, "c", 3));
         Set<String> set = new TrackedHashSet<>(Set.of("x", "y"));
         look(List.of(map, set));
@@ -79,7 +79,7 @@ class SecondLookTest {
     }
 
     @Test
-    void objectOfWhichItIsKnown_isPassedOver() {
+    void objectAlreadyKnownToBeDirty_isSkipped() {
         Thing thing = new Thing(1);
         SecondLook look = look(new Object[] {thing, "text"});
         thing.anyUnseen(2);

@@ -24,7 +24,7 @@ class StateHashTest {
     }
 
     @Test
-    void graphThatWasRead_hasTheSame() {
+    void decodedGraph_hasTheSameHash() {
         long first = Long.getLong("reknit.seed", new Random().nextInt());
         for (long seed = first; seed < first + (Boolean.getBoolean("reknit.slow") ? 5_000 : 100); seed++) {
             Book book = new RandomGraph(seed).build(40);
@@ -35,14 +35,14 @@ class StateHashTest {
     }
 
     @Test
-    void orderOfHashTables_andSharing_doNotCount() {
+    void hashTableOrderAndSharing_doNotAffectTheHash() {
         assertThat(hash(new HashSet<>(List.of("Aa", "BB")))).isEqualTo(hash(new HashSet<>(List.of("BB", "Aa"))));
         int[] shared = {1};
         assertThat(hash(List.of(shared, shared))).isEqualTo(hash(List.of(shared, shared.clone())));
     }
 
     @Test
-    void values_andTheirPlaces_count() {
+    void valuesAndTheirPositions_affectTheHash() {
         Stream<Object> graphs = Stream.of(
                 List.of(1, 2),
                 List.of(2, 1),

@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Test;
 class StoredGraphTest {
     private static final int ROUNDS = 400;
 
-    /** So long that the list goes over several records. */
+    /** Long enough that the list spans several records. */
     private static final String LINE = "x".repeat(1_000);
 
     @Test
-    void listThatIsWrittenAgainAndAgain_isHeldOnce() {
+    void repeatedlyWrittenList_isHeldOnlyOnce() {
         List<Object> lines = new ArrayList<>();
         Map<Integer, int[]> notes = new HashMap<>();
         List<Object> root = new ArrayList<>(List.of(lines, notes));

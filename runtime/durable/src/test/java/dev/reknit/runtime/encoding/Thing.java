@@ -7,8 +7,8 @@ import dev.reknit.runtime.state.Tracked;
 import dev.reknit.runtime.state.UndoLog;
 import org.jspecify.annotations.Nullable;
 
-/** An object that bears a mark and whose writes are told, as the weaver would write it. */
-@SuppressWarnings("MemberName") // The names are those of woven code.
+/** An object with a mark and write barriers, as the weaver would write it. */
+@SuppressWarnings("MemberName") // The names match those of woven code.
 final class Thing implements Tracked, Saveable, Marked {
     private static final String reknit$copied = "";
     private static final String reknit$state = "dev.reknit.Thing\n~any Ljava/lang/Object;";
@@ -35,7 +35,7 @@ final class Thing implements Tracked, Saveable, Marked {
         }
     }
 
-    /** A write that was made in the moment when it was begun to be watched: nobody is told. */
+    /** Simulates a write that races with the start of watching, so that the keeper is not notified. */
     void anyUnseen(@Nullable Object now) {
         any = now;
     }

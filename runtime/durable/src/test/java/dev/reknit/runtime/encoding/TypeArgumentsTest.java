@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** Generic classes of the application that are declared with other arguments than when they were saved. */
+/** Generic application classes whose declared type arguments have changed since they were saved. */
 class TypeArgumentsTest {
     private sealed interface Result<E, T> {}
 
@@ -40,7 +40,7 @@ class TypeArgumentsTest {
 
     private record OfChain(Chain<Long> it) {}
 
-    /** Each makes a holder that is declared for a {@code Long}, of any value. */
+    /** Each function wraps any value in a holder that is declared for a {@code Long}. */
     static final List<Function<Object, Object>> HOLDERS = List.of(
             value -> new OfBox(unchecked(new Box<>(value))),
             value -> new OfBoxes(unchecked(List.of(new Box<>(new Box<>(value))))),
@@ -55,7 +55,7 @@ class TypeArgumentsTest {
         return first;
     }
 
-    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // As recovery, which knows no type arguments.
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Like recovery: no type arguments.
     private static <T> T unchecked(Object value) {
         return (T) value;
     }
@@ -66,7 +66,7 @@ class TypeArgumentsTest {
 
     @ParameterizedTest
     @FieldSource("HOLDERS")
-    void valueOfAnotherType_isRefused(Function<Object, Object> holder) {
+    void valueOfAnotherType_isRejected(Function<Object, Object> holder) {
         assertThatThrownBy(() -> settle(holder.apply(7)))
                 .isInstanceOf(StateReadException.class)
                 .hasMessageContainingAll(
@@ -78,7 +78,7 @@ class TypeArgumentsTest {
 
     @ParameterizedTest
     @FieldSource("HOLDERS")
-    void valueOfTheDeclaredType_andAContainersOwnMarker_areLeft(Function<Object, Object> holder) {
+    void valueOfTheDeclaredTypeOrAContainersOwnMarker_isUnchanged(Function<Object, Object> holder) {
         assertThat(settle(holder.apply(7L))).isFalse();
         assertThat(settle(holder.apply(new Box<>("none")))).isFalse();
     }
@@ -90,7 +90,7 @@ class TypeArgumentsTest {
     private static final class Ids extends Middle<Long> {}
 
     @Test
-    void argumentsThatASubclassGives_areKnownInItsSuperclasses() {
+    void typeArgumentsOfASubclass_applyToItsSuperclasses() {
         ResolvedType longs = new ResolvedType(List.class, List.of(ResolvedType.of(Long.class, Map.of())));
         assertThat(ResolvedType.of(Ids.class, Map.of()).variablesOf(Ids.class))
                 .containsEntry(Base.class.getTypeParameters()[0], longs);

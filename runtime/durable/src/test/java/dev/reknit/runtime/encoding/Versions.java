@@ -3,7 +3,7 @@ package dev.reknit.runtime.encoding;
 import dev.reknit.FormerNames;
 import org.jspecify.annotations.Nullable;
 
-/** One class, as it was and as it is: what is written by the one is read by the other. As the weaver would write them. */
+/** Old and new versions of one class, as the weaver would write them. The new versions read what the old one writes. */
 final class Versions {
     private Versions() {}
 
@@ -69,7 +69,7 @@ final class Versions {
         }
     }
 
-    /** Moved; a field renamed and made final, others widened, unboxed, added, removed. */
+    /** The class has moved. One field is renamed and final; others are widened, unboxed, added or removed. */
     static final class Now implements Saveable {
         static final String reknit$state = """
                 acme.Purchase acme.Order
@@ -122,7 +122,7 @@ final class Versions {
         }
     }
 
-    /** A field was made narrower. */
+    /** A field has a narrower type. */
     static final class Narrower implements Saveable {
         static final String reknit$state = """
                 acme.Order

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What shows a collection shows it afterwards, too, and what was put there by way of it is saved. */
+/** A recovered view still reflects its collection, and changes made through a view are saved. */
 class ViewsTest {
     static List<List<Object>> lists() {
         return List.of(new ArrayList<>(), new TrackedArrayList<>());
@@ -23,7 +23,7 @@ class ViewsTest {
 
     @ParameterizedTest
     @MethodSource("lists")
-    void viewOfAList_followsTheListAfterwards(List<Object> list) {
+    void recoveredListView_reflectsItsList(List<Object> list) {
         list.add("a");
         List<Object> copy = new ArrayList<>((List<?>) Saved.copy(new ArrayList<>(
                 List.of(list, Collections.unmodifiableList(list), Collections.synchronizedList(list)))));
@@ -34,7 +34,7 @@ class ViewsTest {
     }
 
     @Test
-    void viewOfAMap_followsTheMapAfterwards() {
+    void recoveredMapView_reflectsItsMap() {
         Map<Object, Object> map = new TrackedHashMap<>();
         List<?> copy = (List<?>) Saved.copy(new ArrayList<>(List.of(map, Collections.unmodifiableMap(map))));
         @SuppressWarnings("unchecked")
@@ -44,7 +44,7 @@ class ViewsTest {
     }
 
     @Test
-    void changedView_isInTheIncrement_withWhatItShows() {
+    void changedView_isSavedInTheIncrementWithItsBackingCollection() {
         Set<Object> keys = ConcurrentHashMap.newKeySet();
         List<Object> list = Collections.synchronizedList(new ArrayList<>());
         ArrayList<Object> root = new ArrayList<>(List.of(keys, list));
@@ -61,7 +61,7 @@ class ViewsTest {
     }
 
     @Test
-    void finalFieldWithAView_hasWhatIsBehindItFilled() {
+    void viewInAFinalField_hasItsBackingCollectionFilled() {
         List<Object> saved = new ArrayList<>(List.of("a"));
         Set<Object> keys = ConcurrentHashMap.newKeySet();
         keys.add("k");
@@ -80,7 +80,7 @@ class ViewsTest {
     }
 
     @Test
-    void longText_goesOverSeveralRecords() {
+    void longString_spansSeveralRecords() {
         String text = "\u4e2d".repeat(1_200_000);
         ArrayList<Object> root = new ArrayList<>(List.of(text, new StringBuilder(text), List.of(text, 1)));
         Saved saved = Saved.all(new ObjectTable(), root);

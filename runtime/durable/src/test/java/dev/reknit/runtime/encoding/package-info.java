@@ -1,2 +1,2 @@
-/** Tests of the bytes of graphs; {@link dev.reknit.runtime.encoding.GraphEncodingTest} shows what they are for. */
+/** Tests of the encoding of graphs; {@link dev.reknit.runtime.encoding.GraphEncodingTest} has the basic cases. */
 package dev.reknit.runtime.encoding;

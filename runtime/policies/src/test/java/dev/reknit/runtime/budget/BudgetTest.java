@@ -36,7 +36,7 @@ class BudgetTest {
     }
 
     @Test
-    void callsWereMade_theirShareIsGranted() {
+    void afterCalls_theirShareIsGranted() {
         Budget budget = budget(0.1, 0);
         call(budget, 100);
         assertThat(granted(budget, SECOND, 50)).isEqualTo(10);
@@ -48,7 +48,7 @@ class BudgetTest {
     }
 
     @Test
-    void tenSecondsLater_thereIsMoreAgain() {
+    void tenSecondsLater_budgetIsReplenished() {
         Budget budget = budget(0, 1);
         assertThat(granted(budget, 0, 50)).isEqualTo(10);
         assertThat(granted(budget, 9 * SECOND, 50)).isZero();
@@ -56,14 +56,14 @@ class BudgetTest {
     }
 
     @Test
-    void longPauseBeforeTheFirstLook_callsCountAsIfTheyHadComeEvenly() {
+    void longPauseBeforeTheFirstRequest_callsCountAsEvenlySpread() {
         Budget budget = budget(0.1, 0);
         call(budget, 100_000);
         assertThat(granted(budget, 1000 * SECOND, 1000)).isBetween(90, 100);
     }
 
     @Test
-    void methodsGrantDifferentNumbers_theSmallerHold() {
+    void methodsConfigureDifferentValues_theSmallerOnesApply() {
         Budget budget = budget(0.5, 3);
         budget.grant("other", new BudgetNumbers(0.1, 7));
         call(budget, 100);
@@ -71,7 +71,7 @@ class BudgetTest {
     }
 
     @Test
-    void methodGrantsAnew_theOldNumbersAreForgotten() {
+    void methodIsReconfigured_oldValuesAreDiscarded() {
         Budget budget = budget(0, 1);
         budget.grant("method", new BudgetNumbers(0, 2));
         assertThat(granted(budget, 0, 100)).isEqualTo(20);
@@ -84,9 +84,9 @@ class BudgetTest {
         assertThat(granted(budget, 3 * SECOND, 50)).isEqualTo(6);
     }
 
-    /** The naive twin remembers each call and each extra attempt with its second. */
+    /** The reference model records each call and each extra attempt with its second. */
     @Test
-    void anyHistory_asTheTwinThatRemembersEverything() {
+    void anyHistory_matchesTheReferenceModel() {
         long seed = Long.getLong("reknit.seed", ThreadLocalRandom.current().nextLong());
         Random random = new Random(seed);
         for (int round = 0; round < 300; round++) {
@@ -99,7 +99,7 @@ class BudgetTest {
                 long from = second - 9;
                 calls.removeIf(each -> each < from);
                 extras.removeIf(each -> each < from);
-                // Looked at in each second before and after the calls, so that none is spread over others.
+                // Query before and after the calls of each second, so that no call is spread over other seconds.
                 boolean atOnce = budget.withdraw(second * SECOND);
                 assertThat(atOnce)
                         .as("seed %d, second %d", seed, second)
@@ -124,7 +124,7 @@ class BudgetTest {
     }
 
     @Test
-    void manyThreads_neverMoreThanGranted() throws InterruptedException {
+    void manyThreads_neverExceedTheBudget() throws InterruptedException {
         Budget budget = budget(0, 100);
         AtomicInteger granted = new AtomicInteger();
         Thread[] threads = new Thread[8];

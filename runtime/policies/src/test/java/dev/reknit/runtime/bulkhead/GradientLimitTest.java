@@ -10,7 +10,7 @@ import java.util.function.ToDoubleFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@link GradientLimit} in front of a simulated system, which serves so many attempts at a time at full speed. */
+/** {@link GradientLimit} in front of a simulated system that serves a fixed number of attempts at full speed. */
 @Tag("integration")
 class GradientLimitTest {
     private static final long SECOND = 1_000_000_000L;
@@ -40,7 +40,7 @@ class GradientLimitTest {
     }
 
     @Test
-    void systemSlowsDownForGood_limitIsFoundAgainAfterTheNextProbe() {
+    void systemSlowsDownPermanently_limitIsFoundAgainAfterTheNextProbe() {
         Simulation system = new Simulation(7, 30, 5_000_000, 200);
         system.run(20 * SECOND, Integer.MAX_VALUE);
         system.serviceNanos = 25_000_000;
@@ -105,7 +105,7 @@ class GradientLimitTest {
     }
 
     @Test
-    void upperBound_isKeptAndMayChange() {
+    void upperBound_isRespectedAndMayChange() {
         Simulation system = new Simulation(10, 100, 5_000_000, 20);
         system.run(20 * SECOND, Integer.MAX_VALUE);
         assertThat(system.gradient.limit()).isEqualTo(20);
@@ -116,14 +116,14 @@ class GradientLimitTest {
     }
 
     @Test
-    void boundOfOne_isOne() {
+    void upperBoundOfOne_keepsTheLimitAtOne() {
         Simulation system = new Simulation(11, 100, 5_000_000, 1);
         system.run(40 * SECOND, Integer.MAX_VALUE);
         assertThat(system.gradient.limit()).isEqualTo(1);
     }
 
     @Test
-    void attemptsThatFailAtOnce_sayNothing() {
+    void attemptsThatFailImmediately_areIgnored() {
         GradientLimit gradient = new GradientLimit(100, 0);
         long now = 0;
         for (int i = 0; i < 4_000; i++) {
@@ -136,7 +136,7 @@ class GradientLimitTest {
         assertThat(gradient.limit()).isEqualTo(100);
     }
 
-    /** A system that slows all attempts down alike when more run than it has capacity for; callers take what they get. */
+    /** A system that slows all attempts equally when it is over capacity. Callers use every available permit. */
     private static final class Simulation {
         private final Random random;
         private final GradientLimit gradient;

@@ -15,7 +15,7 @@ import dev.reknit.runtime.time.SystemTime;
 import java.lang.invoke.MethodHandles;
 import org.junit.jupiter.api.Test;
 
-/** A plan that takes the place of another while calls run: the permits are the same. */
+/** A plan that replaces another while calls run uses the same permits. */
 class LiveChangeTest {
     private final Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
 
@@ -32,7 +32,7 @@ class LiveChangeTest {
     void wrong() {}
 
     @Test
-    void smaller_permitsHeldAreKeptAndTheNextGoOutOfUse() throws Throwable {
+    void smallerLimit_keepsHeldPermitsAndRetiresThemOnRelease() throws Throwable {
         Admission before = active("two");
         long first = enter(before);
         long second = enter(before);
@@ -47,7 +47,7 @@ class LiveChangeTest {
     }
 
     @Test
-    void larger_moreAreLetInAtOnce() throws Throwable {
+    void largerLimit_admitsMoreCallsImmediately() throws Throwable {
         Admission before = active("one");
         long first = enter(before);
         assertFull(before);
@@ -61,7 +61,7 @@ class LiveChangeTest {
 
     /** Calls that began under one kind of limit end under the other. */
     @Test
-    void adaptiveAndBack_permitsComeBack() throws Throwable {
+    void switchToAdaptiveAndBack_losesNoPermit() throws Throwable {
         Admission fixed = active("two");
         long first = enter(fixed);
         Admission measured = active("adaptive");
@@ -82,13 +82,13 @@ class LiveChangeTest {
     }
 
     @Test
-    void numberOutOfRange_isRefused() {
+    void valueOutOfRange_isRejected() {
         assertThatThrownBy(() -> policy("wrong"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("Bulkhead.value = 0; allowed: 1 to 1000000");
     }
 
-    /** Takes a permit as a caller that is not within an earlier call. */
+    /** Takes a permit as a caller outside any earlier call. */
     private long enter(Admission policy) throws Throwable {
         long before = AdmissionStack.bind(AdmittedAttempt.NONE, true);
         try {
@@ -112,7 +112,7 @@ class LiveChangeTest {
         return policy.admission();
     }
 
-    /** The policy of one method, by the annotation of another. */
+    /** Returns the policy of one method, with the annotation of another. */
     private BulkheadPolicy policy(String annotated) throws Exception {
         Bulkhead bulkhead = LiveChangeTest.class.getDeclaredMethod(annotated).getAnnotation(Bulkhead.class);
         GuardedMethod method = GuardedMethod.find(MethodHandles.lookup(), "two", "()V");

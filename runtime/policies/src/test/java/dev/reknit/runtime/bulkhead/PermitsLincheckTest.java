@@ -9,7 +9,7 @@ import org.jetbrains.lincheck.datastructures.Param;
 import org.jetbrains.lincheck.datastructures.Validate;
 import org.junit.jupiter.api.Test;
 
-/** The interleavings of {@link Permits}, tried one by one; each is to have the results of some sequential order. */
+/** Explores the interleavings of {@link Permits}; each must match some sequential order. */
 class PermitsLincheckTest {
     private static final int ITERATIONS = Boolean.getBoolean("reknit.slow") ? 20 : 1;
 
@@ -26,7 +26,7 @@ class PermitsLincheckTest {
     }
 
     @Test
-    void queue_losesNobody() {
+    void queue_losesNoWaiter() {
         new ModelCheckingOptions()
                 .iterations(ITERATIONS)
                 .invocationsPerIteration(200)
@@ -37,7 +37,7 @@ class PermitsLincheckTest {
                 .check(Queue.class);
     }
 
-    /** Two cells, in which permits are taken and given from all threads. */
+    /** Two cells, whose permits all threads acquire and release. */
     public static class TwoCells {
         private final StripedPermits slots = new StripedPermits(2);
 
@@ -52,7 +52,7 @@ class PermitsLincheckTest {
         }
     }
 
-    /** One permit; who finds none waits. */
+    /** One permit; a caller that finds none waits. */
     public static class Queue {
         private final Permits permits = new Permits(1, 1);
         private final Deque<Integer> held = new ArrayDeque<>();
@@ -84,7 +84,7 @@ class PermitsLincheckTest {
             }
         }
 
-        /** Asked when all threads have come to rest. */
+        /** Checked when all threads have finished. */
         @Validate
         public void nobodyWaitsForAFreePermit() {
             if (permits.running() == 0 && permits.waiting() > 0) {

@@ -17,16 +17,16 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@link Permits} with several threads at once. A waiter that is lost shows as a test that does not end. */
+/** {@link Permits} on concurrent threads. A lost waiter makes a test hang. */
 @Timeout(60)
 class PermitsStressTest {
     private static final int THREADS = 4;
     private static final int ROUNDS = 30_000;
 
-    /** All wait without limit, so that each loss of a waiter or of a permit stops the test. */
+    /** All threads wait indefinitely, so any lost waiter or permit makes the test hang. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
-    void everybodyWaits_neverMoreThanTheLimitAndNobodyIsLost(int limit) throws Exception {
+    void allThreadsWait_limitHoldsAndNoWaiterIsLost(int limit) throws Exception {
         Permits permits = new Permits(limit, limit);
         AtomicInteger running = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();
@@ -47,9 +47,9 @@ class PermitsStressTest {
         assertThat(permits.acceptedTotal()).isEqualTo((long) THREADS * ROUNDS);
     }
 
-    /** There are as many permits as threads, so none is ever to be refused one. */
+    /** There are as many permits as threads, so no request may be rejected. */
     @Test
-    void asManyPermitsAsThreads_nobodyIsRefused() throws Exception {
+    void asManyPermitsAsThreads_nobodyIsRejected() throws Exception {
         Permits permits = new Permits(THREADS, THREADS);
         AtomicInteger refused = new AtomicInteger();
         inParallel(number -> {
@@ -66,9 +66,9 @@ class PermitsStressTest {
         assertThat(permits.running()).isZero();
     }
 
-    /** The limit changes, and who waits gives up at random, while others run. */
+    /** The limit changes and waiters give up at random, while other calls run. */
     @Test
-    void limitChangesAndWaitersGiveUp_allComesBack() throws Exception {
+    void limitChangesAndWaitersGiveUp_allPermitsAreReleased() throws Exception {
         Permits permits = new Permits(8, 3);
         long seed = Long.getLong("reknit.seed", System.nanoTime());
         AtomicInteger running = new AtomicInteger();

@@ -52,7 +52,7 @@ class BreakerGroupTest {
     }
 
     @Test
-    void names_tellKeysApart() {
+    void breakerName_identifiesTheKey() {
         assertThat(of("host").name()).isEqualTo("m()[host]");
         assertThat(of(7L).name()).isEqualTo("m()[7]");
         assertThat(of("x".repeat(70)).name()).isEqualTo("m()[" + "x".repeat(60) + "...]");
@@ -60,13 +60,13 @@ class BreakerGroupTest {
     }
 
     @Test
-    void keysWithoutEnd_areForgotten() {
+    void unboundedKeys_areEvicted() {
         flood(3 * BreakerGroup.MAX_KEYS);
         assertThat(group.all()).hasSizeLessThanOrEqualTo(BreakerGroup.MAX_KEYS);
     }
 
     @Test
-    void openBreaker_isNotForgotten() {
+    void openBreaker_isNotEvicted() {
         List<Integer> open = IntStream.range(0, 200).boxed().toList();
         open.forEach(this::fail);
         flood(3 * BreakerGroup.MAX_KEYS);
@@ -76,7 +76,7 @@ class BreakerGroupTest {
 
     @Test
     @Tag("integration")
-    void openBreakerOfAKeyNeverSeenAgain_isForgottenAfterItsDelay() {
+    void openBreakerOfAnUnusedKey_isEvictedAfterItsDelay() {
         for (int round = 0; round < 5; round++) {
             for (int i = 0; i < BreakerGroup.MAX_KEYS; i++) {
                 fail(round + ":" + i);
@@ -88,7 +88,7 @@ class BreakerGroupTest {
     }
 
     @Test
-    void closedAgain_mayBeForgotten() {
+    void reclosedBreaker_mayBeEvicted() {
         Breaker first = of("first");
         fail("first");
         clock.pass(DELAY);
@@ -99,14 +99,14 @@ class BreakerGroupTest {
     }
 
     @Test
-    void forcedBreaker_isNotForgotten() {
+    void forcedBreaker_isNotEvicted() {
         of("forced").force(BreakerState.DISABLED, clock);
         flood(3 * BreakerGroup.MAX_KEYS);
         assertThat(of("forced").state()).isEqualTo(BreakerState.DISABLED);
     }
 
     @Test
-    void forgottenWhileItOpens_isPutBack() {
+    void breakerEvictedWhileItOpens_isReinserted() {
         Breaker first = of("first");
         long ticket = first.enter(clock);
         flood(10 * BreakerGroup.MAX_KEYS);
@@ -116,7 +116,7 @@ class BreakerGroupTest {
     }
 
     @Test
-    void ticketOfAForgottenBreaker_meansNothingToItsSuccessor() {
+    void ticketOfAnEvictedBreaker_doesNotAffectItsSuccessor() {
         Breaker first = of("first");
         long ticket = first.enter(clock);
         flood(10 * BreakerGroup.MAX_KEYS);
@@ -127,7 +127,7 @@ class BreakerGroupTest {
     }
 
     @Test
-    void otherSettings_applyToThoseThatAreThereAndThoseToCome() {
+    void newSettings_applyToExistingAndFutureBreakers() {
         Breaker old = of("old");
         BreakerSettings other = new BreakerSettings(DELAY, 3, 0.5, 1, 0, 1, 0, 1_000);
         group.adopt(other, clock);
@@ -137,7 +137,7 @@ class BreakerGroupTest {
 
     @Test
     @Timeout(60)
-    void byInstance_toldApartByIdentityAndGoesWithTheObject() {
+    void perInstanceBreaker_isKeyedByIdentityAndCollectedWithItsObject() {
         BreakerGroup instances =
                 BreakerGroup.byInstance("m()", OPENS_AT_ONCE, (breaker, from, to, reason) -> {}, clock);
         String kept = new String("same");
@@ -151,7 +151,7 @@ class BreakerGroupTest {
         assertThat(instances.of(kept, null)).isSameAs(instances.all().get(0));
     }
 
-    /** Even an open one does not hold its object. */
+    /** Even an open breaker does not retain its object. */
     private WeakReference<Object> lose(BreakerGroup instances) {
         Object one = new Object();
         Breaker breaker = instances.of(one, null);
@@ -160,9 +160,9 @@ class BreakerGroupTest {
         return new WeakReference<>(one);
     }
 
-    /** Threads that open, reset and flood at once: at the end each that is open is there. */
+    /** Threads open, reset and flood concurrently. Afterwards, every open breaker is still in the group. */
     @Test
-    void changesAtOnce_leaveTheOpenOnesKept() throws InterruptedException {
+    void concurrentChanges_retainAllOpenBreakers() throws InterruptedException {
         List<Thread> threads = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             Random random = new Random(i);

@@ -10,11 +10,11 @@ import org.jetbrains.lincheck.datastructures.ThreadIdGen;
 import org.junit.jupiter.api.Test;
 
 /**
- * Threads that make calls at once: what passes and what is rejected, some order of the calls explains. One failure opens
- * the breaker: with more, calls may overtake the one that opens it, as {@link Breaker} says.
+ * The admissions and rejections of concurrent calls must match some sequential order. One failure opens the breaker;
+ * with a higher threshold, calls may overtake the opening one, as {@link Breaker} documents.
  */
 class BreakerLincheckTest {
-    /** Calls that overlap, one of each thread; two trials must succeed, and the delay is over at once. */
+    /** Overlapping calls, one per thread. Two trials must succeed, and the delay expires immediately. */
     public static final class Calls {
         private final FakeClock clock = new FakeClock(0);
         private final Breaker breaker = new Breaker(
@@ -51,7 +51,7 @@ class BreakerLincheckTest {
         }
     }
 
-    /** Half-open from the beginning: who is let in. */
+    /** The admissions of a breaker that starts half-open. */
     public static final class Trials {
         private final FakeClock clock = new FakeClock(0);
         private final Breaker breaker = new Breaker(

@@ -10,7 +10,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** Settings that change while it is in use, and many threads at once. */
+/** Settings that change while a breaker is in use, and concurrent calls. */
 class BreakerTest {
     private static final BreakerSettings FOUR = new BreakerSettings(1_000, 4, 0.5, 1, 0, 1, 0, 1_000);
 
@@ -29,7 +29,7 @@ class BreakerTest {
     }
 
     @Test
-    void otherRatio_outcomesAreKept() {
+    void changedRatio_keepsTheOutcomes() {
         Breaker breaker = breaker(FOUR);
         call(breaker, true);
         call(breaker, false);
@@ -55,7 +55,7 @@ class BreakerTest {
     }
 
     @Test
-    void otherWindow_beginsEmptyAndForgetsCallsThatAreGoingOn() {
+    void changedWindow_startsEmptyAndIgnoresRunningCalls() {
         Breaker breaker = breaker(FOUR);
         call(breaker, true);
         long ticket = breaker.enter(clock);
@@ -68,7 +68,7 @@ class BreakerTest {
     }
 
     @Test
-    void slowCallsAskedForLater_callsOfBeforeAreNotTimed() {
+    void slowCallDetectionEnabledLater_doesNotTimeEarlierCalls() {
         Breaker breaker = breaker(FOUR);
         long ticket = breaker.enter(clock);
         breaker.adopt(new BreakerSettings(1_000, 1, 0.5, 1, 10_000, 1, 0, 1_000), clock);
@@ -83,7 +83,7 @@ class BreakerTest {
     }
 
     @Test
-    void otherDelay_appliesToABreakerThatIsOpen() {
+    void changedDelay_appliesToAnOpenBreaker() {
         Breaker breaker = breaker(FOUR);
         for (int i = 0; i < 4; i++) {
             call(breaker, true);
@@ -97,7 +97,7 @@ class BreakerTest {
     }
 
     @Test
-    void fewerTrialsAsked_nextSuccessCloses() {
+    void loweredSuccessThreshold_nextSuccessCloses() {
         Breaker breaker = breaker(new BreakerSettings(0, 1, 0.5, 5, 0, 1, 0, 1_000));
         call(breaker, true);
         call(breaker, false);
@@ -110,7 +110,7 @@ class BreakerTest {
     }
 
     @Test
-    void forcedBreaker_staysSoUnderOtherSettings() {
+    void forcedBreaker_staysForcedUnderNewSettings() {
         Breaker breaker = breaker(FOUR);
         breaker.force(BreakerState.FORCED_OPEN, clock);
         breaker.adopt(new BreakerSettings(0, 1, 0.5, 5, 0, 1, 0, 1_000), clock);
@@ -118,7 +118,7 @@ class BreakerTest {
     }
 
     @Test
-    void delayOfForever_isNotOverEvenIfAThreadIsLate() {
+    void infiniteDelay_neverExpiresEvenForALateThread() {
         Breaker breaker = breaker(new BreakerSettings(Long.MAX_VALUE, 1, 0.5, 1, 0, 1, 0, 1_000));
         call(breaker, true);
         clock.pass(-3);
@@ -127,7 +127,7 @@ class BreakerTest {
         assertThat(breaker.enter(clock)).isEqualTo(Breaker.REJECTED);
     }
 
-    /** Each opening is told once, and followed by one half-open state; no failure is counted twice. */
+    /** Each opening is reported once and is followed by one half-open state; no failure is counted twice. */
     @Test
     void manyThreads_changesAndCountersAddUp() throws InterruptedException {
         Breaker breaker = breaker(new BreakerSettings(0, 5, 0.4, 3, 0, 1, 0, Long.MAX_VALUE));

@@ -11,10 +11,10 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
 
-/** {@link Breaker} against its rules written down naively, with calls that overlap, in time that is an argument. */
+/** Compares {@link Breaker} with a naive model of its rules, for overlapping calls and explicit times. */
 @Tag("integration")
 class BreakerTwinTest {
-    /** So long that steps of a microsecond do not matter. */
+    /** Long enough that steps of a microsecond do not matter. */
     private static final long MS = 1 << 20;
 
     private record Going(long ticket, TwinBreaker.Call call) {}
@@ -69,7 +69,7 @@ class BreakerTwinTest {
     }
 
     private static void end(Breaker breaker, TwinBreaker twin, FakeClock clock, Going one, boolean failed) {
-        // As a call does that succeeds: it leaves without a word if it may.
+        // Like a successful call, which skips reporting its outcome when it may.
         if (failed || !breaker.isQuiet()) {
             breaker.ended(one.ticket, failed, clock);
         }

@@ -2,7 +2,7 @@ package dev.reknit.runtime.circuitbreaker;
 
 import dev.reknit.runtime.time.Clock;
 
-/** A clock that a test moves; by one thread. */
+/** A clock that a test advances, for one thread. */
 final class FakeClock implements Clock {
     private volatile long now;
 

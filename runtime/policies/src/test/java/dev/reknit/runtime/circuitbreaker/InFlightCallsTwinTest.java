@@ -10,7 +10,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 
-/** {@link InFlightCalls} against a list of the calls that run. */
+/** Compares {@link InFlightCalls} with a list of the running calls. */
 @Tag("integration")
 class InFlightCallsTwinTest {
     @Property

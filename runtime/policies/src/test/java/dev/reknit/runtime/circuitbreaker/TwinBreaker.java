@@ -6,7 +6,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** A breaker that keeps all it ever saw, and looks through it each time; from time 0, by one thread. */
+/** A naive breaker that stores its whole history and scans it each time. Single-threaded; time starts at 0. */
 final class TwinBreaker {
     private final BreakerSettings settings;
     private final List<Call> calls = new ArrayList<>();
@@ -22,12 +22,12 @@ final class TwinBreaker {
     long failures;
     long slow;
 
-    /** A call that was let in. */
+    /** An admitted call. */
     static final class Call {
         private final int generation;
         private final long began;
 
-        /** Whether a state that was forced let it in. */
+        /** Whether a forced state admitted it. */
         private final boolean unwatched;
 
         private boolean running = true;
@@ -146,7 +146,7 @@ final class TwinBreaker {
         return settings.slowCallNanos() > 0 && took > settings.slowCallNanos();
     }
 
-    /** Outcomes of this generation, the newest first; of a window of time those of the latest ten tenths. */
+    /** Returns the outcomes of this generation, newest first; for a time window, those of the last ten buckets. */
     private List<Call> window() {
         List<Call> ended = calls.stream()
                 .filter(each -> each.generation == generation && each.number > 0)
@@ -165,7 +165,7 @@ final class TwinBreaker {
         return tooMany(window().stream().map(each -> each.failed).toList(), settings.failureRatio());
     }
 
-    /** Those that are running still are as if they ended now. */
+    /** Running calls count as if they ended now. */
     private boolean slowTooOften() {
         if (settings.slowCallNanos() == 0) {
             return false;
@@ -182,7 +182,7 @@ final class TwinBreaker {
                 settings.slowCallRatio());
     }
 
-    /** Whether the sixteenth of the slow time in which a call began ended more than that ago. */
+    /** Returns whether the call's start bucket, a sixteenth of the slow duration, ended more than that duration ago. */
     private boolean counted(Call call) {
         long most = (settings.slowCallNanos() >> 10) + 1;
         long part = -Math.floorDiv(-most, 16);

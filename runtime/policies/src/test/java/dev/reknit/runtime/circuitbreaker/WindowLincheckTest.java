@@ -7,9 +7,9 @@ import org.jetbrains.lincheck.datastructures.Param;
 import org.jetbrains.lincheck.datastructures.StressOptions;
 import org.junit.jupiter.api.Test;
 
-/** Threads that record at once: each tally is one that some order of the outcomes gives. */
+/** Each tally of concurrently recorded outcomes must match some sequential order. */
 class WindowLincheckTest {
-    /** So small that outcomes are displaced at once. */
+    /** Small enough that outcomes are displaced immediately. */
     public static final class Bits {
         private final Window window = new BitWindow(3);
 
@@ -29,7 +29,7 @@ class WindowLincheckTest {
         }
     }
 
-    /** So small that laps follow one another. */
+    /** Small enough that the ring wraps continually. */
     public static final class Ring {
         private final Window window = new RingWindow(2);
 

@@ -13,7 +13,7 @@ import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.LongRange;
 
-/** Each window against the same written down naively. */
+/** Compares each window with a naive model. */
 @Tag("integration")
 class WindowTwinTest {
     private static final int STEPS = 400;
@@ -28,7 +28,7 @@ class WindowTwinTest {
         compareCounts(new RingWindow(size), size, new Random(seed), STEPS);
     }
 
-    /** Also where the number of laps begins anew: the shortest ring, and more outcomes than it has laps for. */
+    /** Includes an overflow of the lap counter, with the shortest ring and more outcomes than it has laps for. */
     @Property(tries = 2)
     void ring_manyLaps_isTheLatestOutcomes(@ForAll long seed) {
         compareCounts(new RingWindow(2), 2, new Random(seed), 3 << 21);
@@ -42,7 +42,7 @@ class WindowTwinTest {
     private static void compareCounts(Window window, int size, Random random, int steps) {
         Deque<Boolean> twin = new ArrayDeque<>();
         int marks = 0;
-        // Runs of one kind, so that windows without and with nothing but marks come about.
+        // Generate runs of one kind, so that some windows have no failures and others only failures.
         double share = random.nextDouble();
         for (int step = 0; step < steps; step++) {
             if (random.nextInt(size) == 0) {
@@ -74,7 +74,7 @@ class WindowTwinTest {
                 later.stream().filter(each -> each).count());
     }
 
-    /** A hot loop: an assertion that is not needed would be most of it. */
+    /** In this hot loop, an unnecessary assertion would dominate the time. */
     private static void check(long tally, int total, int marked) {
         if (PackedCounts.total(tally) != total || PackedCounts.marked(tally) != marked) {
             assertThat(List.of(PackedCounts.total(tally), PackedCounts.marked(tally)))
@@ -84,7 +84,7 @@ class WindowTwinTest {
 
     private record Outcome(long at, boolean marked) {}
 
-    /** Also where the clock runs over the end of its range. */
+    /** Includes an overflow of the clock. */
     @Property
     void time_isTheLatestTenTenths(
             @ForAll @LongRange(min = 1, max = 10_000) long length, @ForAll long origin, @ForAll long seed) {

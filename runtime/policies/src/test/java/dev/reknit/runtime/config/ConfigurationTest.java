@@ -44,7 +44,7 @@ class ConfigurationTest {
     // Sources
 
     @Test
-    void sources_theStrongestThatHasTheKeyWins() throws IOException {
+    void keyInSeveralSources_highestPrecedenceWins() throws IOException {
         try (URLClassLoader loader = loader("a", ClassLoader.getPlatformClassLoader(), "Retry/maxRetries=10")) {
             Class<?> bean = load(loader);
             assertThat(retries(bean)).isEqualTo(10);
@@ -100,7 +100,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void classDeployedAgain_hasTheValuesOfItsOwnLoader() throws IOException {
+    void redeployedClass_usesTheValuesOfItsOwnLoader() throws IOException {
         ClassLoader platform = ClassLoader.getPlatformClassLoader();
         try (URLClassLoader first = loader("first", platform, "Retry/maxRetries=10");
                 URLClassLoader second = loader("second", platform, "Retry/maxRetries=11")) {
@@ -122,10 +122,10 @@ class ConfigurationTest {
         }
     }
 
-    // What is wrong
+    // Invalid settings
 
     @Test
-    void keysThatMeanNothing_areReportedOnceWithTheirPlace() {
+    void unknownKeys_areReportedOnceWithTheirSource() {
         world.write("# all wrong", "Rety/maxRetries=1", "", "Retry/maxRetrys=1");
         world.properties.setProperty("com.acme.Foo/Retry/dealy", "1");
         world.properties.setProperty("some/other/thing", "1");
@@ -140,7 +140,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void keysThatTheClassDoesNotBearOut_areReportedWhenItIsFirstAskedFor() {
+    void keysThatDoNotMatchTheClass_areReportedOnItsFirstUse() {
         world.write(
                 NAME + "$Mirror/fetsh/Retry/delay=1",
                 NAME + "$Mirror/fetch(int)/Retry/delay=1",
@@ -172,7 +172,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void settingOfAStrongerSourceThatAMoreSpecificOneBeats_isTold() {
+    void higherPrecedenceSettingOverriddenByAMoreSpecificOne_isReported() {
         world.write(NAME + "$Mirror/fetch/Retry/maxRetries=2", "Retry/jitter=1");
         world.properties.setProperty("Retry/maxRetries", "5");
         world.properties.setProperty("Retry/jitter", "2");
@@ -185,7 +185,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void environmentVariableThatAMoreSpecificSettingBeats_isTold() {
+    void environmentVariableOverriddenByAMoreSpecificSetting_isReported() {
         world.write(NAME + "$Mirror/fetch/Retry/maxRetries=2");
         world.environment.put("RETRY_MAXRETRIES", "5");
         retries(Mirror.class);
@@ -196,7 +196,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void environmentVariableMisspelt_isToldAndThoseOfOthersAreNot() {
+    void misspeltEnvironmentVariable_isReported_butUnrelatedOnesAreNot() {
         world.environment.putAll(Map.of("RETRY_MAXRETRYS", "5", "RETRY_COUNT", "5", "RETRY_INTERVAL", "1"));
         retries(Mirror.class);
         assertThat(world.told(ConfigurationEvent.Unmatched.class))
@@ -205,7 +205,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void propertiesOfTheProcess_areToldInFilesOnly() {
+    void systemPropertyOnlySettings_areReportedWhenTheyAppearInAFile() {
         world.write("reknit/jmx/enabled=false");
         world.properties.setProperty("reknit/threads/most", "50");
         world.properties.setProperty("reknit/metrics/exact", "true");
@@ -216,7 +216,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void rejection_isToldOnceUntilAKeyOfItChanges() {
+    void rejection_isReportedOnceUntilOneOfItsKeysChanges() {
         world.configuration.set("Retry/maxRetries", "-7");
         Site site = new Site(Mirror.class, "fetch(String)");
         Overrides asked = world.configuration.overrides(World.method(Mirror.class, "fetch"), Mirror.class);
@@ -239,7 +239,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void set_refusesWhatHasNoEffectAndChangesNothing() {
+    void set_rejectsAKeyWithoutEffectAndChangesNothing() {
         assertThatThrownBy(() -> world.configuration.set("Retry/maxRetrys", "1"))
                 .isInstanceOf(SettingException.class)
                 .hasMessageStartingWith(
@@ -256,10 +256,10 @@ class ConfigurationTest {
         assertThat(world.changes).isEmpty();
     }
 
-    // Change
+    // Changes
 
     @Test
-    void change_tellsTheKeysWhoseValuesChanged() {
+    void change_reportsTheKeysWhoseValuesChanged() {
         world.configuration.set(Map.of("Retry/delay", "1", NAME + "$Mirror/fetch/Retry/maxRetries", "2"));
         world.configuration.set("Retry/delay", "1");
         world.configuration.remove("Retry/jitter");
@@ -269,7 +269,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void change_concernsTheMethodsThatItsKeysAreAbout() {
+    void change_affectsTheMethodsThatItsKeysAddress() {
         assertConcerns(NAME + "$Mirror/fetch/Retry/delay", true, false);
         assertConcerns(NAME + "$Mirror/fetch(java.lang.String)/Retry/delay", true, false);
         assertConcerns(NAME + "$Mirror/fetch(int)/Retry/delay", false, false);

@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every policy's annotation says which of its attributes are durations, and in what unit. */
+/** Every policy annotation declares which of its attributes are durations, and in which unit. */
 class DurationAttributesTest {
-    /** Numbers that are no durations. */
+    /** Numeric attributes that are not durations. */
     private static final Set<String> COUNTS = Set.of("Fallback.maxWeight");
 
     static Stream<Class<? extends Annotation>> annotations() {

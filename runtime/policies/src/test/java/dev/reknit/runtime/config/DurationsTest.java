@@ -64,13 +64,13 @@ class DurationsTest {
         }
     }
 
-    /** Rounded, so that what it gives times the unit is the duration only if that is a whole number of units. */
+    /** Rounds, so the result times the unit equals the duration only for a whole number of units. */
     private static long dividedBy(Duration duration, ChronoUnit unit) {
         return duration.dividedBy(unit.getDuration());
     }
 
     @Test
-    void fractionOfTheUnit_isRefusedAndTheUnitNamed() {
+    void fractionOfTheUnit_isRejectedAndNamesTheUnit() {
         assertRefused(
                 "250ms",
                 ChronoUnit.SECONDS,
@@ -82,14 +82,14 @@ class DurationsTest {
     }
 
     @Test
-    void tooLong_isRefused() {
+    void overflowingDuration_isRejected() {
         assertRefused("9223372036854775808", ChronoUnit.NANOS, "too many NANOS; allowed: values that fit in a long");
         assertRefused("1000000d", ChronoUnit.NANOS, "too many NANOS; allowed: values that fit in a long");
     }
 
     @ParameterizedTest
     @CsvSource({"soon", "''", "1 second", "1sm", "PT", "1e3", "0x10", "1_000", "- 1"})
-    void otherText_isRefused(String text) {
+    void malformedDuration_isRejected(String text) {
         assertRefused(
                 text,
                 ChronoUnit.MILLIS,

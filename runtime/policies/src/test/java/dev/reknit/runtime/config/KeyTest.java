@@ -38,7 +38,8 @@ class KeyTest {
                 "reknit.store.default.folder                                  | '' | '' | '' | '' | reknit.store.",
                 "reknit.locks.type                                            | '' | '' | '' | '' | reknit.store.",
             })
-    void key_isTakenApart(String text, String type, String method, String parameters, String policy, String what) {
+    void key_isParsedIntoItsParts(
+            String text, String type, String method, String parameters, String policy, String what) {
         assertThat(Key.parse(text, POLICIES)).isEqualTo(new Key(type, method, parameters, policy, what));
     }
 
@@ -63,14 +64,14 @@ class KeyTest {
                 "/Retry/delay | not a key; allowed: Policy/attribute, com.acme.Foo/Policy/attribute,"
                         + " com.acme.Foo/method/Policy/attribute",
             })
-    void keyWithoutEffect_isRefusedAndTheNearestNamed(String text, String message) {
+    void keyWithoutEffect_isRejectedWithTheClosestMatch(String text, String message) {
         assertThatThrownBy(() -> Key.parse(text, POLICIES))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(message);
     }
 
     @Test
-    void systemProperty_isTakenForAKeyByItsShape() {
+    void systemProperty_isRecognizedAsAKeyByItsShape() {
         assertThat(List.of(
                         "Retry/delay",
                         "a.B/c/Retry/dealy",

@@ -44,20 +44,20 @@ class OverridesTest {
     }
 
     @Test
-    void keyOfAClass_isForTheAnnotationOnTheClassOnly() {
+    void classKey_appliesOnlyToTheAnnotationOnTheClass() {
         world.properties.setProperty(NAME + "$OnClass/Retry/maxRetries", "9");
         assertThat(world.retry(OnClass.class, "plain").maxRetries()).isEqualTo(9);
         assertThat(world.retry(OnClass.class, "own").maxRetries()).isEqualTo(6);
     }
 
     @Test
-    void keyOfAMethod_isForAnAnnotationOnItsClassToo() {
+    void methodKey_alsoAppliesToAnAnnotationOnTheClass() {
         world.properties.setProperty(NAME + "$OnClass/plain/Retry/maxRetries", "9");
         assertThat(world.retry(OnClass.class, "plain").maxRetries()).isEqualTo(9);
     }
 
     @Test
-    void duration_isConvertedIntoTheUnitInForce() {
+    void duration_isConvertedIntoTheEffectiveUnit() {
         world.write("Retry/delay = 3m");
         assertThat(world.retry(OnClass.class, "plain").delay()).isEqualTo(180);
         assertThat(world.retry(OnClass.class, "own").delay()).isEqualTo(180_000);
@@ -72,7 +72,7 @@ class OverridesTest {
     }
 
     @Test
-    void durationThatDoesNotFitTheUnit_isConvertedWithTheOthersInThatUnit() {
+    void durationThatDoesNotFitTheUnit_switchesAllDurationsOfThatUnitToAFinerOne() {
         world.write("", NAME + "$OnClass/plain/Retry/delay = 250ms");
         Retry retry = world.retry(OnClass.class, "plain");
         assertThat(retry.delay()).isEqualTo(250);
@@ -93,7 +93,7 @@ class OverridesTest {
     }
 
     @Test
-    void classThatIsNotThere_isRefused() {
+    void missingClass_isRejected() {
         world.write("Retry/retryOn = java.io.IOExeption");
         assertThatThrownBy(() -> world.retry(OnClass.class, "plain"))
                 .hasMessage("Retry/retryOn = \"java.io.IOExeption\" (" + world.file + ":1): there is no class"
@@ -102,7 +102,7 @@ class OverridesTest {
     }
 
     @Test
-    void classOfAnotherKind_isRefused() {
+    void classOfTheWrongType_isRejected() {
         world.write("Retry/retryOn = java.lang.String");
         assertThatThrownBy(() -> world.retry(OnClass.class, "plain"))
                 .hasMessage("Retry/retryOn = \"java.lang.String\" (" + world.file
@@ -147,7 +147,7 @@ class OverridesTest {
     }
 
     @Test
-    void order_isTheConfiguredOneOfThePoliciesThatThereAre() {
+    void configuredOrder_appliesToThePoliciesThatArePresent() {
         assertThat(order(List.of("Fallback", "Retry"))).containsExactly("Fallback", "Retry");
         world.properties.setProperty(NAME + "$OnClass/own/order", "Retry, Everything, Fallback");
         world.configuration.reload();

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The usual form of a duration has a parser of its own. */
+/** The usual form of a duration has its own parser. */
 class PlainDurationsTest {
     @ParameterizedTest
     @EnumSource

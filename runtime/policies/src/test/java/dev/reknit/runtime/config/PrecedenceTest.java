@@ -18,7 +18,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-/** Which of several settings wins, against a twin that sorts them all by two numbers. */
+/** Which of several settings wins, compared with a model that sorts them by specificity and source. */
 class PrecedenceTest {
     static class Base {
         @Retry
@@ -32,7 +32,7 @@ class PrecedenceTest {
 
     private static final String NAME = PrecedenceTest.class.getName();
 
-    /** Keys about {@code Base.call} on a {@code Derived}, the most specific first. */
+    /** Keys that address {@code Base.call} on a {@code Derived}, the most specific first. */
     private static final List<String> KEYS = List.of(
             NAME + "$Derived/call(int,java.lang.String[])/Retry/maxRetries",
             NAME + "$Derived/call/Retry/maxRetries",
@@ -40,7 +40,7 @@ class PrecedenceTest {
             NAME + "$Base/call/Retry/maxRetries",
             "Retry/maxRetries");
 
-    /** Keys that are about something else. */
+    /** Keys that address something else. */
     private static final List<String> OTHERS = List.of(
             NAME + "$Derived/Retry/maxRetries",
             NAME + "$Base/Retry/maxRetries",
@@ -49,7 +49,7 @@ class PrecedenceTest {
             NAME + "/call/Retry/maxRetries",
             "Retry/delay");
 
-    /** One setting: which key, in which source from the strongest, and its value. */
+    /** One setting: its key, the rank of its source, and its value. */
     record Set(String key, int source, int value) {}
 
     @Provide
@@ -113,7 +113,7 @@ class PrecedenceTest {
         return Source.of(settings);
     }
 
-    /** In one of the forms that MicroProfile Config allows; which one must not matter. */
+    /** Uses one of the forms that MicroProfile Config allows; the choice must not matter. */
     private static String variable(String key) {
         String mapped = key.replaceAll("[^A-Za-z0-9]", "_");
         return switch (key.length() % 3) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@link PropertiesFile} against {@link Properties}, which tells no lines. */
+/** Compares {@link PropertiesFile} with {@link Properties}, which does not report line numbers. */
 class PropertiesFileTest {
     @Provide
     Arbitrary<String> files() {
@@ -47,7 +47,7 @@ class PropertiesFileTest {
         } else {
             Map<String, String> read = new HashMap<>();
             parse(text).forEach(each -> read.put(each.key(), each.value()));
-            // An empty key means nothing, and when a file ends with a backslash there is one by accident.
+            // An empty key has no meaning, and a file that ends with a backslash yields one by accident.
             read.remove("");
             twin.remove("");
             assertThat(read).isEqualTo(twin);
@@ -55,7 +55,7 @@ class PropertiesFileTest {
     }
 
     @Test
-    void keys_haveTheLineTheyBeginIn() throws IOException {
+    void keys_haveTheirStartingLine() throws IOException {
         assertThat(parse("# comment\n\nRetry/delay = 1\r\nTimeout/value: \\\n  250ms\nRetry/on=x"))
                 .containsExactly(
                         new Setting("Retry/delay", "1", "reknit.properties:3"),
@@ -70,28 +70,28 @@ class PropertiesFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void fileWithAMark_isReadInTheEncodingThatItTells(String encoding) throws IOException {
+    void fileWithAByteOrderMark_isReadInThatEncoding(String encoding) throws IOException {
         byte[] content = "\uFEFFFallback/value=Grüße\r\n".getBytes(Charset.forName(encoding));
         assertThat(PropertiesFile.read("reknit.properties", content).settings())
                 .containsExactly(new Setting("Fallback/value", "Grüße", "reknit.properties:1"));
     }
 
     @Test
-    void otherEncodingThatLooksLikeUtf8_isRefused() {
+    void otherEncodingThatLooksLikeUtf8_isRejected() {
         assertThatThrownBy(() -> PropertiesFile.read("reknit.properties", "a=1".getBytes(StandardCharsets.UTF_16LE)))
                 .isInstanceOf(IOException.class)
                 .hasMessageStartingWith("not UTF-8, since it contains NUL characters; save it in that encoding");
     }
 
     @Test
-    void malformedEscape_isRefusedWithItsLine() {
+    void malformedEscape_isRejectedWithItsLine() {
         assertThatThrownBy(() -> parse("a=1\nb=\\u12x"))
                 .isInstanceOf(IOException.class)
                 .hasMessage("line 2: malformed escape \\u12x; allowed: four hexadecimal digits after \\u");
     }
 
     @Test
-    void otherEncoding_isReadAsJavaDoesAndToldOfWhereItMatters() throws IOException {
+    void nonUtf8File_isReadAsLatin1_andReportedWhereItMatters() throws IOException {
         PropertiesFile file = PropertiesFile.read(
                 "reknit.properties", "# für alle\nRetry/delay=1\nFallback/value=Grüße".getBytes(ISO_8859_1));
         assertThat(file.settings())
@@ -104,14 +104,14 @@ class PropertiesFileTest {
     }
 
     @Test
-    void otherEncodingInCommentsOnly_isNoDoubt() throws IOException {
+    void nonUtf8BytesOnlyInComments_areNotReported() throws IOException {
         assertThat(PropertiesFile.read("reknit.properties", "# für alle\nRetry/delay=1".getBytes(ISO_8859_1))
                         .doubt())
                 .isEmpty();
     }
 
     @Test
-    void noBreakSpaces_areNoPartOfKeysAndValues() throws IOException {
+    void noBreakSpaces_areStrippedFromKeysAndValues() throws IOException {
         assertThat(parse("\u00A0Retry/delay\u00A0=\u00A0 3\u00A0\n\u00A0\nTimeout/value = 2\u202F"))
                 .containsExactly(
                         new Setting("Retry/delay", "3", "reknit.properties:1"),

@@ -24,12 +24,12 @@ class SyntheticAnnotationTest {
     private interface Rich {}
 
     @Test
-    void annotationOfDefaults_equalsOneWrittenWithout() {
+    void annotationWithDefaults_equalsOneWrittenWithoutAttributes() {
         assertEqual(SyntheticAnnotation.of(Retry.class, Map.of()), written(Plain.class, Retry.class));
     }
 
     @Test
-    void changedAnnotation_equalsOneWrittenSo() {
+    void changedAnnotation_equalsOneWrittenWithThoseValues() {
         Retry made = SyntheticAnnotation.of(
                 written(Plain.class, Retry.class),
                 Map.of(
@@ -75,7 +75,7 @@ class SyntheticAnnotationTest {
     }
 
     @Test
-    void text_isWhatOneWouldWrite() {
+    void toString_matchesTheSourceForm() {
         Everything made = SyntheticAnnotation.of(Everything.class, Map.of("required", "r"));
         assertThat(made.toString())
                 .startsWith("@dev.reknit.runtime.config.Everything(")
@@ -84,7 +84,7 @@ class SyntheticAnnotationTest {
     }
 
     @Test
-    void array_isGivenAsACopy() {
+    void arrayAttribute_isReturnedAsACopy() {
         int[] given = {1, 2};
         Everything made = SyntheticAnnotation.of(Everything.class, Map.of("required", "r", "numbers", given));
         given[0] = 9;
@@ -93,21 +93,21 @@ class SyntheticAnnotationTest {
     }
 
     @Test
-    void unknownAttribute_isRefused() {
+    void unknownAttribute_isRejected() {
         assertThatThrownBy(() -> SyntheticAnnotation.of(Retry.class, Map.of("maxRetry", 1)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("@Retry has no attribute maxRetry");
     }
 
     @Test
-    void valueOfAnotherType_isRefused() {
+    void valueOfAnotherType_isRejected() {
         assertThatThrownBy(() -> SyntheticAnnotation.of(Retry.class, Map.of("delay", 1)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("@Retry.delay = 1 is a java.lang.Integer; allowed: a java.lang.Long");
     }
 
     @Test
-    void missingValue_isRefused() {
+    void missingValue_isRejected() {
         assertThatThrownBy(() -> SyntheticAnnotation.of(Everything.class, Map.of()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("@Everything.required has no default; give a value");

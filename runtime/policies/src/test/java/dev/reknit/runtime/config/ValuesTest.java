@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ValuesTest {
     @Test
-    void text_isParsedByTheTypeOfTheAttribute() {
+    void string_isParsedByTheTypeOfTheAttribute() {
         assertThat(parse("count", " -3 ")).isEqualTo(-3);
         assertThat(parse("big", "9223372036854775807")).isEqualTo(Long.MAX_VALUE);
         assertThat(parse("ratio", "25e-2")).isEqualTo(0.25);
@@ -41,7 +41,7 @@ class ValuesTest {
     }
 
     @Test
-    void otherText_isRefusedWithKeyOriginAndWhatIsAllowed() {
+    void invalidValue_isRejectedWithItsKeyItsSourceAndTheAllowedValues() {
         assertRefused("count", "many", "allowed: a whole number");
         assertRefused("count", "2147483648", "allowed: a whole number from -2147483648 to 2147483647");
         assertRefused("count", "1.5", "allowed: a whole number from -2147483648 to 2147483647");
@@ -61,9 +61,9 @@ class ValuesTest {
                 .containsExactly("numbers");
     }
 
-    /** As spreadsheets and people write them where a comma parts the decimals. */
+    /** As spreadsheets and people write them in locales with a decimal comma. */
     @Test
-    void numberOfAnotherCountry_isRefusedWithWhatToWrite() {
+    void localizedNumber_isRejectedWithTheCorrectForm() {
         assertRefused("ratio", "0,25", "allowed: a number such as 0.5; write 0.25");
         assertRefused("count", "1,000", "allowed: a whole number; write 1000");
         assertRefused("count", "1\u00A0000", "allowed: a whole number; write 1000");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The file in the working folder while somebody writes it. */
+/** Watching the configuration file in the working directory while it is edited. */
 class WatchTest {
     @TempDir
     Path folder;
@@ -23,7 +23,7 @@ class WatchTest {
     private World world;
     private final Looks looks = new Looks();
 
-    /** Runs what is scheduled when it is told to. */
+    /** Runs scheduled tasks on demand. */
     private static final class Looks implements Scheduler {
         final Deque<Runnable> tasks = new ArrayDeque<>();
         long nanos;
@@ -52,7 +52,7 @@ class WatchTest {
     }
 
     @Test
-    void nothing_isWatchedBeforeSomethingIsAskedFor() {
+    void beforeTheFirstLookup_nothingIsWatched() {
         world.configuration.set("Retry/maxRetries", "4");
         assertThat(looks.tasks).isEmpty();
         retries();
@@ -62,7 +62,7 @@ class WatchTest {
     }
 
     @Test
-    void changedFile_isTakenOverOnceItIsAtRest() {
+    void changedFile_isAppliedOnceItIsStable() {
         world.write("Retry/maxRetries=4");
         assertThat(retries()).isEqualTo(4);
         world.write("Retry/maxRetries=50");
@@ -79,7 +79,7 @@ class WatchTest {
     }
 
     @Test
-    void fileMovedIntoPlace_isTakenOver() throws IOException {
+    void fileMovedIntoPlace_isApplied() throws IOException {
         world.write("Retry/maxRetries=4");
         assertThat(retries()).isEqualTo(4);
         Path next = folder.resolve("next");
@@ -92,7 +92,7 @@ class WatchTest {
     }
 
     @Test
-    void fileThatAppears_isRead_andOneThatVanishesSetsNothing() throws IOException {
+    void createdFile_isRead_andDeletingItRestoresTheDefaults() throws IOException {
         assertThat(retries()).isEqualTo(3);
         world.write("Retry/maxRetries=4");
         looks.next();
@@ -105,7 +105,7 @@ class WatchTest {
     }
 
     @Test
-    void fileThatDoesNotParse_keepsWhatItSaidAndIsReportedOnce() {
+    void malformedFile_keepsThePreviousValuesAndIsReportedOnce() {
         world.write("Retry/maxRetries=4");
         assertThat(retries()).isEqualTo(4);
         world.write("Retry/maxRetries=5", "Retry/on=\\u00g1");
@@ -123,7 +123,7 @@ class WatchTest {
     }
 
     @Test
-    void period_isConfigured() {
+    void pollingPeriod_isConfigurable() {
         world.write("reknit/config/poll = 500ms");
         retries();
         assertThat(looks.nanos).isEqualTo(500_000_000L);
@@ -134,7 +134,7 @@ class WatchTest {
     }
 
     @Test
-    void periodThatIsNone_isReportedAndTheStandardHolds() {
+    void invalidPeriod_isReportedAndTheDefaultApplies() {
         world.write("reknit/config/poll = never");
         retries();
         assertThat(looks.nanos).isEqualTo(2_000_000_000L);

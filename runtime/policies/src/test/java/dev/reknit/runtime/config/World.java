@@ -17,7 +17,7 @@ import java.util.Properties;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A configuration with sources of its own, and what it told. */
+/** A configuration with its own sources, and the events that it has published. */
 final class World {
     static final Policies POLICIES = Policies.of(List.of(Retry.class, Fallback.class, Everything.class));
 
@@ -42,7 +42,7 @@ final class World {
         }
     }
 
-    /** An annotation of a method as configured. */
+    /** Returns the annotation of a method with the configured values. */
     <A extends Annotation> @Nullable A applied(Class<A> type, Class<?> bean, String method) {
         Method found = method(bean, method);
         A own = found.getAnnotation(type);
@@ -58,7 +58,7 @@ final class World {
         return applied;
     }
 
-    /** The texts of the events of a type. */
+    /** Returns the messages of the events of a type. */
     <E extends Event> List<String> told(Class<E> type) {
         return events.stream()
                 .filter(type::isInstance)

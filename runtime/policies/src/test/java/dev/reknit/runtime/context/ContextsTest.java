@@ -40,7 +40,7 @@ class ContextsTest {
     }
 
     @Test
-    void callerWithoutLogContext_otherThreadsIsNotMistakenForIt() {
+    void callerWithoutLogContext_hidesTheContextOfTheOtherThread() {
         Captured captured = Contexts.capture();
 
         Map<String, String> seen = onAnotherThread(() -> {
@@ -54,7 +54,7 @@ class ContextsTest {
     }
 
     @Test
-    void severalCarriers_arePutBackInReverse() {
+    void severalCarriers_areRestoredInReverseOrder() {
         List<String> log = new ArrayList<>();
         try (Restored ignored =
                 Contexts.capture(List.of(noting("a", log), noting("b", log))).restore()) {
@@ -64,7 +64,7 @@ class ContextsTest {
     }
 
     @Test
-    void brokenCarriers_keepNobodyFromTheContextOfOthers() {
+    void brokenCarriers_doNotAffectTheOthers() {
         List<String> log = new ArrayList<>();
         ContextCarrier captureFails = () -> {
             throw new IllegalStateException("capture");
@@ -83,7 +83,7 @@ class ContextsTest {
     }
 
     @Test
-    void nothingToCarry_isNothing() {
+    void noContext_capturesNothing() {
         assertThat(Contexts.capture(List.of(() -> Captured.NOTHING))).isSameAs(Captured.NOTHING);
     }
 

@@ -1,2 +1,2 @@
-/** Tests of what goes along to other threads. */
+/** Tests of context propagation to other threads. */
 package dev.reknit.runtime.context;

@@ -16,7 +16,7 @@ class ErrorStreamTest {
     /** A class of an application. */
     static final class Ours {}
 
-    /** An application that is loaded anew. */
+    /** An application that is reloaded. */
     private static final class Application extends ClassLoader {
         Class<?> ours() throws IOException {
             String name = Ours.class.getName();
@@ -48,7 +48,7 @@ class ErrorStreamTest {
     }
 
     @Test
-    void applicationThatWasSpokenOf_canBeCollected() throws Exception {
+    void applicationNamedInAnEvent_canBeCollected() throws Exception {
         ReferenceQueue<Application> gone = new ReferenceQueue<>();
         WeakReference<Application> application = spokenOf(gone);
         while (gone.remove(50) == null) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a recording holds. Each test looks at records that no other test writes. */
+/** The contents of a JFR recording. Each test examines records that no other test writes. */
 @Tag("integration")
 class JfrListenerTest {
     private static final Site SITE = new Site(JfrListenerTest.class, "fetch(String)");
@@ -53,7 +53,7 @@ class JfrListenerTest {
         assertThat(written.getString("reason")).isEqualTo("no attempt left");
     }
 
-    /** As a program has one for itself. */
+    /** An event that an application defines for itself. */
     private record Hidden(String cache, int code, long tookNanos) implements ExtensionEvent {
         @Override
         public String topic() {
@@ -90,12 +90,12 @@ class JfrListenerTest {
     }
 
     @Test
-    void noRecording_nothingIsWanted() {
+    void noRecording_listenerWantsNoEvents() {
         assertThat(listener.wants(Event.FallbackUsed.class)).isFalse();
     }
 
     @Test
-    void recordingThatLeavesThemOut_nothingIsWanted() {
+    void recordingWithTheEventsDisabled_listenerWantsNoEvents() {
         try (Recording recording = new Recording()) {
             recording.disable("dev.reknit.FailedOver");
             recording.start();
@@ -148,8 +148,8 @@ class JfrListenerTest {
         return found.get(0);
     }
 
-    /** The records of a sealed hierarchy. */
-    /** Those of the runtime. */
+    /** Returns the record classes of a sealed hierarchy. */
+    /** Returns the event classes of the runtime. */
     static Stream<Class<? extends Event>> records(Class<? extends Event> root) {
         if (root == ExtensionEvent.class) {
             return Stream.of();

@@ -23,7 +23,7 @@ class LogBudgetTest {
         assertThat(budget.take(2_000_000_000)).isEqualTo(1);
     }
 
-    /** Also where the clock runs over the end of its range. */
+    /** Includes an overflow of the clock. */
     @Property
     void take_isWhatTheTwinSays(
             @ForAll long origin, @ForAll @Size(max = 200) List<@LongRange(min = 0, max = 3_000_000_000L) Long> pauses) {
@@ -38,7 +38,7 @@ class LogBudgetTest {
         }
     }
 
-    /** Counts nanosecond by nanosecond, as it were: ten thousand million of them are a full bucket. */
+    /** The model counts in nanoseconds; ten billion of them are a full bucket. */
     private static final class Bucket {
         private long level = 10_000_000_000L;
         private long suppressed;

@@ -19,11 +19,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a program without the agent says, by the logs that programs have. */
+/** The output of an application without the agent, with each common logging library. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("integration")
 class LogsTest {
-    /** Where the build puts logs that are not on the class path. */
+    /** Where the build puts the logging libraries that are not on the class path. */
     private static final Path OTHERS = Path.of("target", "logs");
 
     private static final String LINE =
@@ -33,7 +33,7 @@ class LogsTest {
     @TempDir
     private Path folder;
 
-    /** What runs in a process of its own. */
+    /** The main class of the child process. */
     static final class Program {
         private Program() {}
 
@@ -43,7 +43,7 @@ class LogsTest {
         }
     }
 
-    /** The lines of a program that has what this one has, another log, and some files. */
+    /** Returns the output of a process with this class path, another logging library, and some files. */
     private List<String> lines(String log, Path... more) throws Exception {
         List<String> path = new ArrayList<>(Stream.of(more).map(Path::toString).toList());
         Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
@@ -68,7 +68,7 @@ class LogsTest {
     }
 
     @Test
-    void noSlf4j_errorStreamHasIt() throws Exception {
+    void noSlf4j_logsToStderr() throws Exception {
         assertThat(lines("none"))
                 .containsExactly(
                         "reknit: WARN gave up retrying code=GAVE_UP method=LogsTest$Program.fetch(String) attempts=4"
@@ -76,12 +76,12 @@ class LogsTest {
     }
 
     @Test
-    void slf4jOf17_itsProviderHasIt() throws Exception {
+    void slf4j17_logsToItsProvider() throws Exception {
         assertThat(lines("slf4j-1.7")).singleElement().asString().endsWith("WARN reknit.retry - " + LINE);
     }
 
     @Test
-    void log4j_hasThePairsAsSuch() throws Exception {
+    void log4j_receivesKeyValuePairs() throws Exception {
         Files.writeString(folder.resolve("log4j2.properties"), """
                 appender.out.type = Console
                 appender.out.name = out
@@ -94,12 +94,12 @@ class LogsTest {
     }
 
     @Test
-    void logbackAsItComes_saysItOnce() throws Exception {
+    void defaultLogback_logsEachValueOnce() throws Exception {
         assertThat(lines("")).singleElement().asString().endsWith("WARN reknit.retry -- " + LINE);
     }
 
     @Test
-    void logbackWithPairsInItsPattern_saysItOnce() throws Exception {
+    void logbackWithPairsInItsPattern_logsEachValueOnce() throws Exception {
         assertThat(lines("", logback("%kvp %m%n"))).containsExactly(" " + LINE);
     }
 

@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A program that has SLF4J, and no provider for it. */
+/** An application that has SLF4J but no provider. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("integration")
 class ProviderlessTest {
-    /** What runs in a process of its own. */
+    /** The main class of the child process. */
     static final class Program {
         private Program() {}
 
@@ -34,7 +34,7 @@ class ProviderlessTest {
     }
 
     @Test
-    void errorsAndWarnings_goToTheErrorStream() throws Exception {
+    void errorsAndWarnings_goToStderr() throws Exception {
         String path = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(each -> !Path.of(each).getFileName().toString().startsWith("logback"))
                 .collect(Collectors.joining(File.pathSeparator));

@@ -38,7 +38,7 @@ class Slf4jListenerTest {
     }
 
     @Test
-    void attemptFailed_oneLine() {
+    void attemptFailed_logsOneLine() {
         assertLine(
                 new Event.AttemptFailed(SITE, 1, 4, 1_999_999, new IOException("no route")),
                 "reknit.retry",
@@ -54,7 +54,7 @@ class Slf4jListenerTest {
     }
 
     @Test
-    void callRecovered_oneLine() {
+    void callRecovered_logsOneLine() {
         assertLine(
                 new Event.CallRecovered(SITE, 2),
                 "reknit.retry",
@@ -63,7 +63,7 @@ class Slf4jListenerTest {
     }
 
     @Test
-    void gaveUp_oneLine() {
+    void gaveUp_logsOneLine() {
         assertLine(
                 new Event.GaveUp(SITE, 4, "no attempt left", new IOException()),
                 "reknit.retry",
@@ -73,7 +73,7 @@ class Slf4jListenerTest {
     }
 
     @Test
-    void fallbackUsed_oneLine() {
+    void fallbackUsed_logsOneLine() {
         assertLine(
                 new Event.FallbackUsed(SITE, "cached", new IOException("a=\"b\\c\"")),
                 "reknit.fallback",
@@ -83,7 +83,7 @@ class Slf4jListenerTest {
     }
 
     @Test
-    void planFailed_oneLine() {
+    void planFailed_logsOneLine() {
         assertLine(
                 new Event.PlanFailed(SITE, new IllegalArgumentException("Retry.delay = -1; allowed: 0 or more")),
                 "reknit.plan",
@@ -93,7 +93,7 @@ class Slf4jListenerTest {
     }
 
     @Test
-    void lineBreaksInValues_oneLineAllTheSame() {
+    void lineBreaksInValues_stillLogOneLine() {
         listener.on(new Event.FallbackUsed(SITE, "cached", new IOException("two\r\nlines {}")));
         listener.on(new Event.ClassRefused(null, "a.B", "first\nsecond"));
         assertThat(texts())
@@ -117,7 +117,7 @@ class Slf4jListenerTest {
     }
 
     @Test
-    void levelOff_noLineAndNothingUsedUp() {
+    void levelOff_logsNothingAndUsesNoBudget() {
         logger.setLevel(Level.WARN);
         for (int i = 0; i < 100; i++) {
             listener.on(new Event.CallRecovered(SITE, 2));
@@ -128,7 +128,7 @@ class Slf4jListenerTest {
     }
 
     @Test
-    void manyEventsOfOneKind_fewLinesAndOtherKindsAreNotHeldBack() {
+    void manyEventsOfOneKind_areThrottledWithoutAffectingOtherKinds() {
         long begin = System.nanoTime();
         for (int i = 0; i < 1000; i++) {
             listener.on(new Event.CallRecovered(SITE, 2));

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class LatenciesTest {
     @Test
-    void fewCalls_theFixedDelayIsWaited() {
+    void fewCalls_useTheFixedDelay() {
         Latencies latencies = new Latencies();
         for (int i = 0; i < Latencies.ENOUGH - 1; i++) {
             latencies.record(5);
@@ -20,9 +20,9 @@ class LatenciesTest {
         assertThat(latencies.quantile(0.9, 777)).isEqualTo(5);
     }
 
-    /** The naive twin sorts all of the last calls; looked at where the clever one has just done so, too. */
+    /** The model sorts all recent calls. It is compared whenever the implementation has just sorted them too. */
     @Test
-    void anyCalls_asTheTwinThatSortsThemAll() {
+    void anyCalls_matchTheSortingModel() {
         long seed = Long.getLong("reknit.seed", ThreadLocalRandom.current().nextLong());
         Random random = new Random(seed);
         Latencies latencies = new Latencies();

@@ -11,7 +11,7 @@ import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 
-/** Buckets, their error, and that nothing is lost between threads. */
+/** The buckets, their error, and concurrent recording. */
 class HistogramTest {
     @Test
     void buckets_followEachOtherWithoutGapOrOverlap() {
@@ -41,7 +41,7 @@ class HistogramTest {
     }
 
     @Test
-    void shareOutOfRange_saysWhatIsAllowed() {
+    void quantileOutOfRange_isRejectedWithTheAllowedRange() {
         assertThatThrownBy(() -> Distribution.EMPTY.quantile(99))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("quantile of 99.0; allowed: 0 to 1");

@@ -17,7 +17,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The table in docs/reference/metrics.md is what the code has. */
+/** The table in docs/reference/metrics.md matches the code. */
 class MetricsDocumentTest {
     private final Metrics metrics = new Metrics(() -> {}, (listener, failure) -> {});
 
@@ -61,7 +61,7 @@ class MetricsDocumentTest {
         return found.toString();
     }
 
-    /** All meters that policies make; held, since the registry does not hold them. */
+    /** All meters that policies create. They are retained here, because the registry does not retain them. */
     private List<Object> everything() {
         MeterSet set = new MeterSet(metrics, "a.B.c");
         metrics.show(set);
@@ -86,7 +86,7 @@ class MetricsDocumentTest {
         return all.stream().map(each -> List.of(set, each.apply(set))).collect(Collectors.toList());
     }
 
-    /** As the pool of a field has them. */
+    /** The meters of a field's pool. */
     private static MeterSet pool(MeterSet set) {
         set.gauge(Catalogue.INSTANCES, () -> 0, "inUse");
         set.gauge(Catalogue.INSTANCES, () -> 0, "ejected");

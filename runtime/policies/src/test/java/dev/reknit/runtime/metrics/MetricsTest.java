@@ -10,7 +10,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Which meters there are, who is told, and when successes are counted. */
+/** Meter registration, listener notifications, and when successes are counted. */
 class MetricsTest {
     private final List<Boolean> switched = new ArrayList<>();
     private final List<Throwable> broken = new ArrayList<>();
@@ -33,7 +33,7 @@ class MetricsTest {
     }
 
     @Test
-    void setNotShown_cannotBeRead() {
+    void unpublishedMeterSet_isNotListed() {
         MeterSet set = new MeterSet(metrics, "a.B.c");
         Counter unused = set.counter(Catalogue.RETRIES);
         assertThat(metrics.meters()).isEmpty();
@@ -45,7 +45,7 @@ class MetricsTest {
     }
 
     @Test
-    void sameCounterAskedForTwice_isTheSame() {
+    void counterRequestedTwice_isTheSameInstance() {
         MeterSet set = new MeterSet(metrics, "a.B.c");
         assertThat(set.counter(Catalogue.TIMEOUT_CALLS, "true")).isSameAs(set.counter(Catalogue.TIMEOUT_CALLS, "true"));
         assertThat(set.counter(Catalogue.TIMEOUT_CALLS, "false"))
@@ -53,7 +53,7 @@ class MetricsTest {
     }
 
     @Test
-    void overloads_areAddedUp() {
+    void overloads_areSummed() {
         MeterSet one = new MeterSet(metrics, "a.B.c");
         MeterSet other = new MeterSet(metrics, "a.B.c");
         metrics.show(one);
@@ -71,7 +71,7 @@ class MetricsTest {
     }
 
     @Test
-    void gauge_readsWhatItWasGivenLast() {
+    void gauge_readsItsLatestSource() {
         MeterSet set = new MeterSet(metrics, "a.B.c");
         set.gauge(Catalogue.BULKHEAD_RUNNING, () -> 3);
         metrics.show(set);
@@ -80,7 +80,7 @@ class MetricsTest {
     }
 
     @Test
-    void wrongNumberOfTags_isRefused() {
+    void wrongNumberOfTags_isRejected() {
         MeterSet set = new MeterSet(metrics, "a.B.c");
         assertThatThrownBy(() -> set.counter(Catalogue.TIMEOUT_CALLS))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -89,7 +89,7 @@ class MetricsTest {
     }
 
     @Test
-    void subscriber_isToldOfWhatIsThereAndWhatComes() {
+    void subscriber_isNotifiedOfExistingAndNewMeters() {
         MeterSet set = new MeterSet(metrics, "a.B.c");
         var unused = set.counter(Catalogue.RETRIES);
         metrics.show(set);
@@ -105,7 +105,7 @@ class MetricsTest {
 
     @Test
     @Timeout(60)
-    void setThatIsGone_itsMetersAreRemoved() throws InterruptedException {
+    void collectedMeterSet_hasItsMetersRemoved() throws InterruptedException {
         showForgotten();
         try (Subscription ignored = metrics.subscribe(listener)) {
             for (int i = 0; told.size() < 2 && !Thread.interrupted(); i++) {
@@ -126,7 +126,7 @@ class MetricsTest {
     }
 
     @Test
-    void listenerThatThrows_isReportedAndTheOthersAreTold() {
+    void listenerThatThrows_isReportedAndTheOthersAreNotified() {
         IllegalStateException failure = new IllegalStateException("no registry");
         try (Subscription first = metrics.subscribe(meter -> {
                     throw failure;
@@ -157,7 +157,7 @@ class MetricsTest {
     }
 
     @Test
-    void subscriberWithoutSuccesses_hasNothingCountedMore() {
+    void subscriberThatWantsNoSuccesses_doesNotEnableTheirCounting() {
         MeterListener modest = new MeterListener() {
             @Override
             public void added(Meter meter) {}
@@ -177,7 +177,7 @@ class MetricsTest {
     }
 
     @Test
-    void subscriber_isToldOfEachValue() {
+    void subscriber_isNotifiedOfEachValue() {
         MeterSet set = new MeterSet(metrics, "a.B.c");
         metrics.show(set);
         List<String> values = new ArrayList<>();
@@ -198,7 +198,7 @@ class MetricsTest {
     }
 
     @Test
-    void valueThatAListenerCauses_isNotToldToIt() {
+    void valueCausedByAListener_isNotDeliveredToIt() {
         MeterSet set = new MeterSet(metrics, "a.B.c");
         metrics.show(set);
         Histogram duration = set.histogram(Catalogue.TIMEOUT_DURATION);
@@ -222,7 +222,7 @@ class MetricsTest {
     }
 
     @Test
-    void manyCallsAtOnce_someAreTimedForAll() {
+    void highCallRate_timesAWeightedSample() {
         long[] now = {0};
         MeterSet set = new MeterSet(metrics, "a.B.c");
         Histogram duration = set.histogram(Catalogue.TIMEOUT_DURATION);

@@ -11,8 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The interleavings of each limit, with time that goes on and settings that change meanwhile; each is to have the results of
- * some sequential order.
+ * Explores the interleavings of each limit while the time advances and settings change; each must match some sequential
+ * order.
  */
 class LimitLincheckTest {
     @ParameterizedTest
@@ -28,7 +28,7 @@ class LimitLincheckTest {
                 .check(structure);
     }
 
-    /** A limit and the time. */
+    /** A limit and its clock. */
     public abstract static class Limited {
         private final AtomicLong now = new AtomicLong(1_000);
         private final Clock clock = new Clock() {
@@ -68,35 +68,35 @@ class LimitLincheckTest {
         }
     }
 
-    /** Windows of two. */
+    /** A fixed window of two permits. */
     public static class Fixed extends Limited {
         public Fixed() {
             super(2, RateLimitType.FIXED, 0);
         }
     }
 
-    /** A ring of two. */
+    /** A rolling window of two permits. */
     public static class Rolling extends Limited {
         public Rolling() {
             super(2, RateLimitType.ROLLING, 0);
         }
     }
 
-    /** A ring of one. */
+    /** A rolling window of one permit. */
     public static class RollingOne extends Limited {
         public RollingOne() {
             super(1, RateLimitType.ROLLING, 0);
         }
     }
 
-    /** A bucket of two. */
+    /** A token bucket of two permits. */
     public static class Smooth extends Limited {
         public Smooth() {
             super(2, RateLimitType.SMOOTH, 0);
         }
     }
 
-    /** A distance, and windows of two. */
+    /** A minimum spacing, with windows of two permits. */
     public static class Spaced extends Limited {
         public Spaced() {
             super(2, RateLimitType.FIXED, 4);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What each type of limit promises. */
+/** The guarantees of each type of limit. */
 class LimitTest {
     private static final long WINDOW = 1_000;
 
@@ -29,7 +29,7 @@ class LimitTest {
     }
 
     @Test
-    void fixed_rejectsOnlyIfAsManyWereLetInWithinTheLastWindow() {
+    void fixed_rejectsOnlyIfTheLimitWasAdmittedWithinTheLastWindow() {
         long base = Long.getLong("reknit.seed", System.nanoTime());
         for (long seed = base; seed < base + 500; seed++) {
             Random random = new Random(seed);
@@ -52,7 +52,7 @@ class LimitTest {
     }
 
     @Test
-    void smoothAtTheBeginning_onePermitThenOneByOne() {
+    void smoothAtTheStart_grantsOnePermitAtATime() {
         RateLimiter limiter = limiter(10, RateLimitType.SMOOTH);
         assertThat(take(limiter)).isZero();
         assertThat(take(limiter)).isEqualTo(100);
@@ -63,7 +63,7 @@ class LimitTest {
     }
 
     @Test
-    void smoothAfterAPause_asManyAtOnceAsThereMayBe() {
+    void smoothAfterAPause_allowsAFullBurst() {
         RateLimiter limiter = limiter(10, RateLimitType.SMOOTH);
         clock.advance(100 * WINDOW);
         for (int i = 0; i < 10; i++) {
@@ -115,10 +115,10 @@ class LimitTest {
         assertThat(take(limiter)).isZero();
     }
 
-    /** The times that stand for a seal in a ring and a bucket: a call then counts as one nanosecond earlier. */
+    /** These times equal the sentinel that seals a ring or bucket, so a call then counts as one nanosecond earlier. */
     @ParameterizedTest
     @EnumSource(RateLimitType.class)
-    void timeThatLooksLikeASeal_isTakenForTheNext(RateLimitType type) {
+    void timeEqualToTheSealSentinel_isShiftedByOneNanosecond(RateLimitType type) {
         for (long seal : new long[] {1L << 61, (1L << 62) - WINDOW, 1L << 62}) {
             ManualClock special = new ManualClock(seal);
             RateLimiter limiter = new RateLimiter(new RateLimitSettings(1, WINDOW, 0, type), special);
@@ -130,7 +130,7 @@ class LimitTest {
     }
 
     @Test
-    void otherType_beginsAnewAndCountsOn() {
+    void changedType_resetsThePermitsAndKeepsTheTotals() {
         RateLimiter limiter = limiter(1, RateLimitType.FIXED);
         assertThat(take(limiter)).isZero();
         assertThat(take(limiter)).isPositive();

@@ -13,8 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * {@link RateLimiter} against the same rules written down naively, with random calls, pauses and changes of settings, from any
- * beginning of time.
+ * Compares {@link RateLimiter} with a naive model, for random calls, pauses and changes of settings, from any start
+ * time.
  */
 class LimitTwinTest {
     private static final int RUNS = Boolean.getBoolean("reknit.slow") ? 1_000 : 100;
@@ -29,7 +29,7 @@ class LimitTwinTest {
         }
     }
 
-    /** The same settings again, drawn by chance, once cost the twin a nanosecond of a permit. */
+    /** Regression: reapplying the same settings cost the model a nanosecond of a permit. */
     @Test
     void sameSettingsAgain_changeNothing() {
         run(25858195937405L, RateLimitType.SMOOTH, true);
@@ -120,7 +120,7 @@ class LimitTwinTest {
     }
 
     private interface Twin {
-        /** 0, or how long to wait. */
+        /** Returns 0, or the time to wait. */
         long take(long now);
 
         void adopt(RateLimitSettings settings, long now);
@@ -160,7 +160,7 @@ class LimitTwinTest {
         }
     }
 
-    /** Remembers all calls, and looks through those of the last window. */
+    /** Records all calls, and scans those of the last window. */
     private static final class RollingTwin implements Twin {
         private RateLimitSettings settings;
         private final Deque<Long> calls = new ArrayDeque<>();
@@ -182,7 +182,7 @@ class LimitTwinTest {
             return settings.windowNanos() - (now - oldest);
         }
 
-        /** What a ring of the old size does not hold is forgotten. */
+        /** Discards what a ring of the old size would not hold. */
         @Override
         public void adopt(RateLimitSettings next, long now) {
             while (calls.size() > settings.value()) {
@@ -192,7 +192,7 @@ class LimitTwinTest {
         }
     }
 
-    /** Counts permits, in the nanoseconds that each takes to come. */
+    /** Counts permits in the nanoseconds that each takes to accrue. */
     private static final class SmoothTwin implements Twin {
         private RateLimitSettings settings;
         private long there;
@@ -222,7 +222,7 @@ class LimitTwinTest {
         @Override
         public void adopt(RateLimitSettings next, long now) {
             if (next.equals(settings)) {
-                return; // to take permits to pieces and put them together again may lose a nanosecond
+                return; // Converting permits to nanoseconds and back may lose a nanosecond.
             }
             refill(now);
             double permits = Math.min(next.value(), (double) there / settings.permitNanos());

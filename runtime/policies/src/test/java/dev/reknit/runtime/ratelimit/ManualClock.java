@@ -4,7 +4,7 @@ import dev.reknit.runtime.time.Clock;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A clock that stands until it is set, and counts how often it is read. */
+/** A clock that changes only when it is set, and counts its readings. */
 final class ManualClock implements Clock {
     private final AtomicLong now;
     private final AtomicInteger reads = new AtomicInteger();
@@ -17,7 +17,7 @@ final class ManualClock implements Clock {
         now.addAndGet(nanos);
     }
 
-    /** How often it was read since this was asked last. */
+    /** Returns the number of readings since the last call of this method. */
     int reads() {
         return reads.getAndSet(0);
     }

@@ -48,7 +48,7 @@ class WeightedLimitTest {
 
     @ParameterizedTest
     @EnumSource
-    void callsWaitAsLongAsTheyAreTold_getTheirPermitsAtTheRateOfTheLimit(RateLimitType type) {
+    void callsThatWaitAsAdvised_getTheirPermitsAtTheRateOfTheLimit(RateLimitType type) {
         RateLimiter limiter = new RateLimiter(new RateLimitSettings(10, WINDOW, 0, type), clock, true);
         long start = clock.now();
         for (int call = 0; call < 22; call++) {

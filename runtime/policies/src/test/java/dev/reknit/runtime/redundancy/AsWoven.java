@@ -4,7 +4,7 @@ import dev.reknit.runtime.Gate;
 import dev.reknit.runtime.Run;
 import java.util.concurrent.Callable;
 
-/** What the weaver leaves of a method; see {@link Gate}. */
+/** A hand-written equivalent of a woven method; see {@link Gate}. */
 final class AsWoven {
     private AsWoven() {}
 

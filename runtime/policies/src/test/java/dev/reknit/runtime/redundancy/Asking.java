@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** The two ways in which a call is made. */
 enum Asking {
-    /** The caller waits, on a thread of its own. */
+    /** The caller blocks, on its own thread. */
     BLOCKING {
         @Override
         CompletableFuture<String> ask(Mirror pool, String what) {

@@ -15,7 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a redundant field holds passes on every kind of method, and allocates nothing while all is well. */
+/**
+ * The proxy in a redundant field delegates every kind of method, and allocates nothing while all instances are healthy.
+ */
 class FrontTest {
     private final World world = new World();
 
@@ -158,7 +160,7 @@ class FrontTest {
     }
 
     @Test
-    void allAreWell_callsAllocateNothing() {
+    void allInstancesHealthy_callsAllocateNothing() {
         Service service = new Service(new Real(false), new Real(false), new Real(false));
         for (All each : List.of(service.field, service.turns, service.leastLoaded)) {
             ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Many threads on one field: every attempt is accounted for, and no promise is broken under way. */
+/** Many threads on one field: every attempt is accounted for, and the invariants hold throughout. */
 class GroupConcurrencyTest {
     private static final int THREADS = 8;
     private static final int CALLS = 3_000;
@@ -50,7 +50,7 @@ class GroupConcurrencyTest {
         final Mirror mirror = (Mirror) MIRROR.instance(this);
     }
 
-    /** Fails in stretches, so that it is ejected and comes back; each stretch is counted in calls. */
+    /** Fails for alternating runs of calls, so that it is ejected and readmitted. */
     private Mirror flaky(int stretch) {
         LongAdder calls = new LongAdder();
         return name -> {
@@ -90,7 +90,7 @@ class GroupConcurrencyTest {
     }
 
     @Test
-    void groupChangesMeanwhile_noCallIsHarmed() throws Exception {
+    void groupChangesConcurrently_noCallIsAffected() throws Exception {
         Service service = new Service();
         Mirror steady = name -> {
             served.increment();

@@ -5,7 +5,7 @@ import dev.reknit.runtime.time.Scheduler;
 import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
 
-/** Time that moves only when it is told to. */
+/** A clock that advances only on request. */
 final class ManualTime implements Clock, Scheduler {
     private final PriorityQueue<Task> tasks = new PriorityQueue<>();
     private long now = 17;

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** What the tests' instances do. Package-private, as an application's may be. */
+/** The interface of the test instances. Package-private, as an application's may be. */
 interface Mirror {
     String fetch(String name) throws IOException;
 

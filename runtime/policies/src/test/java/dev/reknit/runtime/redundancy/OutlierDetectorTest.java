@@ -32,7 +32,7 @@ class OutlierDetectorTest {
     }
 
     @Test
-    void successInBetween_countsAnew() {
+    void successInBetween_resetsTheFailureCount() {
         health.failed(A, TWO, 0);
         health.failed(A, TWO, 0);
         assertThat(health.succeeded(A)).isFalse();
@@ -42,7 +42,7 @@ class OutlierDetectorTest {
     }
 
     @Test
-    void thresholdReached_isPassedOverForTheEjectionTime() {
+    void thresholdReached_isSkippedForTheEjectionTime() {
         assertThat(eject(A, TWO, 10)).isEqualTo(new Ejection(3, 100, 1));
         assertThat(first(TWO, 10)).isEqualTo(1);
         assertThat(first(TWO, 109)).isEqualTo(1);
@@ -50,21 +50,21 @@ class OutlierDetectorTest {
     }
 
     @Test
-    void failureOfACallBegunBefore_doesNotProlongTheEjection() {
+    void failureOfAnEarlierCall_doesNotProlongTheEjection() {
         eject(A, TWO, 0);
         assertThat(health.failed(A, TWO, 50)).isNull();
         assertThat(first(TWO, 100)).isEqualTo(0);
     }
 
     @Test
-    void onTrial_othersKeepAway() {
+    void instanceOnTrial_getsNoOtherCalls() {
         eject(A, TWO, 0);
         assertThat(first(TWO, 100)).isEqualTo(0);
         assertThat(first(TWO, 100)).isEqualTo(1);
     }
 
     @Test
-    void trialSucceeds_isBackAndAllIsForgotten() {
+    void trialSucceeds_readmitsTheInstanceAndClearsItsHistory() {
         eject(A, TWO, 0);
         first(TWO, 100);
         assertThat(health.succeeded(A)).isTrue();
@@ -100,7 +100,7 @@ class OutlierDetectorTest {
     }
 
     @Test
-    void trialNeverEnds_lapsesAfterTheEjectionTime() {
+    void trialNeverEnds_expiresAfterTheEjectionTime() {
         eject(A, TWO, 0);
         first(TWO, 100);
         assertThat(first(TWO, 199)).isEqualTo(1);
@@ -108,7 +108,7 @@ class OutlierDetectorTest {
     }
 
     @Test
-    void shareUsedUp_staysInUseUntilThereIsRoom() {
+    void ejectionQuotaExhausted_instanceStaysInUseUntilItIsFree() {
         eject(A, TWO, 0);
         assertThat(eject(B, TWO, 0)).isNull();
         assertThat(first(TWO, 50)).isEqualTo(1);
@@ -117,7 +117,7 @@ class OutlierDetectorTest {
     }
 
     @Test
-    void shareUsedUpByAnother_trialDoesNotKeepOthersAway() {
+    void ejectionQuotaUsedByAnother_trialDoesNotBlockOtherCalls() {
         eject(A, TWO, 0);
         eject(B, TWO, 0);
         assertThat(health.failed(B, TWO, 100)).isNotNull();
@@ -126,7 +126,7 @@ class OutlierDetectorTest {
     }
 
     @Test
-    void shareIsRoundedDown() {
+    void ejectionQuota_isRoundedDown() {
         Object[] three = {A, B, C};
         assertThat(eject(A, three, 0)).isEqualTo(new Ejection(3, 100, 2));
         assertThat(eject(B, three, 0)).isNull();
@@ -135,7 +135,7 @@ class OutlierDetectorTest {
     }
 
     @Test
-    void groupShrinks_theOneClosestToItsReturnComesBackEarly() {
+    void groupShrinks_instanceClosestToReadmissionReturnsEarly() {
         eject(A, FOUR, 20);
         eject(B, FOUR, 10);
         Object[] left = {A, B};
@@ -143,7 +143,7 @@ class OutlierDetectorTest {
     }
 
     @Test
-    void allEjected_areTriedAllTheSame() {
+    void allEjected_areStillTried() {
         OutlierDetector whole = new OutlierDetector(new HealthSettings(1, 100, 100, 100, 0));
         whole.failed(A, TWO, 0);
         whole.failed(B, TWO, 0);
@@ -162,7 +162,7 @@ class OutlierDetectorTest {
     }
 
     @Test
-    void neverToEject_countsOnly() {
+    void ejectionDisabled_onlyCountsFailures() {
         OutlierDetector never = new OutlierDetector(new HealthSettings(0, 100, 100, 100, 0));
         assertThat(eject(A, TWO, 0, never)).isNull();
         assertThat(never.view(A, "a", 0).state()).isEqualTo(State.IN_USE);
@@ -179,14 +179,14 @@ class OutlierDetectorTest {
 
     @Test
     @SuppressWarnings("StringOperationCanBeSimplified")
-    void equalInstances_areToldApart() {
+    void equalInstances_areDistinguished() {
         Object[] equal = {new String("x"), new String("x")};
         eject(equal[0], equal, 0);
         assertThat(first(equal, 10)).isEqualTo(1);
     }
 
     @Test
-    void turnsGrow_spreadEvenlyOverTheFit() {
+    void roundRobin_spreadsEvenlyOverHealthyInstances() {
         eject(B, FOUR, 0);
         int[] calls = new int[4];
         for (int turn = 0; turn < 30; turn++) {
@@ -197,7 +197,7 @@ class OutlierDetectorTest {
     }
 
     @Test
-    void clockOverflows_ejectionEndsAllTheSame() {
+    void clockOverflows_ejectionStillEnds() {
         long late = Long.MAX_VALUE - 10;
         eject(A, TWO, late);
         assertThat(first(TWO, late + 99)).isEqualTo(1);
@@ -229,7 +229,7 @@ class OutlierDetectorTest {
         return health.failed(instance, group, now);
     }
 
-    /** Takes turns among the candidates. */
+    /** Chooses among the candidates in round-robin order. */
     static int choose(OutlierDetector health, Object[] group, boolean[] tried, int turn, long now) {
         return health.choose(
                 group,

@@ -12,7 +12,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** {@link OutlierDetector} against the same rules written down naively, with random calls on a changing group. */
+/** Compares {@link OutlierDetector} with a naive model, for random calls on a changing group. */
 class OutlierDetectorTwinTest {
     private static final int RUNS = 400;
     private static final int STEPS = 300;
@@ -36,7 +36,7 @@ class OutlierDetectorTwinTest {
         OutlierDetector health = new OutlierDetector(settings);
         Twin twin = new Twin(settings);
         List<Integer> group = new ArrayList<>(List.of(1000, 1001, 1002, 1003));
-        // Instances are told apart by identity, and boxing does not keep it.
+        // Instances are distinguished by identity, which boxing does not preserve.
         Integer[] pool = IntStream.range(1000, 1012).boxed().toArray(Integer[]::new);
         long now = random.nextLong();
         for (int step = 0; step < STEPS; step++) {
@@ -88,7 +88,7 @@ class OutlierDetectorTwinTest {
         Collections.shuffle(group, random);
     }
 
-    /** The rules, one by one. Time runs from the first call, so that it need not think of overflow. */
+    /** The naive model. Its time starts at the first call, so that it can ignore overflow. */
     private static final class Twin {
         private final HealthSettings settings;
         private final Map<Integer, Patient> known = new HashMap<>();

@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a pool makes of unusual arguments, results and instances. */
+/** How a pool handles unusual arguments, results and instances. */
 class PoolArgumentsTest {
     private final World world = new World();
     private final List<Disk> disks = new ArrayList<>(List.of(new Part(0), new Part(1), new Part(2)));
@@ -40,7 +40,7 @@ class PoolArgumentsTest {
         long id(@Key byte[] key);
     }
 
-    /** The first fails when it has read, or written if it read a 1. */
+    /** The first instance fails after it has read, or after it has written if it read a 1. */
     record Part(int number) implements Disk {
         @Override
         public int copy(InputStream from, ByteBuffer more, OutputStream to) throws IOException {
@@ -81,7 +81,7 @@ class PoolArgumentsTest {
     }
 
     @Test
-    void streams_arePutBack_orNoOtherInstanceIsTried() throws IOException {
+    void streams_areRewound_orNoOtherInstanceIsTried() throws IOException {
         assertThat(List.of(copy(first, 2), copy(first, 3))).containsExactly(12, 13);
         assertThatThrownBy(() -> copy(first, 1)).hasMessageContaining("since argument 3 may have been written to");
         assertThatThrownBy(() -> copy(voted, 2))
@@ -89,7 +89,7 @@ class PoolArgumentsTest {
     }
 
     @Test
-    void arrayAsKey_countsByItsElements() {
+    void arrayAsKey_isHashedByItsElements() {
         assertThat(IntStream.range(0, 50)
                         .mapToLong(each -> first.id(new byte[] {7}))
                         .distinct())
@@ -103,7 +103,7 @@ class PoolArgumentsTest {
     }
 
     @Test
-    void whatCannotAct_isToldOnce() {
+    void policyWithoutEffect_isReportedOnce() {
         for (int i = 0; i < 30; i++) {
             disks.replaceAll(each -> new Part(1));
             first.id(new byte[0]);
@@ -115,7 +115,7 @@ class PoolArgumentsTest {
     }
 
     @Test
-    void outlier_isNotReturnedByACallFromBefore() {
+    void ejectedOutlier_isNotReadmittedByAnEarlierCall() {
         OutlierDetector detector = new OutlierDetector(new HealthSettings(5, 100, 100, 50, 0));
         detector.eject(disks.get(0), disks.toArray(), 0);
 

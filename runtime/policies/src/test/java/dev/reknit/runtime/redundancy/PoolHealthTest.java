@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** When instances are kept from calls, beyond failures in a row. */
+/** When instances are withheld from calls for reasons other than consecutive failures. */
 class PoolHealthTest {
     private final World world = new World();
     private final List<Responder> mirrors = new CopyOnWriteArrayList<>(
@@ -57,7 +57,7 @@ class PoolHealthTest {
         }
     }
 
-    /** Makes calls that take turns; what fails does not matter. */
+    /** Makes round-robin calls, and ignores their failures. */
     private void call(Asking asking, Mirror pool, int times) {
         for (int i = 0; i < times; i++) {
             if (asking == Asking.ASYNCHRONOUS) {
@@ -116,7 +116,7 @@ class PoolHealthTest {
 
     @ParameterizedTest
     @EnumSource
-    void instanceIsBack_getsFewCallsAtFirst(Asking asking) {
+    void readmittedInstance_getsFewCallsAtFirst(Asking asking) {
         Responder back = mirrors.get(1);
         back.failing(new IOException("down"));
         call(asking, service.spared, 5);

@@ -39,7 +39,7 @@ class PoolLifetimesTest {
     }
 
     @Test
-    void firstCall_tellsThoseWhoLookAtTheProgram() throws IOException {
+    void firstCall_notifiesStateListenersOnce() throws IOException {
         int[] told = {0};
         Environment.current().onStates(() -> told[0]++);
         mirror.fetch("x");

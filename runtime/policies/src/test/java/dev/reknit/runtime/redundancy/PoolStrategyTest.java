@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The strategies beyond failover and turns, and what is the same for all: weights, keys, tests and time limits. */
+/**
+ * The strategies other than failover and round robin, and the features of all: weights, keys, result tests and
+ * timeouts.
+ */
 class PoolStrategyTest {
     private final World world = new World();
     private final Responder a = new Responder("a");
@@ -97,7 +100,7 @@ class PoolStrategyTest {
 
     @ParameterizedTest
     @EnumSource
-    void fastest_answersInTime_noOtherIsAsked(Asking asking) throws Exception {
+    void fastestAnswersInTime_noOtherIsCalled(Asking asking) throws Exception {
         assertThat(outcome(asking.ask(service.fastest, "x"))).isEqualTo("a");
         world.time.advanceMillis(1_000);
         assertThat(b.called).isZero();
@@ -106,7 +109,7 @@ class PoolStrategyTest {
 
     @ParameterizedTest
     @EnumSource
-    void fastest_isSlow_anotherIsAskedAndTheLoserCalledOff(Asking asking) throws Exception {
+    void fastestIsSlow_anotherIsCalledAndTheLoserIsCancelled(Asking asking) throws Exception {
         CompletableFuture<String> slow = a.pending();
         CompletableFuture<String> result = asking.ask(service.fastest, "x");
         a.awaitCall();
@@ -132,7 +135,7 @@ class PoolStrategyTest {
 
     @ParameterizedTest
     @EnumSource
-    void fastest_fails_theNextIsAskedAtOnce(Asking asking) throws Exception {
+    void fastestFails_theNextIsCalledImmediately(Asking asking) throws Exception {
         a.failing(new IOException("down"));
         assertThat(outcome(asking.ask(service.fastest, "x"))).isEqualTo("b");
         assertThat(world.events(FailedOver.class)).hasSize(1);
@@ -156,7 +159,7 @@ class PoolStrategyTest {
 
     @ParameterizedTest
     @EnumSource
-    void instanceHangs_isLeftForTheNextAndEjected(Asking asking) throws Exception {
+    void instanceHangs_callFailsOverAndTheInstanceIsEjected(Asking asking) throws Exception {
         for (int call = 0; call < 2; call++) {
             a.pending();
             CompletableFuture<String> result = asking.ask(service.limited, "x");
@@ -179,7 +182,7 @@ class PoolStrategyTest {
 
     @ParameterizedTest
     @EnumSource
-    void resultIsWrong_theNextIsAsked(Asking asking) throws Exception {
+    void resultIsRejected_theNextIsCalled(Asking asking) throws Exception {
         a.answering("bad a");
         assertThat(outcome(asking.ask(service.tested, "x"))).isEqualTo("b");
         assertThat(world.events(FailedOver.class))
@@ -194,7 +197,7 @@ class PoolStrategyTest {
 
     @ParameterizedTest
     @EnumSource
-    void weights_areSharesOfTheCalls(Asking asking) throws Exception {
+    void weights_determineTheSharesOfCalls(Asking asking) throws Exception {
         service.weights.put(b, 3);
         service.weights.put(c, 0);
         for (int i = 0; i < 80; i++) {
@@ -224,7 +227,7 @@ class PoolStrategyTest {
     }
 
     @Test
-    void memberHangsAndIgnoresInterrupts_usesUpOnlyItsOwnShareOfThreads() throws Exception {
+    void memberHangsAndIgnoresInterrupts_exhaustsOnlyItsOwnThreadQuota() throws Exception {
         CompletableFuture<String> release = new CompletableFuture<>();
         Semaphore hanging = new Semaphore(0);
         Mirror hung = (Mirror) Proxy.newProxyInstance(
@@ -253,7 +256,7 @@ class PoolStrategyTest {
     }
 
     @Test
-    void weightIsNone_isSaid() {
+    void negativeWeight_failsWithTheReason() {
         service.weights.put(b, -1);
         assertThatThrownBy(() -> service.weighted.fetch("x"))
                 .isInstanceOf(IllegalStateException.class)
@@ -322,7 +325,7 @@ class PoolStrategyTest {
     }
 
     @Test
-    void callerIsInterrupted_theInstanceIsToo() throws Exception {
+    void callerIsInterrupted_instanceIsInterruptedToo() throws Exception {
         a.pending();
         CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
         Thread caller = new Thread(() -> {
@@ -341,7 +344,7 @@ class PoolStrategyTest {
     }
 
     @Test
-    void callerCancels_allAttemptsAreCalledOff() {
+    void callerCancels_allAttemptsAreCancelled() {
         CompletableFuture<String> first = a.pending();
         CompletableFuture<String> second = b.pending();
         CompletableFuture<String> result = service.fastest.future("x");

@@ -74,7 +74,7 @@ class PoolVoteTest {
 
     @ParameterizedTest
     @EnumSource
-    void majorityStands_callerDoesNotWaitForTheRest(Asking asking) throws Exception {
+    void majorityIsReached_callerDoesNotWaitForTheRest(Asking asking) throws Exception {
         c.pending();
         assertThat(outcome(asking.ask(service.votes, "x"))).isEqualTo("yes");
         c.awaitCall();
@@ -88,7 +88,7 @@ class PoolVoteTest {
 
     @ParameterizedTest
     @EnumSource
-    void oneDissents_isToldAndKeptOutUntilItsTrial(Asking asking) throws Exception {
+    void oneDissents_isReportedAndEjectedUntilItsTrial(Asking asking) throws Exception {
         a.answering("no");
         assertThat(outcome(asking.ask(service.votes, "x"))).isEqualTo("yes");
         String method = asking == Asking.BLOCKING ? "fetch" : "future";
@@ -136,7 +136,7 @@ class PoolVoteTest {
 
     @ParameterizedTest
     @EnumSource
-    void othersReachNoMajority_ejectedOneIsAsked(Asking asking) throws Exception {
+    void othersReachNoMajority_ejectedInstanceIsCalled(Asking asking) throws Exception {
         a.failing(new IOException("down"));
         for (int i = 0; i < 2; i++) {
             outcome(asking.ask(service.votes, "x"));
@@ -149,7 +149,7 @@ class PoolVoteTest {
 
     @ParameterizedTest
     @EnumSource
-    void failureThatIsForTheCaller_isAnAnswer(Asking asking) {
+    void failureMeantForTheCaller_countsAsAVote(Asking asking) {
         a.failing(new IllegalArgumentException("no such name"));
         b.failing(new IllegalArgumentException("no such name"));
         assertThat(failure(IllegalArgumentException.class, asking.ask(service.votes, "x")))
@@ -169,7 +169,7 @@ class PoolVoteTest {
     }
 
     @Test
-    void numbersDifferLittle_theOneInTheMiddleWins() {
+    void numbersWithinTheTolerance_agreeOnAValueInTheirRange() {
         service.sensors = List.of(() -> 1.0, () -> 1.2, () -> 1.1);
         assertThat(service.sensor.read()).isBetween(1.0, 1.2);
         service.sensors = List.of(() -> 1.0, () -> 5.0, () -> 9.0);

@@ -33,7 +33,7 @@ class ProbeTest {
         world.close();
     }
 
-    /** Says whether it is up; a test waits until it was asked. */
+    /** An instance that reports whether it is up; a test can wait for its next probe. */
     private static final class Node implements Alive, Impatient {
         private final String name;
         private final Semaphore probes = new Semaphore(0);
@@ -147,7 +147,7 @@ class ProbeTest {
         }
     }
 
-    /** Lets time pass until there is such an event; probes run on threads of their own. */
+    /** Advances the time until such an event occurs; probes run on their own threads. */
     private void passUntil(Class<? extends Event> type) {
         long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
         while (world.events(type).isEmpty()) {
@@ -196,7 +196,7 @@ class ProbeTest {
     }
 
     @Test
-    void allAreDown_areCalledAllTheSame() throws Exception {
+    void allAreDown_areStillCalled() throws Exception {
         Node a = new Node("a");
         a.up = false;
         Alive pool = new Service<>(List.of(a)).field(Alive.class, "alive");
@@ -249,7 +249,7 @@ class ProbeTest {
     }
 
     @Test
-    void probeIsNotAsItMustBe_eachCallSaysSo() {
+    void invalidProbe_failsEachCallWithTheReason() {
         assertThatThrownBy(() -> new Service<Wrong>(List.of())
                         .field(Wrong.class, "wrong")
                         .text())
@@ -280,7 +280,7 @@ class ProbeTest {
     }
 
     @Test
-    void judgeWasLateItself_accusesNobody() {
+    void detectorWasPausedItself_suspectsNoInstance() {
         ProbePlan plan = new ProbePlan((self, arguments) -> true, 100, 50, 1, 1, 8);
         Pulse pulse = new Pulse(plan);
         long now = 0;
@@ -298,7 +298,7 @@ class ProbeTest {
     }
 
     @Test
-    void readsNoSource_asksNobody() {
+    void unreadableSource_probesNothing() {
         assertThatThrownBy(() ->
                         new Service<Alive>(null).field(Alive.class, "alive").name())
                 .isInstanceOf(IllegalStateException.class);
@@ -307,7 +307,7 @@ class ProbeTest {
     }
 
     @Test
-    void outage_isNotLearnedAsUsual() {
+    void outage_isNotLearnedAsNormal() {
         Pulse pulse = new Pulse(new ProbePlan((self, arguments) -> true, 100, 50, 1, 1, 8));
         pulse.succeeded(0);
         assertThat(pulse.judge(60_000, false)).isNotNull();

@@ -14,7 +14,7 @@ import java.lang.reflect.Method;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
-/** What a user who got an attribute of a method wrong reads. */
+/** The error messages for invalid attributes on a method. */
 class RecoveryBlockErrorsTest {
     private static final String ON = " on RecoveryBlockErrorsTest$Wrong.";
 
@@ -99,7 +99,7 @@ class RecoveryBlockErrorsTest {
     }
 
     @Test
-    void attributes_areNotAllowed() {
+    void invalidAttributes_areRejected() {
         rejects(
                 "missing",
                 "Redundant" + ON + "missing(String): alternates is missing; name at least one method with the same"
@@ -134,14 +134,14 @@ class RecoveryBlockErrorsTest {
     }
 
     @Test
-    void attributesAreRight_successMattersOnlyToATest() throws Throwable {
+    void validAttributes_interceptSuccessesOnlyForAResultTest() throws Throwable {
         assertThat(policy("right").admission()).isNotNull();
         assertThat(policy("rightWithoutTest").admission()).isNull();
         assertThat(policy("right").name()).isEqualTo("Redundant");
     }
 
     @Test
-    void testIsOverloaded_theOneForTheResultIsTaken() throws Throwable {
+    void overloadedTest_resolvesToTheOneForTheResultType() throws Throwable {
         assertThat(guarded("right").resultTest("Redundant.accept", "positive").test(new Wrong(), 1))
                 .isTrue();
     }

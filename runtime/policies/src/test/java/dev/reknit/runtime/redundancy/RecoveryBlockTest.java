@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The same scenarios for a method whose caller waits and for one that returns a stage. */
+/** Runs the same scenarios for a blocking method and for one that returns a stage. */
 class RecoveryBlockTest {
     private final World world = new World();
     private final Rates rates = new Rates();
@@ -74,7 +74,7 @@ class RecoveryBlockTest {
         private static final Gate LATER_TESTED = Gate.of(SELF, "laterTested", ASYNC, 0);
         private static final Gate LATER_RETRIED = Gate.of(SELF, "laterRetried", ASYNC, 0);
 
-        /** What each method does: throws it, or returns it. */
+        /** The outcome of each method: an exception to throw, or a value to return. */
         final Map<String, Object> does = new HashMap<>();
 
         final List<String> called = new ArrayList<>();
@@ -288,7 +288,7 @@ class RecoveryBlockTest {
 
     @ParameterizedTest
     @EnumSource(Mode.class)
-    void retryOutside_beginsAnewWithThePrimary(Mode mode) {
+    void enclosingRetry_startsAgainWithThePrimary(Mode mode) {
         given(new IOException("down"), "0", new IOException("empty"));
         assertThatThrownBy(() -> mode.retried.apply(rates, "EUR"))
                 .isInstanceOfSatisfying(
@@ -299,7 +299,7 @@ class RecoveryBlockTest {
 
     @ParameterizedTest
     @EnumSource(Mode.class)
-    void interruptedException_neverLeadsOn(Mode mode) {
+    void interruptedException_triesNoAlternate(Mode mode) {
         InterruptedException stop = new InterruptedException();
         given(stop, "2", "3");
         assertThatThrownBy(() -> mode.tested.apply(rates, "EUR")).isSameAs(stop);

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 
-/** What a user who got something wrong reads. */
+/** The error messages for invalid redundant fields. */
 class RedundantFieldErrorsTest {
     private static final String ON = " on RedundantFieldErrorsTest$Wrong.";
 
@@ -87,7 +87,7 @@ class RedundantFieldErrorsTest {
     }
 
     @Test
-    void instances_areUnusable() {
+    void unusableInstances_areRejected() {
         rejects("empty", "Redundant.from = \"none\"" + ON + "empty returned no instance; it must return at least one");
         assertThatThrownBy(() -> mirror("empty").fetch("x"))
                 .isInstanceOfSatisfying(
@@ -114,7 +114,7 @@ class RedundantFieldErrorsTest {
     }
 
     @Test
-    void fromThrows_uncheckedComesThroughAndCheckedIsTheCause() {
+    void fromThrows_uncheckedIsRethrownAndCheckedIsWrapped() {
         assertThatThrownBy(() -> mirror("throwingUnchecked").fetch("x")).isSameAs(Wrong.UNCHECKED);
         assertThatThrownBy(() -> mirror("throwing").fetch("x"))
                 .isInstanceOf(IllegalStateException.class)
@@ -123,7 +123,7 @@ class RedundantFieldErrorsTest {
     }
 
     @Test
-    void errorsOfAStage_areInTheStage() {
+    void errorsOfAnAsynchronousMethod_failItsStage() {
         assertThat(mirror("empty").later("x").toCompletableFuture())
                 .isCompletedExceptionally()
                 .failsWithin(java.time.Duration.ZERO)
@@ -132,7 +132,7 @@ class RedundantFieldErrorsTest {
     }
 
     @Test
-    void attributes_areNotAllowed() {
+    void invalidAttributes_areRejected() {
         rejects(
                 "unknown",
                 "Redundant.from = \"nowhere\"" + ON + "unknown: neither a method nowhere() without parameters nor a"
@@ -162,7 +162,7 @@ class RedundantFieldErrorsTest {
     }
 
     @Test
-    void fieldIsNotOfAnInterface_isRefusedAtOnce() {
+    void fieldTypeIsNotAnInterface_isRejectedImmediately() {
         assertThatThrownBy(() -> field("noInterface"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("Redundant" + ON + "noInterface: the type of the field is java.lang.String; it must be"

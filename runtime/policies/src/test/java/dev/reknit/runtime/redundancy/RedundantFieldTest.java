@@ -67,7 +67,7 @@ class RedundantFieldTest {
     }
 
     @Test
-    void members_canBeLookedAt() throws IOException {
+    void members_canBeInspected() throws IOException {
         Service service = new Service(a, b);
         a.failing();
         assertThat(service.mirror.fetch("x")).isEqualTo("x from b");
@@ -81,7 +81,7 @@ class RedundantFieldTest {
     }
 
     @Test
-    void allWell_callsTheFirstAndSaysNothing() throws IOException {
+    void allHealthy_callsTheFirstAndReportsNothing() throws IOException {
         Service service = new Service(a, b);
         assertThat(service.mirror.fetch("x")).isEqualTo("x from a");
         assertThat(service.mirror.size()).isEqualTo(1);
@@ -99,7 +99,7 @@ class RedundantFieldTest {
     }
 
     @Test
-    void failsTwice_isEjectedTriedAnewAndBack() throws IOException {
+    void failsTwice_isEjectedAndReadmittedAfterATrial() throws IOException {
         Service service = new Service(a.failing(), b);
         service.mirror.fetch("x");
         service.mirror.fetch("x");
@@ -126,7 +126,7 @@ class RedundantFieldTest {
     }
 
     @Test
-    void ejectedOneIsAllThatIsLeft_isTried() throws IOException {
+    void onlyAnEjectedInstanceIsLeft_isTried() throws IOException {
         Service service = new Service(a.failing(), b);
         service.mirror.fetch("x");
         service.mirror.fetch("x");
@@ -153,7 +153,7 @@ class RedundantFieldTest {
     }
 
     @Test
-    void onlyInstanceFails_isAlsoReportedAsAll() {
+    void onlyInstanceFails_throwsAllInstancesFailed() {
         assertThatThrownBy(() -> new Service(a.failing()).mirror.fetch("x"))
                 .isInstanceOf(AllInstancesFailedException.class)
                 .hasCause(a.failure);
@@ -178,7 +178,7 @@ class RedundantFieldTest {
     }
 
     @Test
-    void checkedFailureThatIsNotDeclared_isWrappedAsByAnyProxy() {
+    void undeclaredCheckedFailure_isWrappedAsByAJdkProxy() {
         Service service = new Service(a.failing(new InterruptedException()), b);
         assertThatThrownBy(() -> service.mirror.fetch("x"))
                 .isInstanceOf(UndeclaredThrowableException.class)
@@ -196,7 +196,7 @@ class RedundantFieldTest {
     }
 
     @Test
-    void roundRobin_takesTurnsAndGoesOnToTheNext() throws IOException {
+    void roundRobin_rotatesAndFailsOverToTheNext() throws IOException {
         Service service = new Service(a, b, c);
         assertThat(fetches(service.turns, 4)).containsExactly("x from a", "x from b", "x from c", "x from a");
         b.failing();
@@ -258,7 +258,7 @@ class RedundantFieldTest {
     }
 
     @Test
-    void neverToEject_isTriedEachTime() throws IOException {
+    void ejectionDisabled_failingInstanceIsTriedEachTime() throws IOException {
         Service service = new Service(a.failing(), b);
         for (int i = 0; i < 20; i++) {
             service.strict.fetch("x");
@@ -267,7 +267,7 @@ class RedundantFieldTest {
     }
 
     @Test
-    void ownObjects_haveGroupsOfTheirOwn() throws IOException {
+    void separateObjects_haveSeparateGroups() throws IOException {
         Service one = new Service(a.failing(), b);
         one.mirror.fetch("x");
         one.mirror.fetch("x");
@@ -277,7 +277,7 @@ class RedundantFieldTest {
     }
 
     @Test
-    void methodsOfObject_areTheGroupsOwn() {
+    void objectMethods_areAnsweredByTheProxy() {
         Service service = new Service(a, b);
         assertThat(service.mirror).isEqualTo(service.mirror).isNotEqualTo(service.turns);
         assertThat(service.mirror.hashCode()).isEqualTo(System.identityHashCode(service.mirror));

@@ -7,14 +7,14 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** An instance whose answers a test decides on, also after it was called. */
+/** An instance whose outcomes a test controls, even after it was called. */
 final class Responder implements Mirror {
     private final String name;
     private final Semaphore calls = new Semaphore(0);
     final Semaphore interrupts = new Semaphore(0);
     volatile int called;
 
-    /** What the next calls get. */
+    /** The outcome of the next calls. */
     volatile Supplier<CompletableFuture<String>> answers;
 
     Responder(String name) {
@@ -39,7 +39,7 @@ final class Responder implements Mirror {
         return pending;
     }
 
-    /** Waits until it was called once more. */
+    /** Waits for the next call. */
     void awaitCall() throws InterruptedException {
         if (!calls.tryAcquire(10, TimeUnit.SECONDS)) {
             throw new AssertionError(name + " was not called");

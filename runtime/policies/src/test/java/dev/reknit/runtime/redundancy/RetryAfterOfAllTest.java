@@ -34,12 +34,12 @@ class RetryAfterOfAllTest {
     }
 
     @Test
-    void everyFailureHints_shortestHint() {
+    void everyFailureHasAHint_usesTheShortest() {
         assertThat(hintOf(new Busy(300), new Busy(100), new Busy(200))).isEqualTo(Duration.ofMillis(100));
     }
 
     @Test
-    void oneFailureHintsNot_noHint() {
+    void oneFailureHasNoHint_givesNoHint() {
         assertThat(hintOf(new Busy(300), new Exception())).isEqualTo(Duration.ZERO);
         assertThat(hintOf(new Exception(), new Busy(300))).isEqualTo(Duration.ZERO);
         assertThat(hintOf(new Busy(300), new Busy(0))).isEqualTo(Duration.ZERO);

@@ -41,7 +41,7 @@ class StageFailoverTest {
     }
 
     @Test
-    void stageHasSucceeded_isHandedOverAsItIs() {
+    void successfulStage_isReturnedUnchanged() {
         a.pending = CompletableFuture.completedFuture("x");
         assertThat(mirror().future("x")).isSameAs(a.pending);
         assertThat(world.log()).isEmpty();
@@ -79,7 +79,7 @@ class StageFailoverTest {
     }
 
     @Test
-    void trialStageFailsUnmatched_trialIsHandedOn() {
+    void trialStageFailsUnmatched_trialPassesToTheNextCall() {
         a.failing();
         Mirror mirror = mirror();
         mirror.future("x");
@@ -102,14 +102,14 @@ class StageFailoverTest {
     }
 
     @Test
-    void failureIsNotMatched_isTheStagesAsTheSameObject() {
+    void failureIsNotMatched_failsTheStageWithTheSameException() {
         a.failing(new IllegalStateException("not for us"));
         assertThat(failure(mirror().future("x"))).isSameAs(a.failure);
         assertThat(b.calls).isZero();
     }
 
     @Test
-    void instanceThrowsInsteadOfReturningAStage_countsAlike() {
+    void instanceThrowsInsteadOfReturningAStage_countsAsAFailure() {
         Mirror thrower = new Mirror() {
             @Override
             public String fetch(String name) {
@@ -126,7 +126,7 @@ class StageFailoverTest {
     }
 
     @Test
-    void stageIsNull_comesThrough() {
+    void nullStage_isPassedThrough() {
         Mirror careless = new Mirror() {
             @Override
             public String fetch(String name) {
@@ -144,7 +144,7 @@ class StageFailoverTest {
     }
 
     @Test
-    void callerCancels_runningStageIsCancelledAndNothingFurtherBegun() {
+    void callerCancels_runningStageIsCancelledAndNothingFurtherStarts() {
         a.pending = new CompletableFuture<>();
         CompletableFuture<String> result = mirror().future("x");
         assertThat(result.cancel(true)).isTrue();

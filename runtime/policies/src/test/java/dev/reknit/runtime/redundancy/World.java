@@ -9,10 +9,7 @@ import java.util.Queue;
 import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/**
- * An environment of a test's own, bound to its thread until closed: manual time, and a record of
- * events.
- */
+/** A test's own environment, with a manual clock and recorded events. It is bound to the thread until it is closed. */
 final class World implements AutoCloseable {
     final ManualTime time = new ManualTime();
     final Queue<Event> events = new ConcurrentLinkedQueue<>();

@@ -19,9 +19,9 @@ class EstimateTest {
         return new Lifetimes("x", failures, upNanos, repairs, downNanos, 0, 0).estimate(0.9);
     }
 
-    /** Values as tables of the distribution have them. */
+    /** The expected values come from published tables of the distribution. */
     @Test
-    void quantiles_areThoseOfTheTables() {
+    void quantiles_matchThePublishedTables() {
         assertThat(ChiSquare.quantile(0.95, 2)).isCloseTo(5.991, within(0.0005));
         assertThat(ChiSquare.quantile(0.05, 10)).isCloseTo(3.940, within(0.0005));
         assertThat(ChiSquare.quantile(0.95, 10)).isCloseTo(18.307, within(0.0005));
@@ -52,7 +52,7 @@ class EstimateTest {
     }
 
     @Test
-    void structures_areThoseOfTheTextbook() {
+    void structures_matchTheTextbookFormulas() {
         assertThat(Structure.series(0.9, 0.8)).isCloseTo(0.72, within(1e-12));
         assertThat(Structure.parallel(0.9, 0.8)).isCloseTo(0.98, within(1e-12));
         // Triple modular redundancy: 3R² - 2R³.
@@ -60,7 +60,10 @@ class EstimateTest {
         assertThat(Structure.atLeast(0, 0.1)).isCloseTo(1, within(1e-12));
     }
 
-    /** Systems with known rates fail and are repaired at random; the bounds have to hold the truth as often as they say. */
+    /**
+     * Systems with known rates fail and are repaired at random; the bounds must contain the true rate at their
+     * confidence level.
+     */
     @Test
     void simulatedSystems_areWithinTheirBounds() {
         Random random = new Random(25);
@@ -96,7 +99,7 @@ class EstimateTest {
     }
 
     @Test
-    void plot_isAPictureWithTheBand() throws Exception {
+    void plot_isAnImageWithTheConfidenceBand() throws Exception {
         String svg = ReliabilityPlot.svg(new Lifetimes("Map<a>.b", 2, 800 * HOUR, 2, HOUR, 0, 0).estimate(0.9), 1_000);
         var document = javax.xml.parsers.DocumentBuilderFactory.newInstance()
                 .newDocumentBuilder()
@@ -108,7 +111,7 @@ class EstimateTest {
     }
 
     @Test
-    void report_tellsWhatAPoolReachesAndWhatItMayReach() {
+    void report_showsTheActualAndTheAchievableAvailabilityOfAPool() {
         ReliabilityReport report = new ReliabilityReport(
                 List.of(
                         new Lifetimes("Downloads.mirror", 0, 1_000 * HOUR, 0, 0, 2, 1),
@@ -129,7 +132,7 @@ class EstimateTest {
     }
 
     @Test
-    void times_haveTheUnitThatFits() {
+    void times_useAFittingUnit() {
         assertThat(ReliabilityPlot.time(1 / 3600.0)).isEqualTo("1.00 s");
         assertThat(ReliabilityPlot.time(0.5)).isEqualTo("30.0 min");
         assertThat(ReliabilityPlot.time(12)).isEqualTo("12.0 h");
@@ -143,7 +146,7 @@ class EstimateTest {
     }
 
     @Test
-    void windows_areWhatCountingEachSecondGives() {
+    void windows_matchAPerSecondCount() {
         long second = HOUR / 3_600;
         Random random = new Random(7);
         Lifeline line = new Lifeline(0);

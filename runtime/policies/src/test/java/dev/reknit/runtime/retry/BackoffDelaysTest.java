@@ -18,12 +18,12 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.LongRange;
 
-/** {@link BackoffDelays} against twins that compute in numbers without bounds, one retry after another. */
+/** Compares {@link BackoffDelays} with models that compute each retry in arbitrary precision. */
 class BackoffDelaysTest {
-    /** Up to here, 104 days, a double holds each whole number. */
+    /** Up to this value, 104 days, a double represents every integer. */
     private static final long EXACT = 1L << 53;
 
-    /** Any settings that {@link RetrySettings} lets through, the ends of the ranges often. */
+    /** Any settings that {@link RetrySettings} accepts, with a bias towards the ends of the ranges. */
     @Provide
     Arbitrary<RetrySettings> settings() {
         Arbitrary<Long> nanos = Arbitraries.longs().greaterOrEqual(0);
@@ -46,7 +46,7 @@ class BackoffDelaysTest {
         long grown = new BackoffDelays(settings).grown(retry);
         BigDecimal twin = naive(settings, retry).min(BigDecimal.valueOf(settings.maxDelayNanos()));
         if (settings.backoff() == Backoff.EXPONENTIAL) {
-            // Doubles, and cut off to a whole number.
+            // Computed in doubles, and truncated to an integer.
             double error = 1 + twin.doubleValue() * 1e-12;
             assertThat((double) grown).isCloseTo(twin.doubleValue(), within(error));
         } else {

@@ -58,7 +58,7 @@ class RetrySettingsTest {
     }
 
     @Test
-    void valueNotAllowed_isNamedWithThoseAllowed() {
+    void invalidValue_isRejectedWithTheAllowedValues() {
         assertRefused(Map.of("maxRetries", -2), "Retry.maxRetries = -2; allowed: -1 (no limit), 0 or more");
         assertRefused(Map.of("delay", -1L), "Retry.delay = -1; allowed: 0 or more");
         assertRefused(Map.of("jitter", -1L), "Retry.jitter = -1; allowed: 0 or more");

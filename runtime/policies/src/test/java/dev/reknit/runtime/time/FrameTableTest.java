@@ -26,9 +26,9 @@ class FrameTableTest {
     }
 
     @Test
-    void threadsThatCameAndWent_leaveTheirFramesToOthers() {
+    void terminatedThreads_leaveTheirFramesToOthers() {
         for (int i = 0; i < 20_000; i++) {
-            // Not alive, as one that has ended.
+            // Not alive, like a terminated thread.
             call(new Thread("gone"));
         }
         assertThat(table.frames()).hasSize(64);
@@ -92,7 +92,7 @@ class FrameTableTest {
     }
 
     @Test
-    void fired_endsOnlyAfterTheInterrupt() {
+    void firedFrame_endsOnlyAfterTheInterrupt() {
         Frame frame = new Frame.Padded();
         frame.takeOver(Thread.currentThread(), RUNNING);
         frame.fire(RUNNING + 4);

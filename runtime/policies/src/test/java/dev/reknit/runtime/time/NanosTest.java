@@ -24,7 +24,7 @@ class NanosTest {
         "PT0.000000001S, 1ns",
         "PT0S, 0ms",
     })
-    void text_isShortAndMayBeConfigured(Duration duration, String text) {
+    void formattedDuration_isShortAndValidAsASetting(Duration duration, String text) {
         assertThat(Nanos.text(duration.toNanos())).isEqualTo(text);
         assertThat(Durations.parse(text, ChronoUnit.NANOS, "")).isCloseTo(duration.toNanos(), withinPercentage(1));
     }

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Random calls that end close to their deadline, some within another. The jcstress tests in {@code scenarios/stress} look
- * at the same promises at each interleaving; this is their short form for every build.
+ * Random calls, some nested, that end close to their deadline. The jcstress tests in {@code scenarios/stress} check the
+ * same guarantees for each interleaving; this is their short form for every build.
  */
 @Timeout(60)
 class WatchStressTest {
@@ -26,7 +26,7 @@ class WatchStressTest {
     private final Watch watch = new TimeoutWatchdog(null);
 
     @Test
-    void callsNearTheirDeadline_neverEarlyNeverLostNeverAfterwards() throws Exception {
+    void callsNearTheirDeadline_interruptIsNeverEarlyLostOrLate() throws Exception {
         long seed = Long.getLong("reknit.seed", ThreadLocalRandom.current().nextLong());
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);
         List<Callable<long[]>> tasks = IntStream.range(0, THREADS)
@@ -67,7 +67,7 @@ class WatchStressTest {
 
     private boolean call(SplittableRandom random) {
         long limit = random.nextLong(300_000);
-        // A third waits for the interrupt: the wake-up must not be lost.
+        // A third of the calls wait for the interrupt, so the wake-up must not be lost.
         long work = random.nextInt(3) == 0 ? Long.MAX_VALUE : limit + random.nextLong(-100_000, 100_000);
         boolean nested = watch.nearestNanos() != Watch.NEVER;
         long begun = System.nanoTime();
@@ -89,7 +89,7 @@ class WatchStressTest {
         return inTime;
     }
 
-    /** What the outermost call promises. */
+    /** Checks the guarantees of the outermost call. */
     private boolean checkLeft(long ticket, long begun, long limit) {
         boolean inTime = leave(ticket);
         if (!inTime && System.nanoTime() - begun < limit) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Both watches, in the machine's time. A wake-up that is lost is a test that does not end. */
+/** Both watches, in real time. A lost wake-up makes a test hang. */
 @Timeout(60)
 class WatchTest {
     private static final long SHORT = TimeUnit.MILLISECONDS.toNanos(5);
@@ -220,7 +220,7 @@ class WatchTest {
 
     private static void await(CyclicBarrier barrier, boolean tooLong) throws Exception {
         if (tooLong) {
-            // Enters the barrier by proxy, since an interrupt would break it for all.
+            // Another thread enters the barrier, because an interrupt would break it for all.
             new Thread(() -> {
                         try {
                             barrier.await();

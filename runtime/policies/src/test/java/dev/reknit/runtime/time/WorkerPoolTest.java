@@ -33,7 +33,7 @@ class WorkerPoolTest {
         }
     }
 
-    /** Occupies threads that there are. */
+    /** Occupies existing threads. */
     private void occupy(WorkerPool pool, int threads) throws InterruptedException {
         CountDownLatch running = new CountDownLatch(threads);
         for (int i = 0; i < threads; i++) {
@@ -47,7 +47,7 @@ class WorkerPoolTest {
     }
 
     @Test
-    void threads_areNamedDaemonsThatAreUsedAgain() throws Exception {
+    void threads_areNamedReusedDaemons() throws Exception {
         WorkerPool pool = pool(1, 1);
         for (int i = 0; i < 3; i++) {
             FutureTask<Thread> task = new FutureTask<>(Thread::currentThread);
@@ -58,7 +58,7 @@ class WorkerPoolTest {
     }
 
     @Test
-    void threadThatWaits_doesNotKeepItsLastTask() throws Exception {
+    void idleThread_doesNotRetainItsLastTask() throws Exception {
         WeakReference<Runnable> task = run(pool(1, 1));
         while (!task.refersTo(null) && !Thread.interrupted()) {
             System.gc();
@@ -74,7 +74,7 @@ class WorkerPoolTest {
     }
 
     @Test
-    void taskThrowsOrInterruptsItself_threadGoesOn() throws Exception {
+    void taskThrowsOrInterruptsItself_threadSurvives() throws Exception {
         WorkerPool pool = pool(1, 1);
         boolean first = pool.execute(() -> {
             Thread.currentThread().interrupt();
@@ -87,7 +87,7 @@ class WorkerPoolTest {
     }
 
     @Test
-    void allAreBusy_taskWaitsAndThatIsToldOnce() throws Exception {
+    void allThreadsBusy_taskWaitsAndIsReportedOnce() throws Exception {
         WorkerPool pool = pool(2, 2);
         occupy(pool, 2);
         FutureTask<String> waits = new FutureTask<>(() -> "ran");
@@ -112,7 +112,7 @@ class WorkerPoolTest {
     }
 
     @Test
-    void thoseAtHandBlock_othersAreAddedUpToTheMost() throws Exception {
+    void existingThreadsBlock_moreAreAddedUpToTheMaximum() throws Exception {
         WorkerPool pool = pool(1, 3);
         occupy(pool, 1);
         CountDownLatch running = new CountDownLatch(2);

@@ -1,2 +1,2 @@
-/** Tests of time; {@link dev.reknit.runtime.time.WatchTest} says what is asked of a watch over calls. */
+/** Tests of time; {@link dev.reknit.runtime.time.WatchTest} specifies the watch that enforces timeouts. */
 package dev.reknit.runtime.time;

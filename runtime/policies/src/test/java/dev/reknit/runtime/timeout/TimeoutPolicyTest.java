@@ -13,7 +13,10 @@ import dev.reknit.runtime.Policy;
 import java.lang.invoke.MethodHandles;
 import org.junit.jupiter.api.Test;
 
-/** What a policy refuses that the weaver did not see, since a configuration brought it about. */
+/**
+ * Invalid settings that the policy rejects at run time, because they come from configuration that the weaver did not
+ * see.
+ */
 class TimeoutPolicyTest {
     @Timeout(mode = TimeoutMode.ABANDON)
     @Checkpointed
@@ -22,7 +25,7 @@ class TimeoutPolicyTest {
     @Timeout(mode = TimeoutMode.ABANDON)
     void exclusive() {}
 
-    /** As the weaver leaves a synchronized method. */
+    /** A hand-written equivalent of a woven synchronized method. */
     synchronized void reknit$exclusive() {}
 
     @Timeout(-5)
@@ -32,7 +35,7 @@ class TimeoutPolicyTest {
     void unlimited() {}
 
     @Test
-    void abandonOfCheckpointed_isRefused() {
+    void abandonOfCheckpointed_isRejected() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> policy("restored"))
                 .withMessage("Timeout.mode = ABANDON on TimeoutPolicyTest.restored(): cannot be combined with"
@@ -40,7 +43,7 @@ class TimeoutPolicyTest {
     }
 
     @Test
-    void abandonOfSynchronized_isRefused() {
+    void abandonOfSynchronized_isRejected() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> policy("exclusive"))
                 .withMessage("Timeout.mode = ABANDON on TimeoutPolicyTest.exclusive(): cannot be combined with"
@@ -48,14 +51,14 @@ class TimeoutPolicyTest {
     }
 
     @Test
-    void negative_isRefused() {
+    void negativeTimeout_isRejected() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> policy("negative"))
                 .withMessage("Timeout.value = -5; allowed: 0 (no limit) or more");
     }
 
     @Test
-    void zero_isNoneOfACallsBusiness() throws Exception {
+    void zeroTimeout_addsNothingToACall() throws Exception {
         assertThat(policy("unlimited").admission()).isNull();
     }
 

@@ -19,9 +19,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * One random history of a quorum. Three programs append to lists and contend for a lease, two operators change the
- * members, and stores are wiped. Appending makes the order of all changes visible, so linearizability is checked
- * directly: all lists that were seen are beginnings of one, and none is shorter than one seen before it was asked for.
+ * One random history of a quorum. Three processes append to lists and contend for a lease, two operators change the
+ * members, and stores are wiped. Appending reveals the order of all changes, so linearizability is checked directly:
+ * all observed lists are prefixes of one list, and none is shorter than a list observed before its request began.
  */
 final class QuorumSchedule {
     private static final long LEASE_MILLIS = 200;
@@ -51,7 +51,7 @@ final class QuorumSchedule {
 
     enum Defect {
         NONE,
-        /** One vote less than a majority decides. */
+        /** One vote fewer than a majority decides. */
         QUORUMS_DO_NOT_MEET,
         /** The old members are not asked during a change. */
         NO_JOINT_MAJORITY,
@@ -157,7 +157,7 @@ final class QuorumSchedule {
         longest.put(name, seen.length() > known.length() ? seen : known);
     }
 
-    /** Takes it, renews it early or late, and gives it back or dies. */
+    /** Acquires the lease, renews it early or late, and releases it or dies. */
     private CompletableFuture<?> useLease(LeaseRegisters leases) {
         long asked = world.nanoTime();
         long highestBefore = highestToken;
@@ -228,7 +228,10 @@ final class QuorumSchedule {
         return CompletableFuture.completedFuture(true);
     }
 
-    /** In calm weather a new program finds every value, unless a majority was wiped. Then it may find none, but no wrong one. */
+    /**
+     * Without faults, a new process finds every value, unless a majority was wiped. It may then find none, but never a
+     * wrong one.
+     */
     private void readAll() {
         for (String name : LISTS) {
             var read = proposer().change(name, Proposer.Change.NONE);
@@ -242,7 +245,7 @@ final class QuorumSchedule {
         }
     }
 
-    /** Whether it has failed before any store heard of it, so that the members before are still needed. */
+    /** Whether the change failed before any store received it, so that the previous members are still needed. */
     private boolean isLastChangeUntold() {
         return acknowledgedEpoch < latest().epoch()
                 && world.stores.values().stream()

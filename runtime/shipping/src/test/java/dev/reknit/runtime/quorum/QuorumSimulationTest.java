@@ -39,7 +39,7 @@ class QuorumSimulationTest {
     }
 
     @Test
-    void changeWhoseEndIsNotHeardAtFirst_needsNoFormerMemberAfterwards() {
+    void changeWhoseCompletionIsMissedAtFirst_needsNoFormerMemberAfterwards() {
         SimulatedWorld world = new SimulatedWorld(1);
         Set<String> missed = new HashSet<>();
         Network lossy = (place, request, replies) -> {
@@ -74,7 +74,7 @@ class QuorumSimulationTest {
         "NO_JOINT_MAJORITY, lost value",
         "WIPED_MEMBER_COUNTS, lost value"
     })
-    void defect_isFound(Defect defect, String violation) {
+    void seededDefect_isDetected(Defect defect, String violation) {
         var seed = IntStream.range(0, 3_000)
                 .filter(each ->
                         new QuorumSchedule(each, defect).run().violations.contains(violation))

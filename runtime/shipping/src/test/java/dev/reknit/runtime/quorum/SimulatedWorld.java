@@ -14,9 +14,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Time, messages and stores for the real proposers and acceptors, on one thread and from one seed. While the weather is
- * rough, messages are lost, doubled and held back, stores fail before or after they have written, and other things happen
- * between any two operations on a store.
+ * Simulates time, messages and stores for the real proposers and acceptors, on one thread and from one seed. While
+ * faults are enabled, messages are lost, duplicated and delayed, stores fail before or after a write, and other events
+ * interleave between any two store operations.
  */
 final class SimulatedWorld implements Network, Clock, Scheduler {
     static final long MS = 1_000_000;
@@ -98,7 +98,7 @@ final class SimulatedWorld implements Network, Clock, Scheduler {
         return now;
     }
 
-    /** No two programs agree on the time of day. */
+    /** No two processes agree on the time of day. */
     @Override
     public Instant instant() {
         return Instant.ofEpochMilli(random.nextLong(1_000));

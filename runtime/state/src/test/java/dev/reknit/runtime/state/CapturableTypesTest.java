@@ -34,7 +34,7 @@ class CapturableTypesTest {
         "java.time.format.DateTimeFormatterBuilder, UNKNOWN",
         "com.acme.Order, UNKNOWN"
     })
-    void name_hasItsVerdict(String name, Kind expected) {
+    void typeName_hasTheExpectedVerdict(String name, Kind expected) {
         CapturableTypes.Verdict verdict = CapturableTypes.verdict(name);
 
         assertThat(verdict.kind()).isEqualTo(expected);
@@ -42,7 +42,7 @@ class CapturableTypesTest {
     }
 
     @Test
-    void everyVerdictOnANameOfTheJdk_isWhatHappensToItsInstances() throws Exception {
+    void verdictOnEachJdkTypeName_matchesHowItsInstancesAreCaptured() throws Exception {
         CaptureLayouts layouts = new CaptureLayouts(MethodHandles.lookup());
         int checked = 0;
         for (Map.Entry<String, TypeRules.Rule> each : TypeRules.all().entrySet()) {

@@ -40,12 +40,12 @@ class CheckpointGateTest {
         binding.close();
     }
 
-    /** What may throw. */
+    /** A method body that may throw. */
     interface Body {
         Object run() throws Throwable;
     }
 
-    /** What a woven class does, by hand. */
+    /** A hand-written equivalent of a woven class. */
     static final class Account {
         private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
         static final CheckpointGate PLAIN = gate("plain");
@@ -144,7 +144,7 @@ class CheckpointGateTest {
     }
 
     @Test
-    void bodyReturns_stateIsKeptAndNothingSaid() throws Throwable {
+    void bodyReturns_keepsChangesAndReportsNothing() throws Throwable {
         Account account = new Account();
 
         account.call(Account.PLAIN, null, () -> account.balance = 2);
@@ -155,7 +155,7 @@ class CheckpointGateTest {
     }
 
     @Test
-    void bodyThrows_stateIsRestoredAndFailureIsTheSameObject() throws Exception {
+    void bodyThrows_rollsBackAndRethrowsTheSameException() throws Exception {
         Account account = new Account();
         Exception failure = new Exception("no");
 
@@ -174,7 +174,7 @@ class CheckpointGateTest {
     }
 
     @Test
-    void failureThatIsNotToBeRestoredFor_stateIsKept() throws Exception {
+    void failureExcludedFromRollback_keepsChanges() throws Exception {
         Account account = new Account();
 
         assertThat(catchThrowable(() -> account.spendThenThrow(Account.FILTERED, new IOException())))
@@ -189,7 +189,7 @@ class CheckpointGateTest {
     }
 
     @Test
-    void errorsInTheBody_rollBackAsWell() {
+    void bodyThrowsAnError_rollsBack() {
         Account account = new Account();
 
         assertThatThrownBy(() -> account.spendThenThrow(Account.PLAIN, new OutOfMemoryError("test")))
@@ -206,7 +206,7 @@ class CheckpointGateTest {
     }
 
     @Test
-    void stackOverflowInNestedCalls_outermostRestoresAllAndLockIsFree() throws Exception {
+    void stackOverflowInNestedCalls_rollsBackEverythingAndReleasesTheLock() throws Exception {
         Account account = new Account();
 
         assertThatThrownBy(() -> recurse(account, 2)).isInstanceOf(StackOverflowError.class);
@@ -216,7 +216,7 @@ class CheckpointGateTest {
     }
 
     @Test
-    void argumentsGiven_restoredAsWell() {
+    void capturedArguments_areRolledBack() {
         Account account = new Account();
         List<String> list = new ArrayList<>(List.of("a"));
 
@@ -230,7 +230,7 @@ class CheckpointGateTest {
     }
 
     @Test
-    void argumentOfAnInnerCall_restoredIfACallAroundHasCopiedIt() {
+    void argumentOfAnInnerCall_isRolledBackOnlyIfTheOuterCallCopiedIt() {
         List<Object> known = new ArrayList<>();
         List<Object> unknown = new ArrayList<>();
         Account outer = new Account();
@@ -250,7 +250,7 @@ class CheckpointGateTest {
     }
 
     @Test
-    void argumentThatCannotBeCaptured_isNamed() {
+    void uncapturableArgument_isNamedInTheError() {
         List<Object> list = new ArrayList<>(List.of(Thread.currentThread()));
 
         assertThatThrownBy(() -> Account.WITH_LIST.open(new Account(), new Object[] {list}))
@@ -259,7 +259,7 @@ class CheckpointGateTest {
     }
 
     @Test
-    void resultJudgedByRetry_restoredOnlyIfItWillBeTriedAgain() {
+    void resultTestedByRetry_isRolledBackOnlyIfRetried() {
         Account account = new Account();
 
         account.judged(Account.RETRIED, "stale");
@@ -275,7 +275,7 @@ class CheckpointGateTest {
     }
 
     @Test
-    void testOfResultThrows_restoredAndNotThrown() throws Exception {
+    void resultPredicateThrows_rollsBackWithoutPropagating() throws Exception {
         Account account = new Account();
 
         account.judged(Account.RETRIED, null);
@@ -285,7 +285,7 @@ class CheckpointGateTest {
     }
 
     @Test
-    void resultJudgedByRedundant_restoredUnlessAccepted() {
+    void resultTestedByRedundant_isRolledBackUnlessAccepted() {
         Account account = new Account();
 
         account.judged(Account.ACCEPTED, "bad");
@@ -296,7 +296,7 @@ class CheckpointGateTest {
     }
 
     @Test
-    void planThatCannotBeLinked_saidOnceAndMethodRunsUnguarded() {
+    void unlinkablePlan_isReportedOnce_andTheMethodRunsUnguarded() {
         Account account = new Account();
 
         for (int i = 0; i < 2; i++) {
@@ -320,7 +320,7 @@ class CheckpointGateTest {
     }
 
     @Test
-    void innerCallThrows_takesBackItsOwnPartOnly() throws Throwable {
+    void innerCallThrows_rollsBackOnlyItsOwnChanges() throws Throwable {
         Account account = new Account();
 
         account.call(Account.PLAIN, null, () -> {
@@ -334,7 +334,7 @@ class CheckpointGateTest {
     }
 
     @Test
-    void outerCallThrowsAfterInnerCommitted_takesBackEverything() {
+    void outerCallThrowsAfterInnerCommit_rollsBackEverything() {
         Account account = new Account();
 
         assertThatThrownBy(() -> account.call(Account.PLAIN, null, () -> {
@@ -347,7 +347,7 @@ class CheckpointGateTest {
     }
 
     @Test
-    void captureRefused_bodyDoesNotRunAndLockIsFree() throws Exception {
+    void captureFails_skipsTheBodyAndReleasesTheLock() throws Exception {
         Account account = new Account();
         account.part = Thread.currentThread();
 
@@ -362,7 +362,7 @@ class CheckpointGateTest {
     }
 
     @Test
-    void partThatCannotBeRestored_attachedToTheFailureThoughItHasManyAlready() {
+    void restoreFailure_isAttachedEvenAfterManySuppressedExceptions() {
         Account account = new Account();
         SnapshotGraphTest.Moody moody = new SnapshotGraphTest.Moody();
         java.util.Set<Object> set = new java.util.HashSet<>(List.of("a", moody));
@@ -426,7 +426,7 @@ class CheckpointGateTest {
     }
 
     @Test
-    void otherThreadIsInside_waitsUntilItsScopeEnds() throws Exception {
+    void objectInUseByAnotherThread_callWaitsForItsScope() throws Exception {
         Account account = new Account();
         Scope first = Account.PLAIN.open(account, null);
         Thread second = new Thread(() -> Account.FILTERED.open(account, null).succeeded());

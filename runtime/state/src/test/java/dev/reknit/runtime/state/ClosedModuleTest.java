@@ -16,7 +16,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An object whose class is in a module that opens nothing. */
+/** Capturing an object whose module opens no packages. */
 class ClosedModuleTest {
     @TempDir
     Path folder;
@@ -54,7 +54,7 @@ class ClosedModuleTest {
     }
 
     @Test
-    void wovenClassElsewhere_refusedWithTheWordsThatOpenIt() throws Exception {
+    void wovenClassOutsideTheModule_failsWithTheRequiredOpensDirective() throws Exception {
         Object closed = closedClass().getConstructor().newInstance();
 
         assertThatThrownBy(() -> Snapshots.of(new Object[] {closed}))
@@ -65,7 +65,7 @@ class ClosedModuleTest {
     }
 
     @Test
-    void packageThatIsOpenedAsAdvised_isRolledBack() throws Exception {
+    void packageOpenedAsAdvised_isRolledBack() throws Exception {
         Class<?> type = classInModule("opens p;");
         Object opened = type.getConstructor().newInstance();
         GraphSnapshot snapshot = Snapshots.of(new Object[] {opened});
@@ -77,7 +77,7 @@ class ClosedModuleTest {
     }
 
     @Test
-    void wovenClassInTheModule_itsRightsAreUsed() throws Exception {
+    void wovenClassInsideTheModule_capturesWithItsOwnLookup() throws Exception {
         Class<?> type = closedClass();
         Object closed = type.getConstructor().newInstance();
         var rights = (MethodHandles.Lookup) type.getMethod("lookup").invoke(null);

@@ -64,7 +64,7 @@ class CopyComparisonTest {
     }
 
     @Test
-    void changedObjectOfTheJdk_isFound() {
+    void changedJdkObject_isDetected() {
         assertThat(pathAfter(new Date(1), each -> each.setTime(2))).isEqualTo("Box.content");
         assertThat(pathAfter(new AtomicLong(), AtomicLong::incrementAndGet)).isEqualTo("Box.content");
         assertThat(pathAfter(new BitSet(), each -> each.set(3))).isEqualTo("Box.content");
@@ -77,7 +77,7 @@ class CopyComparisonTest {
     }
 
     @Test
-    void changeInAMap_isNamedByItsKey() {
+    void changeInAMap_isReportedWithItsKey() {
         Map<String, Box> boxes = new HashMap<>(Map.of("Aa", new Box(1), "BB", new Box(2), "c", new Box(3)));
 
         assertThat(pathAfter(boxes, each -> each.put("BB", new Box(1)))).isEqualTo("Box.content[BB].content");
@@ -91,7 +91,7 @@ class CopyComparisonTest {
     }
 
     @Test
-    void order_countsWhereTheCollectionDefinesIt() {
+    void order_mattersOnlyWhereTheCollectionDefinesIt() {
         assertThat(pathBetween(new LinkedHashSet<>(List.of(1, 2)), new LinkedHashSet<>(List.of(2, 1))))
                 .isEqualTo("Box.content[0]");
         assertThat(pathBetween(new HashSet<>(List.of(0, 16)), new HashSet<>(List.of(16, 0))))
@@ -107,7 +107,7 @@ class CopyComparisonTest {
     }
 
     @Test
-    void objectsThatLookAlike_arePairedByTheirNumbersOrIdentities() {
+    void similarObjects_arePairedByNumberOrIdentity() {
         Map<Object, Long> numbers = new IdentityHashMap<>();
         List<Box> live = friends(numbers);
         List<Box> decoded = friends(numbers);
@@ -141,7 +141,7 @@ class CopyComparisonTest {
     }
 
     @Test
-    void longChain_needsNoStack() {
+    void longChain_isComparedWithoutRecursion() {
         Box last = new Box(null);
         Box first = last;
         for (int i = 0; i < 20_000; i++) {
@@ -152,7 +152,7 @@ class CopyComparisonTest {
     }
 
     @Test
-    void transientContentsOfLibraryClasses_areSeen() {
+    void transientContentsOfLibraryClasses_areCompared() {
         Multimap<String, Integer> multimap = ArrayListMultimap.create();
 
         assertThat(pathAfter(multimap, each -> each.put("k", 1))).startsWith("Box.content.");

@@ -6,7 +6,7 @@ import java.util.Date;
 import org.junit.jupiter.api.Test;
 
 class CopyRulesTest {
-    /** As a library has them. */
+    /** Typical of library classes. */
     private static class Fraction extends Number {
         private static final long serialVersionUID = 1;
 
@@ -47,13 +47,13 @@ class CopyRulesTest {
     }
 
     @Test
-    void finalFieldsOfValues_belowAClassOfTheJdkThatHoldsNothing_areNotCopied() {
+    void finalValueFieldsWithAStatelessJdkSuperclass_areNotCopied() {
         assertThat(CopyRules.isCopied(new Fraction())).isFalse();
         assertThat(CopyRules.isStable(new Fraction())).isTrue();
     }
 
     @Test
-    void aFieldThatChanges_orHoldsWhatDoes_hasTheObjectCopied() {
+    void mutableFieldOrMutableContents_causesACopy() {
         assertThat(CopyRules.isCopied(new Growing())).isTrue();
         assertThat(CopyRules.isCopied(new Dated())).isTrue();
         assertThat(CopyRules.isStable(new Growing())).isFalse();

@@ -15,11 +15,11 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Describes a graph of objects as text, with its identities and, where it is promised, its order: an
- * independent view to compare a restored state with. Reads fields and collections; shares no code with the codecs.
+ * Describes an object graph as a string, including identities and any specified order, so that a restored state can be
+ * compared independently. It reads fields and collections, and shares no code with the codecs.
  */
 final class Graph {
-    /** The numbers are kept from one description to the next: equal text means the very same objects. */
+    /** Object numbers are stable across descriptions, so equal strings mean identical objects. */
     private final Map<Object, Integer> numbers = new IdentityHashMap<>();
 
     private final Deque<Object> open = new ArrayDeque<>();

@@ -15,7 +15,7 @@ class InstanceLockTest {
     private static final Site OTHER = new Site(InstanceLockTest.class, "other()");
 
     @Test
-    void innerCallCouldNotLetGo_outerOneDoes() throws Exception {
+    void innerCallFailsToUnlock_outerCallReleasesTheLock() throws Exception {
         InstanceLock lock = InstanceLock.of(new Object());
         lock.enter(this, ONE);
         lock.enter(this, ONE);
@@ -27,7 +27,7 @@ class InstanceLockTest {
     }
 
     @Test
-    void equalObjects_haveLocksOfTheirOwn() {
+    void equalObjects_haveSeparateLocks() {
         assertThat(InstanceLock.of(new String("a"))).isNotSameAs(InstanceLock.of(new String("a")));
     }
 
@@ -39,7 +39,7 @@ class InstanceLockTest {
     }
 
     @Test
-    void twoThreadsWantEachOthersObject_lastOneIsToldWhoWaitsForWhat() throws Exception {
+    void twoThreadsDeadlock_lastOneFailsWithTheWaitCycle() throws Exception {
         StringBuilder first = new StringBuilder();
         StringBuffer second = new StringBuffer();
         InstanceLock ofFirst = InstanceLock.of(first);

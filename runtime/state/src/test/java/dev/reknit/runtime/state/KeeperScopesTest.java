@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What a keeper is told of scopes on the object that it is for, and of scopes on others. */
+/** Which changes a keeper is notified of, in scopes on its own object and in scopes on others. */
 class KeeperScopesTest {
     private static final class Listening extends Keeper implements CommitListener {
         private final List<Object> told = new ArrayList<>();
@@ -83,7 +83,7 @@ class KeeperScopesTest {
 
     @ParameterizedTest
     @MethodSource("cases")
-    void createdInACallOnTheObject_isWatchedFromThenOn(Supplier<Case> create) {
+    void partCreatedInACallOnTheOwner_isWatchedAfterwards(Supplier<Case> create) {
         List<Case> created = new ArrayList<>();
         committed(durable, () -> {
             created.add(create.get());
@@ -101,14 +101,14 @@ class KeeperScopesTest {
 
     @ParameterizedTest
     @MethodSource("cases")
-    void createdElsewhere_bearsNoMark(Supplier<Case> create) {
+    void partCreatedElsewhere_hasNoMark(Supplier<Case> create) {
         assertThat(create.get().object().reknit$mark()).isZero();
         committed(other, () -> assertThat(create.get().object().reknit$mark()).isZero());
     }
 
     @ParameterizedTest
     @MethodSource("cases")
-    void changedInACallOnAnotherObject_isToldWhenThatEnds(Supplier<Case> create) {
+    void changeInACallOnAnotherObject_isReportedWhenThatCallEnds(Supplier<Case> create) {
         Case changed = create.get();
         keeper.keep(changed.object(), 1);
 
@@ -122,7 +122,7 @@ class KeeperScopesTest {
 
     @ParameterizedTest
     @MethodSource("cases")
-    void takenBack_isAChangeOnlyInACallOnAnotherObject(Supplier<Case> create) {
+    void rollback_countsAsAChangeOnlyInACallOnAnotherObject(Supplier<Case> create) {
         Case changed = create.get();
         keeper.keep(changed.object(), 1);
 
@@ -135,9 +135,9 @@ class KeeperScopesTest {
         assertThat(keeper.told).containsExactly(changed.object());
     }
 
-    /** A checkpoint may be taken in the moment when it is told. */
+    /** The notification may trigger a checkpoint immediately. */
     @Test
-    void takenBackInACallOnAnotherObject_isToldWhenAllIsAsItWas() {
+    void rollbackInACallOnAnotherObject_isReportedAfterTheStateIsRestored() {
         TrackedHashMap<String, String> map = new TrackedHashMap<>();
         List<String> seen = new ArrayList<>();
         Keeper looking = new Keeper() {
@@ -156,7 +156,7 @@ class KeeperScopesTest {
     }
 
     @Test
-    void createdForOneObjectAndKeptByAnother_isThatOnes() {
+    void partCreatedForOneKeeperAndClaimedByAnother_notifiesOnlyTheSecond() {
         List<TrackedArrayList<String>> lists = new ArrayList<>();
         committed(durable, () -> lists.add(new TrackedArrayList<>()));
         Listening second = new Listening();

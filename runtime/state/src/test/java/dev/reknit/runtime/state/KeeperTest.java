@@ -20,7 +20,7 @@ class KeeperTest {
             this.mark = mark;
         }
 
-        /** As woven code writes. */
+        /** Writes as woven code does. */
         void write() {
             if (mark < 0) {
                 Keeper.written(this);
@@ -41,7 +41,7 @@ class KeeperTest {
     private final Thing thing = new Thing();
 
     @Test
-    void objectThatNobodyKeeps_isNotTold() {
+    void unwatchedObject_reportsNoWrite() {
         thing.write();
 
         assertThat(keeper.keeps(thing)).isFalse();
@@ -50,7 +50,7 @@ class KeeperTest {
     }
 
     @Test
-    void keptObject_firstWriteIsToldOnce_untilItIsKeptAgain() {
+    void watchedObject_reportsOnlyTheFirstWriteUntilWatchedAgain() {
         assertThat(keeper.keep(thing, 7)).isTrue();
 
         thing.write();
@@ -66,7 +66,7 @@ class KeeperTest {
     }
 
     @Test
-    void greatestNumber_isKept_andOneMoreIsRefused() {
+    void maximumObjectNumber_isAccepted_andTheNextIsRejected() {
         long greatest = (1L << 35) - 1;
 
         assertThat(keeper.keep(thing, greatest)).isTrue();
@@ -95,7 +95,7 @@ class KeeperTest {
     }
 
     @Test
-    void objectOfAnotherKeeper_staysItsOwn_untilThatRetires() {
+    void objectOfAnotherKeeper_cannotBeClaimedUntilThatKeeperRetires() {
         Listening other = new Listening();
         keeper.keep(thing, 1);
 

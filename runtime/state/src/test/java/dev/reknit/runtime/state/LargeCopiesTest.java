@@ -35,7 +35,7 @@ class LargeCopiesTest {
     }
 
     @Test
-    void largeMapThatIsCopied_isToldOnceWithItsFieldAndTheCure() {
+    void copyOfALargeMap_isReportedOnceWithItsFieldAndTheRemedy() {
         assertThat(told(filled(new HashMap<>(), 9_999), 2)).isEmpty();
         assertThat(told(filled(new TrackedHashMap<>(), 20_000), 2)).isEmpty();
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Calls that wait for their object's lock while their thread has other locks. */
+/** Calls that wait for their object's lock while their thread holds other locks. */
 @Timeout(60)
 class LockWaitTest {
     private final Plain account = new Plain();
@@ -51,7 +51,7 @@ class LockWaitTest {
         }
     }
 
-    /** Another thread, which is known by its name. */
+    /** A second thread with a recognizable name. */
     private static final class Other {
         private final AtomicReference<Thread> thread = new AtomicReference<>();
         private final CompletableFuture<Void> end;
@@ -78,7 +78,7 @@ class LockWaitTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void callerHasTheMonitor_callThatHasChangedNothingLetsItGoFirst(boolean fails) throws Exception {
+    void callerHoldsTheMonitor_blockedCallWithoutChangesYields(boolean fails) throws Exception {
         Other other;
         synchronized (account) {
             other = new Other(() -> call(account, () -> {
@@ -106,7 +106,7 @@ class LockWaitTest {
     }
 
     @Test
-    void callerHasTheMonitor_callThatIsHalfDoneIsFoundAndTheOuterCallTakenBack() throws Exception {
+    void callerHoldsTheMonitor_blockedCallWithChangesIsADeadlock_andTheOuterCallRollsBack() throws Exception {
         Plain outer = new Plain();
         Other other;
         synchronized (account) {
@@ -128,7 +128,7 @@ class LockWaitTest {
         assertThat(account.number()).isEqualTo(1);
     }
 
-    /** A lock that is not ours: something is done with it held. */
+    /** An application lock, which runs a task while it is held. */
     private interface Held {
         void hold(Runnable task);
 
@@ -158,7 +158,7 @@ class LockWaitTest {
 
     @ParameterizedTest
     @MethodSource("otherLocks")
-    void circleWithAnotherLock_isFoundByWhoWantsTheObject(Held lock) throws Exception {
+    void cycleThroughAnApplicationLock_isDetectedByTheThreadThatWaitsForTheObject(Held lock) throws Exception {
         CountDownLatch entered = new CountDownLatch(1);
         List<Other> others = new ArrayList<>();
         lock.hold(() -> {
@@ -180,7 +180,7 @@ class LockWaitTest {
     }
 
     @Test
-    void ownerAwaitsANotification_whoHasTheMonitorCanGiveIt() throws Exception {
+    void ownerAwaitsANotification_monitorHolderCanEnterAndNotify() throws Exception {
         Other other = new Other(() -> call(account, () -> {
             synchronized (account) {
                 while (account.number() == 0) {
@@ -206,7 +206,7 @@ class LockWaitTest {
     }
 
     @Test
-    void ownerAwaitsANotificationAndIsHalfDone_whoWouldGiveItIsTold() throws Exception {
+    void ownerWithChangesAwaitsANotification_notifierGetsADeadlockException() throws Exception {
         CountDownLatch told = new CountDownLatch(1);
         Other other = new Other(() -> call(account, () -> {
             account.number(1);
@@ -233,9 +233,9 @@ class LockWaitTest {
         assertThat(account.number()).isEqualTo(1);
     }
 
-    /** Who holds another lock for a time goes on by itself, and nothing is a deadlock. */
+    /** A thread that holds another lock only briefly makes progress, so there is no deadlock. */
     @Test
-    void eightThreadsWithAllKindsOfLocks_nobodyIsToldOfADeadlock() throws Exception {
+    void eightThreadsWithAllKindsOfLocks_reportNoDeadlock() throws Exception {
         int threads = 8;
         int rounds = 2_000;
         Lock lock = new ReentrantLock();
@@ -296,9 +296,9 @@ class LockWaitTest {
         };
     }
 
-    /** Each look at the clock is a second later. */
+    /** Each reading advances the clock by one second. */
     @Test
-    void virtualThreadThatIsHalfDone_isSuspectedAfterAWhile() throws Exception {
+    void blockedVirtualThreadWithChanges_isSuspectedOfDeadlockAfterADelay() throws Exception {
         assumeTrue(Runtime.version().feature() >= 21, "there are no virtual threads");
         AtomicReference<Thread> other = new AtomicReference<>();
         CountDownLatch end = new CountDownLatch(1);
@@ -330,7 +330,7 @@ class LockWaitTest {
     }
 
     @Test
-    void longWait_isToldOnce() throws Exception {
+    void longWait_isReportedOnce() throws Exception {
         AtomicLong now = new AtomicLong();
         Environment environment = new Environment(clock(now::get), SystemTime.INSTANCE, null);
         List<Event.CallWaits> told = new ArrayList<>();

@@ -14,7 +14,7 @@ class LogScopeTest {
     private final Woven.Lower object = new Woven.Lower();
 
     @Test
-    void bodyFails_fieldsOfEachLevelAreTakenBack() {
+    void bodyFails_rollsBackTheFieldsOfEachClassLevel() {
         object.number(1);
         object.fraction(-0.0);
         object.flag(true);
@@ -36,7 +36,7 @@ class LogScopeTest {
     }
 
     @Test
-    void bodyReturns_changesStay() {
+    void bodyReturns_keepsChanges() {
         committed(() -> object.number(2));
 
         assertThat(object.number()).isEqualTo(2);
@@ -44,7 +44,7 @@ class LogScopeTest {
     }
 
     @Test
-    void innerFails_onlyItsChangesAreTakenBack_andLaterOnesOfTheOuterAreLoggedAnew() {
+    void innerFails_rollsBackOnlyItsChanges_andLaterOuterWritesAreLoggedAgain() {
         rolledBack(() -> {
             object.number(1);
             rolledBack(() -> object.number(2));
@@ -56,7 +56,7 @@ class LogScopeTest {
     }
 
     @Test
-    void innerFailsFirst_whatTheOuterWritesThenIsLogged() {
+    void innerFailsFirst_laterOuterWritesAreLogged() {
         rolledBack(() -> {
             rolledBack(() -> object.number(2));
             object.number(3);
@@ -66,7 +66,7 @@ class LogScopeTest {
     }
 
     @Test
-    void innerReturns_outerTakesItsChangesBack() {
+    void innerReturnsAndOuterFails_innerChangesAreRolledBack() {
         rolledBack(() -> {
             committed(() -> object.number(2));
             object.flag(true);
@@ -77,7 +77,7 @@ class LogScopeTest {
     }
 
     @Test
-    void innerCouldNotEndItsScope_outerTakesItBackEvenIfItReturns() {
+    void innerScopeLeftOpen_isRolledBackEvenIfTheOuterSucceeds() {
         Scope outer = Woven.GATE.open(object, null);
         object.number(1);
         Woven.GATE.open(object, null);
@@ -91,7 +91,7 @@ class LogScopeTest {
     }
 
     @Test
-    void foreignObjectInAField_copiedWhenTheScopeOpens() {
+    void untrackedObjectInAField_isCopiedWhenTheScopeOpens() {
         Date date = new Date(1);
         object.reference(date);
 
@@ -101,7 +101,7 @@ class LogScopeTest {
     }
 
     @Test
-    void foreignObjectBehindAnotherObject_copiedWhenItIsRead() {
+    void untrackedObjectBehindAnotherObject_isCopiedWhenRead() {
         Woven other = new Woven();
         Date date = new Date(1);
         other.reference(date);
@@ -121,7 +121,7 @@ class LogScopeTest {
     }
 
     @Test
-    void foreignObjectReachedByTheInnerOnly_outerTakesItBack() {
+    void untrackedObjectReachedOnlyByTheInnerCall_isRolledBackByTheOuter() {
         Date date = new Date(1);
         object.reference(new Woven());
         ((Woven) object.reference()).reference(date);
@@ -135,7 +135,7 @@ class LogScopeTest {
     }
 
     @Test
-    void fieldThatOthersMayWrite_copied() {
+    void fieldThatOtherClassesMayWrite_isCopied() {
         object.open = "before";
         object.number(1);
 
@@ -148,7 +148,7 @@ class LogScopeTest {
         assertThat(object.number()).isEqualTo(1);
     }
 
-    /** Its hash is its contents. */
+    /** Its hash code depends on its contents. */
     private static final class Key {
         private int value;
 
@@ -164,7 +164,7 @@ class LogScopeTest {
     }
 
     @Test
-    void keyChangesBeforeItsTableIsMet_tableFindsItAgain() {
+    void keyChangesBeforeItsMapIsReached_isFoundAfterRollback() {
         Key key = new Key();
         Map<Key, String> table = new HashMap<>(Map.of(key, "value"));
         Woven holder = new Woven();
@@ -184,7 +184,7 @@ class LogScopeTest {
     }
 
     @Test
-    void hugeScope_memoryOfTheLogIsGivenBack() {
+    void hugeScope_releasesTheMemoryOfTheUndoLog() {
         rolledBack(() -> {
             for (int i = 0; i < 100_000; i++) {
                 new Woven().number(1);
@@ -196,14 +196,14 @@ class LogScopeTest {
     }
 
     @Test
-    void smallScopeAfterScope_holdsOnToNothing() {
+    void successiveSmallScopes_retainNoReferences() {
         committed(() -> object.reference("a"));
 
         assertThat(UndoLog.ofThread().isEmpty()).isTrue();
     }
 
     @Test
-    void undoThrows_theRestIsTakenBackAndThePartIsNamed() {
+    void undoThrows_rollsBackTheRestAndNamesThePart() {
         List<RestoreFailure> damages = new ArrayList<>();
         UndoLog log = UndoLog.ofThread();
         Scope scope = Woven.GATE.open(object, null);
@@ -232,7 +232,7 @@ class LogScopeTest {
     }
 
     @Test
-    void entryBegunAndNotEnded_isNotTakenBack() {
+    void incompleteUndoEntry_isSkippedByRollback() {
         UndoLog log = UndoLog.ofThread();
         rolledBack(() -> {
             log.begin(1, 1);

@@ -12,11 +12,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What a call has logged has one hash, whatever is around the call, and says what was changed. */
+/** The digest of a call's undo entries is independent of enclosing calls, and the entries identify the changes. */
 class NestedDigestTest {
     private final Woven object = new Woven();
 
-    /** An inner call writes what the outer one has, and then something else: the first entry leaves a hole. */
+    /** An inner call writes the same field as the outer call, then another one, so its first entry leaves a gap. */
     private static void writeTwo(Woven one, Woven other) {
         one.number(1);
         inScope(one, false, () -> {
@@ -26,7 +26,7 @@ class NestedDigestTest {
     }
 
     @Test
-    void sameCallsAgain_sameDigest() {
+    void repeatedCalls_haveTheSameDigest() {
         assertThat(digestOfTwo()).isEqualTo(digestOfTwo());
     }
 
@@ -41,7 +41,7 @@ class NestedDigestTest {
     }
 
     @Test
-    void entryDroppedFromTheMiddle_isAboutNothing() {
+    void entryDroppedFromTheMiddle_isNotReportedAsAChange() {
         List<Object> changed = new ArrayList<>();
         inScope(object, false, () -> {
             writeTwo(object, new Woven());
@@ -62,7 +62,7 @@ class NestedDigestTest {
     }
 
     @Test
-    void numbersOfScopesAreUsedUpInBetween_sameDigest() {
+    void scopeNumbersRunOut_digestIsUnchanged() {
         Set<Long> digests = new HashSet<>();
         for (int i = 0; i < 40_000; i++) {
             Woven counter = new Woven();
@@ -79,7 +79,7 @@ class NestedDigestTest {
     }
 
     @Test
-    void callsOnALargeArrayWithinAnother_sameDigestsAsByThemselves() {
+    void nestedCallsOnALargeArray_haveTheSameDigestsAsTopLevelCalls() {
         int[] within = new int[256];
         int[] alone = new int[256];
         List<Long> digests = new ArrayList<>();

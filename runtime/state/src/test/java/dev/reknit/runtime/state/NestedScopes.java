@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.jspecify.annotations.Nullable;
 
-/** Scopes around pieces of code, and what woven code does in them. */
+/** Runs code in scopes, and imitates what woven code does in them. */
 final class NestedScopes {
     private NestedScopes() {}
 

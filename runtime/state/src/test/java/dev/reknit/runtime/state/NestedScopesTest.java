@@ -20,11 +20,11 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Many short calls in a long one, and calls that reading or restoring the state makes. */
+/** Many short calls inside a long one, and calls that are made while the state is read or restored. */
 class NestedScopesTest {
     private final Woven object = new Woven();
 
-    /** A map whose views are checkpointed, as a rule for every method of an application has it. */
+    /** A map whose view methods are checkpointed, as under a rule that matches every method of an application. */
     static final class Viewed extends HashMap<String, String> {
         private static final long serialVersionUID = 1;
         private static final CheckpointGate GATE =
@@ -44,7 +44,7 @@ class NestedScopesTest {
     }
 
     @Test
-    void readingTheStateCallsACheckpointedMethod_opensNoScopeOfItsOwn() {
+    void checkpointedMethodCalledDuringCapture_opensNoScope() {
         Viewed viewed = new Viewed();
         viewed.put("key", "before");
         object.reference(viewed);
@@ -57,7 +57,7 @@ class NestedScopesTest {
     }
 
     @Test
-    void manyInnerCallsMeetTheSameForeignObject_logHasOneCopy() {
+    void manyInnerCallsReachOneUntrackedObject_copyItOnce() {
         Date date = new Date(1);
         object.reference(date);
 
@@ -93,7 +93,7 @@ class NestedScopesTest {
     }
 
     @Test
-    void manyInnerCallsInOneThatMetMuch_copyOnlyWhatTheyAreGiven() {
+    void manyInnerCallsInALargeOuterCall_copyOnlyTheirArguments() {
         AtomicInteger reads = new AtomicInteger();
         List<Date> dates = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
@@ -110,7 +110,7 @@ class NestedScopesTest {
                     given.setTime(time);
                 });
             }
-            // Of those that fail each is read some times more, to see whether it has again what it had.
+            // Each failed call causes a few more reads, which verify that its rollback has restored the contents.
             assertThat(reads).hasValueLessThan(50_000);
         });
 
@@ -118,7 +118,7 @@ class NestedScopesTest {
     }
 
     @Test
-    void objectThatOnlyAFailedInnerCallMet_isPutBackByTheOuter() {
+    void objectReachedOnlyByAFailedInnerCall_isRestoredByTheOuter() {
         Date date = new Date(1);
         Woven holder = new Woven();
         holder.reference(date);
@@ -139,7 +139,7 @@ class NestedScopesTest {
     }
 
     @Test
-    void manyInnerCallsMeetTheSameAndFail_logHasOneCopy() {
+    void manyFailingInnerCallsReachOneObject_copyItOnce() {
         Date date = new Date(1);
         Woven holder = new Woven();
         holder.reference(date);
@@ -153,7 +153,7 @@ class NestedScopesTest {
     }
 
     @Test
-    void manyInnerCallsWriteTheSameArray_logHasOneCopy() {
+    void manyInnerCallsWriteOneArray_copyItOnce() {
         byte[] array = {1, 2, 3};
 
         inScope(object, true, () -> {
@@ -169,7 +169,7 @@ class NestedScopesTest {
     }
 
     @Test
-    void manyInnerCallsWriteTheSameObject_logHasOneEntry() {
+    void manyInnerCallsWriteOneObject_logOneEntry() {
         Woven counter = new Woven();
 
         inScope(object, true, () -> {
@@ -188,7 +188,7 @@ class NestedScopesTest {
     }
 
     @Test
-    void manyInnerCallsWriteWhatTheOuterDoesNot_logHasOneEntry() {
+    void manyInnerCallsWriteAnObjectThatTheOuterDoesNot_logOneEntry() {
         Woven counter = new Woven();
 
         inScope(object, true, () -> {
@@ -202,7 +202,7 @@ class NestedScopesTest {
     }
 
     @Test
-    void anotherThreadSavesTheObjectInBetween_itIsSavedAgain() throws Exception {
+    void anotherThreadLogsTheObjectInBetween_objectIsLoggedAgain() throws Exception {
         Woven counter = new Woven();
         Thread[] other = new Thread[1];
 
@@ -218,9 +218,9 @@ class NestedScopesTest {
         assertThat(counter.number()).isZero();
     }
 
-    /** A thread that takes back what it did has the object bear what it bore, if that says something about this thread. */
+    /** A rollback restores the object's previous mark only if that mark concerns the same thread. */
     @Test
-    void anotherThreadTakesBackLater_itIsSavedAgain() throws Exception {
+    void anotherThreadRollsBackLater_objectIsLoggedAgain() throws Exception {
         Woven counter = new Woven();
         SynchronousQueue<String> turns = new SynchronousQueue<>();
         Thread other = new Thread(() -> {
@@ -258,7 +258,7 @@ class NestedScopesTest {
     }
 
     @Test
-    void takingBackAnInnerCallStopsForWantOfStack_laterWritesToItsArraysAreTakenBack() {
+    void innerRollbackOverflowsTheStack_laterWritesToItsArraysAreRolledBack() {
         int[] array = new int[1_000];
         boolean[] stops = {true};
         Undo exhausted = new Undo() {
@@ -286,7 +286,7 @@ class NestedScopesTest {
     }
 
     @Test
-    void moreInnerCallsThanAThreadHasNumbersAtATime_areTakenBack() {
+    void moreInnerCallsThanReservedScopeNumbers_areRolledBack() {
         Woven counter = new Woven();
 
         inScope(object, true, () -> {
@@ -300,7 +300,7 @@ class NestedScopesTest {
     }
 
     @Test
-    void manyInnerCallsWriteElementsOfALargeArray_logHasNoMoreThanACopyAndSomeElements() {
+    void manyInnerCallsWriteALargeArray_logAtMostOneCopyAndSomeElements() {
         int[] array = new int[1_000];
 
         inScope(object, true, () -> {
@@ -308,7 +308,7 @@ class NestedScopesTest {
                 int index = i % array.length;
                 inScope(object, i % 5 == 0, () -> write(array, index, 1));
             }
-            // Of each element that was logged by itself there are three references, and two that nobody has use for.
+            // Each individually logged element takes three references and two unused slots.
             assertThat(UndoLog.ofThread().mark()).isLessThan(5 * 125 + 16);
         });
 
@@ -316,7 +316,7 @@ class NestedScopesTest {
     }
 
     @Test
-    void iteratorMetWhileTheCallRuns_isLeftAlone() {
+    void iteratorReachedDuringTheCall_isNotRolledBack() {
         Woven holder = new Woven();
         Iterator<String> iterator = List.of("a").iterator();
 

@@ -4,7 +4,7 @@ import dev.reknit.Checkpointed;
 import java.lang.invoke.MethodHandles;
 import org.jspecify.annotations.Nullable;
 
-/** A class as the weaver leaves it, of which nothing is copied. */
+/** A hand-written equivalent of a woven class in which no field needs copying. */
 final class Plain implements Tracked {
     static final CheckpointGate GATE = CheckpointGate.of(MethodHandles.lookup(), "call", "()V");
     private static final String reknit$copied = "";

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RandomPositionTest {
     @ParameterizedTest
     @ValueSource(longs = {0, -1, 42, Long.MIN_VALUE})
-    void generator_goesOnWhereAnotherOneIs(long seed) {
+    void generatorAtTheSamePosition_continuesTheSequence(long seed) {
         Random random = new Random(seed);
         for (int i = 0; i < 200; i++) {
             Random other = new Random(1);

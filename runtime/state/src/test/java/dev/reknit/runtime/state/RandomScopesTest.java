@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Fields, arrays and copied objects, written in scopes in scopes. */
+/** Writes to fields, arrays and copied objects in nested scopes. */
 class RandomScopesTest {
     @Test
-    void whatIsWrittenInScopesDrawnAtRandom_isAsItWas() {
+    void randomWritesInNestedScopes_areRolledBack() {
         for (long seed = 0; seed < 2_000; seed++) {
             Random random = new Random(seed);
             int[][] arrays = {new int[3], new int[40]};
@@ -31,7 +31,7 @@ class RandomScopesTest {
         }
     }
 
-    /** Writes and opens scopes; what an inner one restores is compared at once. */
+    /** Writes and opens scopes at random; verifies each inner rollback immediately. */
     private static void play(Random random, int[][] arrays, Date[] dates, Woven.Lower[] objects, int deepest) {
         for (int i = random.nextInt(8); i > 0; i--) {
             int[] array = arrays[random.nextInt(2)];

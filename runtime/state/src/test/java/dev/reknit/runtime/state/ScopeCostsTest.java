@@ -10,13 +10,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** What calls cost that are many, deep or large: what would grow with a square, or stay for ever, is found by its time. */
+/** The cost of many, deep or large calls. Their CPU time reveals quadratic growth and lasting overhead. */
 class ScopeCostsTest {
     private final Plain object = new Plain();
 
-    /** Each level writes what the one above it has, and something of its own. */
+    /** Each level writes the same data as its caller, and some of its own. */
     @Test
-    void deepRecursion_takesTimeByItsDepth() throws Exception {
+    void deepRecursion_takesLinearTime() throws Exception {
         long[] few = new long[1];
         long[] many = new long[1];
         Thread deep = new Thread(
@@ -48,7 +48,7 @@ class ScopeCostsTest {
     }
 
     @Test
-    void callHasWrittenManyArrays_laterOnesDoNotPayForThat() {
+    void callThatWroteManyArrays_doesNotSlowLaterCalls() {
         int[] array = new int[3];
         Runnable few = () -> {
             for (int i = 0; i < 2_000; i++) {
@@ -67,7 +67,7 @@ class ScopeCostsTest {
         assertThat(elapsed(few)).isLessThan(50 * before + TimeUnit.SECONDS.toNanos(1));
     }
 
-    /** Returns the CPU time of this thread, which other programs on the machine do not lengthen. */
+    /** Returns the CPU time of this thread, which other processes do not affect. */
     private static long elapsed(Runnable task) {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         long start = threads.getCurrentThreadCpuTime();

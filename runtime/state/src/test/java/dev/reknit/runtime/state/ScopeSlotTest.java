@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class ScopeSlotTest {
-    /** More than there are places, so that many have to share theirs, with others that are in scopes or not. */
+    /** More threads than slots, so that many share a slot with threads inside or outside of scopes. */
     private static final int THREADS = 1_500;
 
     @Test
@@ -57,7 +57,7 @@ class ScopeSlotTest {
         return right;
     }
 
-    /** Asks for so long that the flag is lowered, if it may be. */
+    /** Queries the log often enough for the flag to be cleared, if that is permitted. */
     private static boolean staysWithoutLog() {
         boolean without = true;
         for (int i = 0; i < 2 * ScopeSlot.PATIENCE; i++) {
@@ -67,7 +67,7 @@ class ScopeSlotTest {
     }
 
     @Test
-    void apart_isInNoScope_andInItsOnesAfterwards() {
+    void detachedTask_seesOnlyItsOwnScopes_andTheOuterScopeResumes() {
         Woven object = new Woven();
         Scope scope = Woven.GATE.open(object, null);
         UndoLog log = scope.log();

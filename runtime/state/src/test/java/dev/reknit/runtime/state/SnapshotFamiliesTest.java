@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** One object of each captured type of the JDK, changed and taken back. */
+/** Changes and restores one object of each capturable JDK type. */
 class SnapshotFamiliesTest {
     enum Colour {
         RED,
@@ -205,8 +205,7 @@ class SnapshotFamiliesTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource({"collections", "maps", "values"})
-    <T> void objectOfTheJdk_changed_holdsAgainWhatItHeld(
-            String name, T object, Consumer<T> change, Function<T, Object> view) {
+    <T> void changedJdkObject_isRestored(String name, T object, Consumer<T> change, Function<T, Object> view) {
         Object before = view.apply(object);
         GraphSnapshot snapshot = Snapshots.of(new Holder(object));
         change.accept(object);

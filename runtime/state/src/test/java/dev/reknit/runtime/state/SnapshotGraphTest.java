@@ -24,7 +24,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Objects among each other: identity, cycles, keys, subclasses, refusals. */
+/** Snapshots of object graphs: identity, cycles, keys, subclasses and rejections. */
 class SnapshotGraphTest {
     static class Node implements Comparable<Node> {
         int rank;
@@ -52,7 +52,7 @@ class SnapshotGraphTest {
         }
     }
 
-    /** Refuses to be hashed or compared while this thread says so. */
+    /** Throws when it is hashed or compared while a thread-local flag is set. */
     static final class Moody implements Comparable<Moody> {
         static final ThreadLocal<Boolean> ANGRY = ThreadLocal.withInitial(() -> false);
 
@@ -85,7 +85,7 @@ class SnapshotGraphTest {
     }
 
     @Test
-    void cycle_restoredInPlace() {
+    void cycle_isRestoredInPlace() {
         Node one = new Node(1);
         Node two = new Node(2);
         one.next = two;
@@ -103,7 +103,7 @@ class SnapshotGraphTest {
     }
 
     @Test
-    void twoReferencesToOneList_areOneListAgain() {
+    void twoReferencesToOneList_stillShareItAfterRestore() {
         List<String> shared = new ArrayList<>(List.of("a"));
         Node one = new Node(1);
         one.any = shared;
@@ -139,7 +139,7 @@ class SnapshotGraphTest {
     }
 
     @Test
-    void refusalDeepInAList_pathIsCutInTheMiddle() {
+    void rejectionDeepInAList_abbreviatesThePath() {
         Node first = new Node(0);
         Node last = first;
         for (int i = 1; i < 100_000; i++) {
@@ -154,7 +154,7 @@ class SnapshotGraphTest {
     }
 
     @Test
-    void keysWhoseHashTheCallChanged_areFoundAgain() {
+    void keysWithChangedHashes_areFoundAfterRestore() {
         Node key = new Node(1);
         Map<Node, String> map = new HashMap<>(Map.of(key, "one"));
         GraphSnapshot snapshot = Snapshots.of(map);
@@ -169,7 +169,7 @@ class SnapshotGraphTest {
     }
 
     @Test
-    void entriesTheSameButFiledUnderAnotherHash_areFoundAgain() {
+    void entriesReinsertedUnderAnotherHash_areFoundAfterRestore() {
         Node key = new Node(1);
         Set<Node> set = new HashSet<>(Set.of(key));
         GraphSnapshot snapshot = Snapshots.of(set);
@@ -183,7 +183,7 @@ class SnapshotGraphTest {
     }
 
     @Test
-    void setsOfSetsDiscoveredInEitherOrder_areFoundAgain() {
+    void nestedSetsCapturedInEitherOrder_findTheirElementsAfterRestore() {
         List<Set<Object>> nested = new ArrayList<>();
         Set<Object> inner = new HashSet<>(Set.of(new Node(1)));
         for (int i = 0; i < 50; i++) {
@@ -216,7 +216,7 @@ class SnapshotGraphTest {
     }
 
     @Test
-    void treeWhoseOrderTheCallChanged_isInOrderAgain() {
+    void treeWithChangedOrder_isSortedAfterRestore() {
         List<Node> nodes = new ArrayList<>();
         TreeMap<Node, Integer> map = new TreeMap<>();
         for (int i = 0; i < 100; i++) {
@@ -237,7 +237,7 @@ class SnapshotGraphTest {
     }
 
     @Test
-    void childThatKnowsItsParent_isFoundAgain() {
+    void childWithAParentReference_isFoundAfterRestore() {
         Node parent = new Node(1);
         Node child = new Node(2);
         child.next = parent;
@@ -254,7 +254,7 @@ class SnapshotGraphTest {
     }
 
     @Test
-    void mapInOrderOfAccess_hasItsOrderAgain() {
+    void accessOrderedMap_regainsItsOrder() {
         Map<String, String> map = new LinkedHashMap<>(8, 0.75f, true);
         map.put("a", "1");
         map.put("b", "2");
@@ -268,7 +268,7 @@ class SnapshotGraphTest {
     }
 
     @Test
-    void collectionThatTheCallOnlyRead_isNotTouched() {
+    void unchangedCollection_isNotModifiedByRestore() {
         Map<String, int[]> map = new HashMap<>(Map.of("a", new int[] {1}, "b", new int[] {2}));
         Iterator<int[]> iterator = map.values().iterator();
         GraphSnapshot snapshot = Snapshots.of(map);
@@ -280,7 +280,7 @@ class SnapshotGraphTest {
         assertThat(map.get("a")[0] + map.get("b")[0]).isEqualTo(3);
     }
 
-    /** Counts, and logs into another object, what is added; holds at most three. */
+    /** Counts additions and logs them in another object; holds at most three elements. */
     static final class Recent extends LinkedHashMap<String, Integer> {
         private static final long serialVersionUID = 1;
         int puts;
@@ -304,7 +304,7 @@ class SnapshotGraphTest {
     }
 
     @Test
-    void subclassOfACollection_contentsAndFieldsAreRestoredPastItsOverriddenMethods() {
+    void collectionSubclass_isRestoredWithoutCallingItsOverrides() {
         List<String> log = new ArrayList<>();
         Recent recent = new Recent(log);
         recent.put("a", 1);
@@ -349,7 +349,7 @@ class SnapshotGraphTest {
     }
 
     @Test
-    void fieldsOfAllKinds_restoredUnlessLeftOut() {
+    void fieldsOfAllKinds_areRestoredUnlessExcluded() {
         Mixed mixed = new Mixed();
         GraphSnapshot snapshot = Snapshots.of(mixed);
         mixed.pair.list().add("x");
@@ -372,7 +372,7 @@ class SnapshotGraphTest {
     }
 
     @Test
-    void constantAsTheObjectOfTheCall_isLookedInto() {
+    void enumConstantAsTheRoot_hasItsFieldsRestored() {
         GraphSnapshot snapshot = Snapshots.of(Mood.GOOD);
         Mood.GOOD.level = 5;
 
@@ -389,7 +389,7 @@ class SnapshotGraphTest {
     }
 
     @Test
-    void whatCannotBeCaptured_isNamedWithItsPath() {
+    void uncapturableObject_isReportedWithItsPath() {
         Node node = new Node(1);
         node.next = new Node(2);
         node.next.any = List.of("a", Map.of("key", new java.util.SplittableRandom()));
@@ -414,7 +414,7 @@ class SnapshotGraphTest {
     }
 
     @Test
-    void keyThatCannotBeHashedAnyMore_isReportedAndAllElseRestored() {
+    void keyWhoseHashCodeThrows_isReported_andTheRestIsRestored() {
         Moody moody = new Moody();
         Map<Object, String> hashed = new LinkedHashMap<>();
         hashed.put("a", "1");
@@ -444,7 +444,7 @@ class SnapshotGraphTest {
     }
 
     @Test
-    void collectionBehindAViewOnly_itsChangeIsReported() {
+    void changeOfACollectionReachableOnlyThroughAView_isReported() {
         List<String> hidden = new ArrayList<>(List.of("a"));
         GraphSnapshot snapshot = Snapshots.of(new Object[] {Collections.unmodifiableList(hidden)});
         hidden.add("b");

@@ -22,13 +22,13 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Random changes of a random graph, with keys whose hash and order change, against a description taken before. */
+/** Changes a random graph, including the hash and order of keys, and compares the restored graph with the original. */
 class SnapshotPropertyTest {
     private static final int ROUNDS = 400;
     private static final int NODES = 12;
     private static final int CHANGES = 60;
 
-    /** Its hash, equality and order depend on its fields and on the ones of those after it. */
+    /** Its hash code, equality and order depend on its own fields and on those of its successors. */
     static final class Node implements Comparable<Node> {
         private final int id;
         private int rank;
@@ -52,7 +52,7 @@ class SnapshotPropertyTest {
 
         @Override
         public int hashCode() {
-            // Of those with a lower id only, so that it ends.
+            // Only nodes with a lower id, so that the recursion ends.
             return 31 * rank + (next != null && next.id < id ? next.hashCode() : 0) + lowerPeers();
         }
 
@@ -72,7 +72,7 @@ class SnapshotPropertyTest {
 
     @Test
     @Tag("integration")
-    void randomChanges_takenBackToTheVerySameGraph() {
+    void randomChanges_areRolledBackToTheIdenticalGraph() {
         long seed = Long.getLong("reknit.seed", System.nanoTime());
         for (int round = 0; round < ROUNDS; round++) {
             check(seed + round);
@@ -82,13 +82,13 @@ class SnapshotPropertyTest {
     private static void check(long seed) {
         Random random = new Random(seed);
         List<Node> nodes = IntStream.range(0, NODES).mapToObj(Node::new).toList();
-        // Links first and tables last, so that no key is lost before the snapshot is taken.
+        // Create links before tables, so that no key changes its hash before the snapshot is taken.
         for (Node each : nodes) {
             each.next = pick(nodes, random);
         }
         for (Node each : nodes) {
             for (int i = 0; i < 3 && each.id > 0; i++) {
-                // Peers with a lower id have all theirs already.
+                // Peers with a lower id are already fully linked.
                 each.peers.add(nodes.get(random.nextInt(each.id)));
             }
         }

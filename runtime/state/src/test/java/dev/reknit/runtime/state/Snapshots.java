@@ -10,7 +10,7 @@ final class Snapshots {
 
     private Snapshots() {}
 
-    /** What is reachable from an object. */
+    /** Captures everything that is reachable from an object. */
     static GraphSnapshot of(Object root) {
         Capture capture = new Capture(ANATOMIES, Collections.newSetFromMap(new IdentityHashMap<>()), true);
         capture.root(root);

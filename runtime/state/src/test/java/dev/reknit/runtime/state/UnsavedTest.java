@@ -13,12 +13,12 @@ import java.util.SplittableRandom;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 
-/** What cannot be captured: refused before the outermost call, and else named if the state is restored. */
+/** Uncapturable state is rejected before the outermost call; if it is reached later, a rollback reports it. */
 class UnsavedTest {
     private final Woven.Lower object = new Woven.Lower();
 
     @Test
-    void objectItselfHasWhatCannotBeCopied_refusedBeforeTheCall() {
+    void uncapturableField_isRejectedBeforeTheCall() {
         object.reference(new SplittableRandom(1));
 
         assertThatThrownBy(() -> inScope(object, () -> object.number(2)))
@@ -29,7 +29,7 @@ class UnsavedTest {
     }
 
     @Test
-    void callComesUponWhatCannotBeCopied_goesOn() {
+    void callReachesAnUncapturableObject_continues() {
         Woven other = new Woven();
         other.reference(new SplittableRandom(1));
         object.reference(other);
@@ -43,7 +43,7 @@ class UnsavedTest {
     }
 
     @Test
-    void callThatCameUponWhatCannotBeCopiedFails_namedOnceAndTheRestIsTakenBack() {
+    void callReachesAnUncapturableObjectAndFails_reportsItOnceAndRollsBackTheRest() {
         Date date = new Date(1);
         Woven other = new Woven();
         other.reference(List.of(new SplittableRandom(1), date));
@@ -95,7 +95,7 @@ class UnsavedTest {
     }
 
     @Test
-    void callComesUponWhatCannotBeRead_namedAndItsOtherPartsAreTakenBack() {
+    void callReachesAnUnreadableObject_reportsItAndRollsBackTheOtherParts() {
         Closed closed = new Closed();
         Woven other = new Woven();
         other.reference(closed);

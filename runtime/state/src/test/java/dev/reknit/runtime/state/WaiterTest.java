@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The search for deadlocks, while the other thread moves on. */
+/** Deadlock detection while the other thread makes progress. */
 @Timeout(60)
 class WaiterTest {
     private final Thread searching = Thread.currentThread();

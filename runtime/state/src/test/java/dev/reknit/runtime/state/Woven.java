@@ -4,7 +4,7 @@ import dev.reknit.Checkpointed;
 import java.lang.invoke.MethodHandles;
 import org.jspecify.annotations.Nullable;
 
-/** Two levels of a class as the weaver leaves them, by hand. */
+/** A hand-written equivalent of a woven class and its woven subclass. */
 class Woven implements Tracked {
     static final CheckpointGate GATE = CheckpointGate.of(MethodHandles.lookup(), "call", "()V");
     private static final String reknit$copied = "open";
@@ -103,7 +103,7 @@ class Woven implements Tracked {
         reknit$lock = lock;
     }
 
-    /** The lower level. */
+    /** The subclass. */
     static final class Lower extends Woven {
         private static final String reknit$copied = "";
 

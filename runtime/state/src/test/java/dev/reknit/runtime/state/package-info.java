@@ -1,2 +1,2 @@
-/** Tests of restoring by copying; {@link dev.reknit.runtime.state.SnapshotPropertyTest} is the strictest. */
+/** Tests of rollback by copying; {@link dev.reknit.runtime.state.SnapshotPropertyTest} is the strictest. */
 package dev.reknit.runtime.state;

@@ -41,7 +41,7 @@ class CompressionTest {
     }
 
     @Test
-    void records_areReadAsTheyWereAndTakeLessRoomWhereTheyCan() {
+    void records_roundTrip_andShrinkIfCompressible() {
         Random random = new Random(4711);
         for (KeyProvider keys : new KeyProvider[] {null, Keys.of("k1")}) {
             FolderStoreSettings settings = keys == null ? SETTINGS : SETTINGS.withKeys(keys);
@@ -65,7 +65,7 @@ class CompressionTest {
     }
 
     @Test
-    void recordWithAWrongLength_isRefused() {
+    void recordWithAWrongLength_isRejected() {
         Snapshot snapshot;
         try (FolderStore store = FolderStore.open(disk.open(), SETTINGS)) {
             snapshot = write(store, List.of(new byte[1_000]));

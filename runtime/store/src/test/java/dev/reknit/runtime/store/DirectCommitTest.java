@@ -69,7 +69,7 @@ class DirectCommitTest {
     }
 
     @Test
-    void fileOfAnExtension_keepsTheWriter() {
+    void customDataFile_isCommittedByTheWriter() {
         try (Log log = open(new HeldForces(new SimulatedDisk().open()), SETTINGS)) {
             append(log, Durability.SYNC);
             assertThat(committers).containsExactly(WRITER);
@@ -77,7 +77,7 @@ class DirectCommitTest {
     }
 
     @Test
-    void newSegment_isBegunByTheWriter() {
+    void newSegment_isStartedByTheWriter() {
         try (Log log = open()) {
             for (int i = 0; i < 3; i++) {
                 log.append(1, ByteBuffer.allocate(30 << 10), Durability.SYNC);
@@ -88,7 +88,7 @@ class DirectCommitTest {
 
     @Test
     @EnabledForJreRange(min = JRE.JAVA_21)
-    void virtualThread_keepsTheWriter() throws Exception {
+    void virtualThread_leavesTheCommitToTheWriter() throws Exception {
         try (Log log = open()) {
             FutureTask<Long> call = new FutureTask<>(() -> append(log, Durability.SYNC));
             Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, call);
@@ -98,7 +98,7 @@ class DirectCommitTest {
     }
 
     @Test
-    void callerWithLittleStack_keepsTheWriter() {
+    void callerWithLittleStack_leavesTheCommitToTheWriter() {
         try (Log log = open()) {
             append(log, Durability.SYNC);
             appendNearTheEndOfTheStack(log, 0);

@@ -28,10 +28,10 @@ class DiskFolderTest {
 
     @Test
     @Tag("integration")
-    void secondOpeningInThisProcess_isRefusedAndLeavesTheLock() throws Exception {
+    void secondOpenInTheSameProcess_isRejectedAndKeepsTheLock() throws Exception {
         try (DiskFolder folder = DiskFolder.open(temporary)) {
             for (int i = 0; i < 2; i++) {
-                assertThatThrownBy(() -> DiskFolder.open(temporary.resolve("."))) // another name of the same
+                assertThatThrownBy(() -> DiskFolder.open(temporary.resolve("."))) // An alias of the same folder.
                         .isInstanceOf(StoreLockedException.class)
                         .hasMessageContaining("" + folder)
                         .hasMessageContaining("by this process, process "
@@ -46,7 +46,7 @@ class DiskFolderTest {
 
     @Test
     @Tag("integration")
-    void openingWhileAnotherProcessHasIt_isRefusedUntilThatEnds() throws Exception {
+    void folderOpenInAnotherProcess_isRejectedUntilThatProcessExits() throws Exception {
         Process holder = holder(temporary);
         try (BufferedReader output = holder.inputReader(StandardCharsets.UTF_8)) {
             assertThat(output.readLine()).startsWith("open ");
@@ -80,7 +80,7 @@ class DiskFolderTest {
     }
 
     @Test
-    void files_areTheOwnersOnly() throws Exception {
+    void files_areAccessibleOnlyToTheOwner() throws Exception {
         assumeTrue(Files.getFileStore(temporary).supportsFileAttributeView("posix"));
         Path path = temporary.resolve("above/store");
         try (DiskFolder folder = DiskFolder.open(path);
@@ -100,7 +100,7 @@ class DiskFolderTest {
     }
 
     @Test
-    void files_doWhatTheyAreToldTo() throws Exception {
+    void basicFileOperations_takeEffect() throws Exception {
         try (DiskFolder folder = DiskFolder.open(temporary)) {
             try (DataFile file = folder.create("one")) {
                 file.write(4, ByteBuffer.wrap(new byte[] {1, 2, 3, 4}));
@@ -124,7 +124,7 @@ class DiskFolderTest {
     }
 
     @Test
-    void folderThatCannotBeMade_saysWhy() throws Exception {
+    void folderThatCannotBeCreated_failsWithTheReason() throws Exception {
         Path file = Files.createFile(temporary.resolve("file"));
         assertThatThrownBy(() -> DiskFolder.open(file.resolve("store")))
                 .isInstanceOf(StoreException.class)

@@ -10,11 +10,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A process with a store, which does what it is told line by line: append a record, write a snapshot, or copy its folder as a program does that makes a backup of itself. */
+/**
+ * A process with a store that executes one command per input line: append a record, write a snapshot, or copy its
+ * folder, like an application that backs itself up.
+ */
 final class DrivenStore {
     private DrivenStore() {}
 
-    /** Takes the folder. Answers each line with one, and ends with its input. */
+    /** The argument is the folder. Prints one line per command, and exits at the end of its input. */
     public static void main(String[] arguments) throws IOException {
         Path folder = Path.of(arguments[0]);
         BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));

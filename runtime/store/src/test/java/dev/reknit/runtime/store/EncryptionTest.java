@@ -44,7 +44,7 @@ class EncryptionTest {
     }
 
     @Test
-    void records_areReadWithTheKeyAndStandNowhereWithout() {
+    void records_areReadableWithTheKey_andNeverStoredInPlaintext() {
         try (FolderStore store = open(Keys.of("k1"))) {
             append(store, 1, 2, 3);
             store.writeSnapshot(3, output -> output.add(1, buffer -> buffer.put(bytes("secret snapshot"))));
@@ -63,7 +63,7 @@ class EncryptionTest {
     }
 
     @Test
-    void wrongKeys_areRefusedWithTheIdOfTheRightOneAndNothingIsChanged() {
+    void wrongKeys_areRejectedWithTheRequiredKeyId_andChangeNothing() {
         try (FolderStore store = open(Keys.of("k1"))) {
             append(store, 1);
         }
@@ -82,7 +82,7 @@ class EncryptionTest {
     }
 
     @Test
-    void newKey_isUsedForNewFilesAndOldOnesAreReadWithTheirs() {
+    void newKey_encryptsNewFiles_andOldFilesUseTheirOwnKey() {
         try (FolderStore store = FolderStore.open(disk.open(), PLAIN)) {
             append(store, 1);
         }
@@ -110,7 +110,7 @@ class EncryptionTest {
         }
     }
 
-    /** What has the right checksum, because who put it there knows how to make one. */
+    /** The forged records have valid checksums, which an attacker can compute. */
     @Test
     void recordsThatAreSwappedOrRenamed_areRefused() {
         try (FolderStore store = open(Keys.of("k1"))) {
@@ -128,7 +128,7 @@ class EncryptionTest {
         byte[] changed = file.clone();
         changed[first + Frame.HEADER + 14] ^= 1;
         byte[] bare = file.clone();
-        bare[first + 21] = 4; // a form that is not known
+        bare[first + 21] = 4; // an unknown encoding
         for (byte[] each : List.of(swapped, renamed, changed, bare)) {
             disk.put(SEGMENT, sealed(each, first, second));
             assertThat(Verification.of(disk.open()).flaws()).as("without a key").isEmpty();
@@ -149,14 +149,17 @@ class EncryptionTest {
         return file;
     }
 
-    /** A record may have been on the disk, lost its acknowledgement to a crash, and be followed by another with its number. */
+    /**
+     * A record may reach the disk, lose its acknowledgement in a crash, and be replaced by another with the same
+     * number.
+     */
     @Test
     void nonces_areNeverUsedForDifferentRecords() {
         Map<String, String> records = new HashMap<>();
         for (int life = 0; life < 60; life++) {
             try (FolderStore store = open(Keys.of("k1"))) {
                 append(store, life);
-                disk.crashAt(disk.operations() + 2); // in the force: what was written may be there
+                disk.crashAt(disk.operations() + 2); // Crash during the fsync, so the written data may survive.
                 int number = life;
                 assertThatThrownBy(() -> append(store, 1_000 + number)).isInstanceOf(StoreFailedException.class);
                 collect(records);
@@ -186,7 +189,7 @@ class EncryptionTest {
     }
 
     @Test
-    void damage_isFoundAndRepairedWithoutTheKey() throws Exception {
+    void damage_isDetectedAndRepairedWithoutTheKey() throws Exception {
         try (FolderStore store = open(Keys.of("k1"))) {
             for (int i = 0; i < 40; i++) {
                 append(store, i);
@@ -205,7 +208,7 @@ class EncryptionTest {
     }
 
     @Test
-    void longestRecord_fitsAndALongerIsRefused() {
+    void recordOfMaximumLength_fits_andALongerOneIsRejected() {
         try (FolderStore store = open(Keys.of("k1"))) {
             assertThat(store.maxRecordBytes()).isEqualTo(1_024 - 128 - 24 - 28);
             store.append(1, buffer -> buffer.put(new byte[store.maxRecordBytes()]), Durability.SYNC);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Each byte of a store, changed: what is read afterwards is what was written, or an error. */
+/** Corrupts each byte of a store in turn. A read must return the written data or fail. */
 @Timeout(600)
 @Tag("integration")
 class FlippedBytesTest {
@@ -32,7 +32,7 @@ class FlippedBytesTest {
             Boolean.getBoolean("reknit.slow") ? new int[] {1, 2, 4, 8, 16, 32, 64, 128, 255} : new int[] {1};
 
     @Test
-    void closedLog_withAnyByteChanged_isRefusedOrWhole() {
+    void closedLogWithAnyByteChanged_isRejectedOrIntact() {
         Map<String, byte[]> files = log(true);
         List<String> whole = read(files);
         assertThat(whole).hasSize(RECORDS);
@@ -58,7 +58,7 @@ class FlippedBytesTest {
     }
 
     @Test
-    void logNotClosed_withAnyByteChanged_losesItsLastBatchAtMostAndSaysSo() {
+    void unclosedLogWithAnyByteChanged_losesAtMostItsLastBatchAndReportsIt() {
         Map<String, byte[]> files = log(false);
         List<String> whole = read(files);
         assertThat(whole).hasSize(RECORDS);
@@ -80,7 +80,7 @@ class FlippedBytesTest {
     }
 
     @Test
-    void snapshot_withAnyByteChanged_isLeftOutOrRefused() {
+    void snapshotWithAnyByteChanged_isSkippedOrRejected() {
         SimulatedDisk disk = new SimulatedDisk();
         Snapshots snapshots = Snapshots.open(disk.open());
         for (int i = 1; i <= 2; i++) {
@@ -102,7 +102,7 @@ class FlippedBytesTest {
     }
 
     @Test
-    void wholeStoreWithSecrets_withAnyByteChanged_isRefusedOrWhole() {
+    void encryptedStoreWithAnyByteChanged_isRejectedOrIntact() {
         SimulatedDisk disk = new SimulatedDisk();
         try (FolderStore store = FolderStore.open(disk.open(), SECRET, Runnable::run)) {
             for (int i = 1; i <= 8; i++) {
@@ -131,7 +131,7 @@ class FlippedBytesTest {
         assertThat(refused).isGreaterThan(8 * (Frame.HEADER + FileCipher.OVERHEAD));
     }
 
-    /** The log, then the snapshots whose headers are whole. */
+    /** Reads the journal, then the snapshots whose headers are intact. */
     private static List<String> all(SimulatedDisk disk) {
         List<String> all = new ArrayList<>();
         try (FolderStore store = FolderStore.open(disk.open(), SECRET, Runnable::run)) {
@@ -158,7 +158,7 @@ class FlippedBytesTest {
     }
 
     @Test
-    void file_withAnyLengthCutOff_isRefusedOrWhole() {
+    void fileTruncatedToAnyLength_isRejectedOrIntact() {
         Map<String, byte[]> files = log(true);
         List<String> whole = read(files);
         for (String file : files.keySet()) {

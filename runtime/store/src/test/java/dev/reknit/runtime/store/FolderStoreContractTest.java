@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The contract of a store, for stores in folders. */
+/** Runs the store contract on folder stores. */
 @Tag("integration")
 class FolderStoreContractTest {
     private static final FolderStoreSettings PLAIN =
@@ -17,7 +17,7 @@ class FolderStoreContractTest {
     private static final FolderStoreSettings ENCRYPTED = PLAIN.withKeys(Keys.of("k1"));
     private static final FolderStoreSettings ENCRYPTED_AND_COMPRESSED = ENCRYPTED.withCompression(true);
 
-    /** Where stores of a test are, and how they are opened. */
+    /** Locates and opens the stores of a test. */
     private static final class Simulated {
         private final SimulatedDisk disk = new SimulatedDisk();
         private final FolderStoreSettings settings;
@@ -96,7 +96,7 @@ class FolderStoreContractTest {
         }
     }
 
-    /** Of the log, where crashes and failures are simulated. */
+    /** The journal settings for tests that simulate crashes and failures. */
     private abstract static class SimulatedLog extends LogContract {
         private final Simulated simulated;
 

@@ -15,12 +15,12 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What {@code docs/format.md} says is so. */
+/** The stored bytes match {@code docs/format.md}. */
 class FormatTest {
     private static final LogSettings SETTINGS = LogSettings.DEFAULTS.withSegmentBytes(512);
 
     @Test
-    void example_isWhatTheCodeWrites() throws IOException {
+    void documentedExample_matchesTheWrittenBytes() throws IOException {
         FileHeader header = new FileHeader(FileHeader.Kind.SEGMENT, 0x1122334455667788L, 1, 512, 1_700_000_000_000L);
         Batch batch = new Batch(Frame.salt(header.id()), false, 100, 100);
         ByteBuffer file = ByteBuffer.allocate(512).put(header.bytes());
@@ -37,7 +37,7 @@ class FormatTest {
                 .contains(new StrangersReader(file.array()).explained());
     }
 
-    /** It was drawn at random, so it is read back, by the stranger and by the store. */
+    /** The example has random bytes, so it is only read, by the independent reader and by the store. */
     @Test
     void encryptedExample_isReadWithItsKey() throws IOException {
         String document = Files.readString(document()).replace("\r", "");
@@ -65,7 +65,7 @@ class FormatTest {
         assertThat(read).isEqualTo(stranger.records()).hasSize(1);
     }
 
-    /** What stands behind the offset and two blanks in each line, at the offset; nothing else is anything but 0. */
+    /** Parses a hex dump. Each line has an offset, two spaces and the bytes at that offset; all other bytes are 0. */
     private static byte[] bytes(String example) {
         ByteBuffer file = ByteBuffer.allocate(1_024);
         int end = 0;
@@ -88,7 +88,7 @@ class FormatTest {
     }
 
     @Test
-    void store_isReadByOneWhoKnowsTheDocumentOnly() {
+    void store_isReadableFromTheSpecificationAlone() {
         SimulatedDisk disk = new SimulatedDisk();
         List<StrangersReader.Record> written = new ArrayList<>();
         Folder folder = disk.open();

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A folder in which each force of a file waits until it is let go on, from {@link #hold} on; it counts them. */
+/** A folder that counts and blocks each fsync of a file after {@link #hold}, until the test releases it. */
 final class HeldForces extends ForwardingFolder {
     private final AtomicInteger forces = new AtomicInteger();
     private final Semaphore held = new Semaphore(0);
@@ -22,23 +22,23 @@ final class HeldForces extends ForwardingFolder {
         holding = true;
     }
 
-    /** Returns when one waits; each is told of once. */
+    /** Returns when an fsync is blocked; each one is reported once. */
     void awaitHeld() {
         held.acquireUninterruptibly();
     }
 
-    /** Lets one go on. */
+    /** Releases one fsync. */
     void release() {
         released.release();
     }
 
-    /** Lets all go on that wait and that come. */
+    /** Releases all blocked and future fsyncs. */
     void releaseAll() {
         holding = false;
         released.release();
     }
 
-    /** How many there were since {@link #hold}. */
+    /** Returns the number of fsyncs since {@link #hold}. */
     int forces() {
         return forces.get();
     }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Threads that use a store on a real disk while they are interrupted all the time. */
+/** Threads that are interrupted continually while they use a store on a real disk. */
 @Timeout(120)
 class InterruptedCallersTest {
     private static final int THREADS = 4;
@@ -30,7 +30,7 @@ class InterruptedCallersTest {
     private final AtomicInteger keptInterrupts = new AtomicInteger();
 
     @Test
-    void interrupts_neitherEndTheLogNorWakeACallerEarlyNorGetLost() throws Exception {
+    void interrupts_neitherFailTheLogNorWakeACallerEarlyNorGetLost() throws Exception {
         try (DiskFolder folder = DiskFolder.open(path);
                 Log log = Log.open(folder, SETTINGS)) {
             Snapshots snapshots = Snapshots.open(folder);

@@ -43,7 +43,7 @@ class JournalBoundsTest {
 
     @ParameterizedTest
     @CsvSource({"3, 1", "17, 1", "17, 15"})
-    void lostEnd_isRefusedByOpeningVerificationAndCopyUntilARepair(int records, long lost) throws IOException {
+    void lostEnd_isRejectedByOpenVerifyAndCopyUntilRepaired(int records, long lost) throws IOException {
         fill(records);
         String name = Segments.name(lost);
         folder.delete(name);

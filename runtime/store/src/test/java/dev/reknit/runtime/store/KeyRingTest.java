@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Keys as text. */
+/** Parsing of keys from strings and files. */
 class KeyRingTest {
     private static final String ONE = "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=";
     private static final String TWO = "//////////////////////////////////////////8=";
@@ -40,7 +40,7 @@ class KeyRingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void fileOfAnEditorThatMarksEncodings_isRead(String encoding) throws Exception {
+    void fileWithAByteOrderMark_isRead(String encoding) throws Exception {
         Path file = Files.write(
                 folder.resolve("keys"),
                 ("\uFEFFa = " + ONE + "\r\nb = " + TWO + "\r\n").getBytes(Charset.forName(encoding)));
@@ -55,21 +55,21 @@ class KeyRingTest {
     @CsvSource({
         "rw-------, false, false",
         "r--------, false, false",
-        "r--r-----, false, true", // a secret's, as the group's members see it
+        "r--r-----, false, true", // a mounted secret, as members of its group see it
         "rw-r-----, false, true",
         "rw-rw----, true, true",
         "r--r--r--, true, true",
         "rw-r--r--, true, true",
         "rw----r--, true, true",
     })
-    void fileOfTheAdministrator_mayBeReadByItsGroup(String permissions, boolean isRootsOpen, boolean isOwnOpen) {
+    void fileOwnedByTheAdministrator_mayBeGroupReadable(String permissions, boolean isRootsOpen, boolean isOwnOpen) {
         Set<PosixFilePermission> given = PosixFilePermissions.fromString(permissions);
         assertThat(KeyRing.isOpenToOthers(true, given)).isEqualTo(isRootsOpen);
         assertThat(KeyRing.isOpenToOthers(false, given)).isEqualTo(isOwnOpen);
     }
 
     @Test
-    void fileThatOthersCanRead_isRefusedWithWhatMendsIt() throws Exception {
+    void worldReadableFile_isRejectedWithTheRemedy() throws Exception {
         Path file = Files.writeString(folder.resolve("keys"), "a=" + ONE);
         assumeTrue(Files.getFileStore(file).supportsFileAttributeView("posix"));
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
@@ -99,7 +99,7 @@ class KeyRingTest {
                 "a=AAEC                 | key 'a' has 3 bytes; allowed: 32",
                 "a=" + ONE + ",a=" + TWO + " | key 'a' is defined twice",
             })
-    void textOfAnotherForm_isRefusedWithoutTellingIt(String text, String reason) {
+    void malformedKey_isRejectedWithoutRevealingIt(String text, String reason) {
         assertThatThrownBy(() -> KeyRing.ofVariable("KEYS", text))
                 .isInstanceOf(StoreException.class)
                 .hasMessage("Cannot load keys from the environment variable KEYS: " + reason

@@ -5,12 +5,12 @@ import java.util.Map;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Keys of a test, the last of which is the current one. */
+/** Keys for tests; the last one is current. */
 final class Keys implements KeyProvider {
     private final Map<String, SecretKey> keys = new LinkedHashMap<>();
     private String current = "";
 
-    /** A key for each id, which is made of the id. */
+    /** Derives a key from each id. */
     static Keys of(String... ids) {
         Keys keys = new Keys();
         for (String each : ids) {

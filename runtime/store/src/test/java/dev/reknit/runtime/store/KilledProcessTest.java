@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process that writes, killed at random, again and again on one folder. */
+/** Repeatedly kills a writing process at a random moment, always on the same folder. */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 @Tag("integration")
 class KilledProcessTest {
@@ -28,7 +28,7 @@ class KilledProcessTest {
     Path folder;
 
     @Test
-    void process_killedAtRandom_keepsWhatItAcknowledged() throws Exception {
+    void processKilledAtRandom_keepsAcknowledgedRecords() throws Exception {
         long seed = Long.getLong("reknit.seed", System.nanoTime());
         Random random = new Random(seed);
         long told = 0;
@@ -56,7 +56,7 @@ class KilledProcessTest {
                     acknowledged[Integer.parseInt(parts[1])] = Long.parseLong(parts[2]);
                 }
                 if (++read == lines) {
-                    process.toHandle().destroyForcibly(); // Unlike the process's own, leaves its output to be read.
+                    process.toHandle().destroyForcibly(); // Keeps the output readable.
                 }
             }
         } finally {

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** A process that appends with several threads, tells each acknowledged record, and never ends by itself. */
+/** A process that appends on several threads, prints each acknowledged record, and runs until it is killed. */
 final class KilledWriter {
     static final LogSettings SETTINGS =
             LogSettings.DEFAULTS.withSegmentBytes(8 << 10).withGroupDelay(Duration.ofNanos(200_000));
@@ -17,7 +17,7 @@ final class KilledWriter {
 
     private KilledWriter() {}
 
-    /** Takes the folder and the number of the round. */
+    /** The arguments are the folder and the round number. */
     public static void main(String[] arguments) {
         String round = arguments[1];
         try (DiskFolder folder = DiskFolder.open(Path.of(arguments[0]));

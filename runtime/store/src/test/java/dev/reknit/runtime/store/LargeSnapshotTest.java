@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A snapshot so large that other threads write and force its beginning while it goes on. */
+/** A snapshot so large that other threads write and fsync its first chunks while it is still being produced. */
 @Timeout(600)
 class LargeSnapshotTest {
     private static final int RECORDS = 10;
@@ -43,7 +43,7 @@ class LargeSnapshotTest {
     @ParameterizedTest
     @EnumSource(Fault.class)
     @Tag("integration")
-    void anyFailure_failsTheWholeAndLeavesTheOneBefore(Fault fault) {
+    void diskFailureAtAnyOperation_failsTheSnapshotAndKeepsThePreviousOne(Fault fault) {
         int failed = 0;
         for (boolean struck = true; struck; failed += Boolean.getBoolean("reknit.slow") ? 1 : 3) {
             SimulatedDisk disk = new SimulatedDisk(RECORD_BYTES);
@@ -68,7 +68,7 @@ class LargeSnapshotTest {
     }
 
     @Test
-    void failureOfTheWriter_isThrownAndLeavesNothing() {
+    void writerFailure_isRethrownAndLeavesNoFile() {
         SimulatedDisk disk = new SimulatedDisk(RECORD_BYTES);
         Snapshots snapshots = Snapshots.open(disk.open());
         IllegalStateException refused = new IllegalStateException("refused");

@@ -2,7 +2,7 @@ package dev.reknit.runtime.store;
 
 import java.io.IOException;
 
-/** A defect: what is renamed is forced afterwards. */
+/** A seeded defect: files are fsynced only after they are renamed. */
 final class LateForce {
     private LateForce() {}
 

@@ -8,14 +8,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The log, crashed at each operation on files. */
+/** Crashes the journal at each file operation. */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 @Tag("integration")
 class LogCrashTest {
     private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
 
     @Test
-    void crashAtEachOperation_keepsWhatWasAcknowledgedAndABeginning() {
+    void crashAtEachOperation_keepsAPrefixWithEverythingAcknowledged() {
         CrashSuite suite = CrashSuite.of(LogScenario.Long::new);
         CrashSuite.Report report = SLOW
                 ? suite.seeds(0, 12).thorough().run()
@@ -25,7 +25,7 @@ class LogCrashTest {
     }
 
     @Test
-    void crashAtEachOperation_withSectorsAsShortAsAWord_keepsTheSame() {
+    void crashAtEachOperationWithWordSizedSectors_keepsAcknowledgedRecords() {
         CrashSuite suite = CrashSuite.of(LogScenario.Long::new).sector(8);
         CrashSuite.Report report = SLOW
                 ? suite.seeds(0, 12).thorough().run()
@@ -34,7 +34,7 @@ class LogCrashTest {
     }
 
     @Test
-    void crashInABatch_inEveryWay_keepsTheSame() {
+    void anyCrashWithinABatch_keepsAcknowledgedRecords() {
         CrashSuite suite = CrashSuite.of(LogScenario.Short::new).sector(64);
         CrashSuite.Report report =
                 SLOW ? suite.seeds(0, 120).thorough().run() : suite.seeds(0, 4).run();

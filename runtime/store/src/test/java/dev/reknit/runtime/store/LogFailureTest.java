@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a log says when it cannot do what it is asked. */
+/** The errors that a journal reports. */
 @Timeout(60)
 class LogFailureTest {
     private static final LogSettings SETTINGS =
@@ -27,7 +27,7 @@ class LogFailureTest {
     }
 
     @Test
-    void failedForce_endsTheLogForAllWithWhatHappenedAndWhatIsSafe() throws Exception {
+    void failedFsync_failsTheLogForAllCallers_withTheCauseAndTheDurablePosition() throws Exception {
         Log log = Log.open(disk.open(), SETTINGS);
         append(log, Durability.SYNC);
         long waiting = append(log, Durability.ASYNC);
@@ -51,7 +51,7 @@ class LogFailureTest {
     }
 
     @Test
-    void fullDisk_saysSo() throws Exception {
+    void fullDisk_isNamedAsTheCause() throws Exception {
         try (Log log = Log.open(disk.open(), SETTINGS)) {
             disk.failAt(disk.operations() + 1, Fault.SHORT_WRITE);
             assertThatThrownBy(() -> append(log, Durability.SYNC))
@@ -60,7 +60,7 @@ class LogFailureTest {
     }
 
     @Test
-    void closedLog_refusesAndIsClosedOnce() throws Exception {
+    void closedLog_rejectsCalls_andClosesOnlyOnce() throws Exception {
         Log log = Log.open(disk.open(), SETTINGS);
         log.close();
         log.close();
@@ -70,7 +70,7 @@ class LogFailureTest {
     }
 
     @Test
-    void recordsThatCannotBe_areRefusedAndTheLogGoesOn() throws Exception {
+    void invalidRecords_areRejected_andTheLogStaysUsable() throws Exception {
         try (Log log = Log.open(disk.open(), SETTINGS)) {
             int most = SETTINGS.maxRecordBytes();
             assertThatThrownBy(() -> log.append(1, ByteBuffer.allocate(most + 1), Durability.SYNC))
@@ -118,7 +118,7 @@ class LogFailureTest {
     }
 
     @Test
-    void logThatDoesNotReachFromWhereItIsNeeded_isRefused() throws Exception {
+    void logWithoutTheRequiredRange_isRejected() throws Exception {
         try (Folder folder = disk.open()) {
             assertThatThrownBy(() -> Log.open(folder, SETTINGS, 5, (position, type, data) -> {}))
                     .isInstanceOf(StoreCorruptException.class)
@@ -132,13 +132,13 @@ class LogFailureTest {
     }
 
     @Test
-    void tornEnd_isCutOffAndTold() throws Exception {
+    void tornTail_isTruncatedAndReported() throws Exception {
         try (Log log = Log.open(disk.open(), SETTINGS)) {
             append(log, Durability.SYNC);
             disk.crashAt(disk.operations() + 1);
             assertThatThrownBy(() -> append(log, Durability.SYNC)).isInstanceOf(StoreFailedException.class);
         }
-        disk.crash(1); // all is kept
+        disk.crash(1); // With this seed, all written data survives.
         byte[] bytes = disk.files().get(Segments.name(1));
         bytes[194] ^= 1;
         disk.put(Segments.name(1), bytes);

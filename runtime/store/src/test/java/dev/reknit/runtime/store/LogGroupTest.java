@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whom a record of {@link Durability#GROUP} waits for, with a delay that nobody would live to see. */
+/** Which other callers a {@link Durability#GROUP} commit waits for. The group delay is effectively infinite. */
 @Timeout(50)
 class LogGroupTest {
     private static final LogSettings SETTINGS = LogSettings.DEFAULTS
@@ -26,7 +26,7 @@ class LogGroupTest {
             .withAsyncDelay(Duration.ofMinutes(1));
 
     @Test
-    void alone_waitsForNobody() {
+    void singleCaller_doesNotWaitForOthers() {
         try (Log log = Log.open(new SimulatedDisk().open(), SETTINGS)) {
             for (int i = 0; i < 20; i++) {
                 append(log, Durability.GROUP);
@@ -36,7 +36,7 @@ class LogGroupTest {
     }
 
     @Test
-    void recordsThatNobodyWaitsFor_areNotWaitedFor() {
+    void asynchronousRecords_doNotDelayTheGroup() {
         try (Log log = Log.open(new SimulatedDisk().open(), SETTINGS)) {
             append(log, Durability.ASYNC);
             append(log, Durability.ASYNC);
@@ -47,12 +47,12 @@ class LogGroupTest {
         }
     }
 
-    /** The timeout of the class ends it if it is not. */
+    /** If the record never becomes durable, the timeout of the class fails the test. */
     @Test
-    void hastened_isSafeSoon_thoughNobodyWaits() {
+    void hastenedRecord_becomesDurableWithoutAWaiter() {
         try (Log log = Log.open(new SimulatedDisk().open(), SETTINGS)) {
             long position = log.append(1, buffer -> buffer.putInt(7), Durability.ASYNC);
-            log.hasten(position + 1); // There is none.
+            log.hasten(position + 1); // No such record exists.
             assertThat(log.durable()).isZero();
             log.hasten(position);
             while (log.durable() < position) {
@@ -62,7 +62,7 @@ class LogGroupTest {
     }
 
     @Test
-    void someAtOnce_comeThrough_alsoWhenOneStaysAway() throws Exception {
+    void concurrentCallers_finishEvenWhenOneStopsCalling() throws Exception {
         int threads = 5;
         ExecutorService callers = Executors.newFixedThreadPool(threads);
         try (Log log = Log.open(new SimulatedDisk().open(), SETTINGS.withGroupDelay(Duration.ofMillis(20)))) {
@@ -86,12 +86,12 @@ class LogGroupTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void group_forcesTogetherThoseWhoCameTogether(boolean later) throws Exception {
+    void groupCommit_fsyncsConcurrentCallersTogether(boolean later) throws Exception {
         HeldForces folder = new HeldForces(new SimulatedDisk().open());
         try (Log log = Log.open(folder, SETTINGS);
                 Callers callers = new Callers(log, Durability.GROUP, later)) {
             oneIsForcedWhileAnotherComes(folder, callers);
-            // There were two last time, so this one waits for the other.
+            // The previous batch had two callers, so this one waits for the second.
             Future<?> first = callers.call();
             folder.release();
             callers.second.get();
@@ -108,7 +108,7 @@ class LogGroupTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void sync_doesNotWaitForOneThatStaysAway(boolean later) throws Exception {
+    void syncCommit_doesNotWaitForAnAbsentCaller(boolean later) throws Exception {
         HeldForces folder = new HeldForces(new SimulatedDisk().open());
         try (Log log = Log.open(folder, SETTINGS);
                 Callers callers = new Callers(log, Durability.SYNC, later)) {
@@ -122,7 +122,7 @@ class LogGroupTest {
         }
     }
 
-    /** The first has returned and the second's force is held when this returns. */
+    /** On return, the first call has completed and the fsync of the second is blocked. */
     private static void oneIsForcedWhileAnotherComes(HeldForces folder, Callers callers) throws Exception {
         folder.hold();
         Future<?> first = callers.call();
@@ -133,7 +133,10 @@ class LogGroupTest {
         folder.awaitHeld();
     }
 
-    /** Threads that append one record each; where it is later, they first append and then come to wait for it, as journaled calls do. */
+    /**
+     * Threads that append one record each. If {@code later} is set, they append first and wait for durability
+     * separately, as journaled calls do.
+     */
     private static final class Callers implements AutoCloseable {
         private final ExecutorService threads = Executors.newCachedThreadPool();
         private final Log log;
@@ -147,7 +150,7 @@ class LogGroupTest {
             this.later = later;
         }
 
-        /** Returns when the record was appended and is waited for. */
+        /** Returns when the record has been appended and its caller is waiting. */
         Future<?> call() {
             AtomicReference<Thread> caller = new AtomicReference<>();
             Future<?> call = threads.submit(() -> {

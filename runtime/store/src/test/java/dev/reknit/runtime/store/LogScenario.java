@@ -9,12 +9,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A log that records are appended to, one by one and in batches, in the way of a subclass. */
+/** A crash scenario that appends records singly and in batches; subclasses define the workload. */
 abstract class LogScenario implements CrashScenario {
     static final LogSettings SETTINGS =
             LogSettings.DEFAULTS.withSegmentBytes(576).withAsyncDelay(Duration.ofMinutes(1));
 
-    /** All that were appended, acknowledged or not, in their order; the same after each recovery as what was found. */
+    /** All appended records in order, acknowledged or not. Each recovery resets the list to the recovered records. */
     private final List<Entry> appended = new ArrayList<>();
 
     private int acknowledged;
@@ -23,7 +23,7 @@ abstract class LogScenario implements CrashScenario {
 
     private record Entry(long position, String text) {}
 
-    /** Goes over several segments, is pruned, and is opened anew. */
+    /** Spans several segments, prunes, and reopens the journal. */
     static final class Long extends LogScenario {
         @Override
         public void work(Folder folder) {
@@ -84,7 +84,10 @@ abstract class LogScenario implements CrashScenario {
         return Log.open(folder, SETTINGS, 0, new Reading(0, reader, StoreEncryption.NONE), Runnable::run);
     }
 
-    /** What is there is what was appended, from what may be pruned to what was acknowledged or farther. */
+    /**
+     * Checks that the recovered records were appended, and cover the range from the pruning point to the last
+     * acknowledged one.
+     */
     private void check(List<Entry> found) {
         int start = found.isEmpty() ? 0 : appended.indexOf(found.get(0));
         assertThat(start)
@@ -116,7 +119,7 @@ abstract class LogScenario implements CrashScenario {
         acknowledged = appended.size();
     }
 
-    /** Most take 64 bytes, so that what is left over from another life can be taken for a record of this one. */
+    /** Most records take 64 bytes, so that stale data from an earlier run could be mistaken for a current record. */
     private void appendOne(Log log, Durability durability, long position) {
         String text = "life " + lives + ", record " + position;
         text += ".".repeat((position % 7 == 0 ? 50 : 40) - text.length());

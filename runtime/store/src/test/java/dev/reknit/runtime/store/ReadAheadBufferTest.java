@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a window shows of files that are longer than it, against the bytes themselves. */
+/** Compares the buffer's window with the actual bytes of files that are longer than the window. */
 class ReadAheadBufferTest {
     private static final int SIZE = 5 * ReadAheadBuffer.BYTES + 12_345;
 
-    /** Bytes that tell where they stand. */
+    /** A file whose bytes are derived from their offset. */
     private static final class Endless implements DataFile {
         private final ByteBuffer bytes;
         private final long failing;
@@ -55,11 +55,11 @@ class ReadAheadBufferTest {
         public void close() {}
     }
 
-    /** Steps as long as records are, from some bytes to more than there is room for at a border; and sometimes back. */
+    /** Steps have typical record lengths, from a few bytes to more than fits at a boundary; some go backwards. */
     @ParameterizedTest
     @ValueSource(ints = {8, 1_000, 70_000, 3_000_000})
     @Tag("integration")
-    void steps_showTheBytesOfTheFile(int longest) throws IOException {
+    void successiveLoads_returnTheBytesOfTheFile(int longest) throws IOException {
         for (long seed = 0; seed < 3; seed++) {
             Endless file = new Endless(seed, -1);
             ReadAheadBuffer window = new ReadAheadBuffer(file, SIZE, ReadAheadBuffer.BYTES);
@@ -81,14 +81,14 @@ class ReadAheadBufferTest {
     }
 
     @Test
-    void bytesBehindTheEnd_areNotThere() throws IOException {
+    void loadPastTheEnd_returnsNothing() throws IOException {
         ReadAheadBuffer window = new ReadAheadBuffer(new Endless(1, -1), SIZE, ReadAheadBuffer.BYTES);
         assertThat(window.load(SIZE - 8, 9)).isEqualTo(-1);
         assertThat(window.load(SIZE - 8, 8)).isNotNegative();
     }
 
     @Test
-    void failureOfWhatWasReadAhead_comesWhenItIsNeeded() throws IOException {
+    void readAheadFailure_isThrownOnlyWhenTheDataIsNeeded() throws IOException {
         ReadAheadBuffer window =
                 new ReadAheadBuffer(new Endless(1, 2 * ReadAheadBuffer.BYTES), SIZE, ReadAheadBuffer.BYTES);
         assertThat(window.load(0, 8)).isNotNegative();
@@ -99,7 +99,7 @@ class ReadAheadBufferTest {
     }
 
     @Test
-    void fileThatHasBecomeShorter_isTold() {
+    void truncatedFile_isReported() {
         ReadAheadBuffer window = new ReadAheadBuffer(new Endless(1, -1), SIZE + 8, ReadAheadBuffer.BYTES);
         assertThatThrownBy(() -> {
                     for (long offset = 0; offset < SIZE; offset += 1 << 10) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is made of a damaged store. */
+/** Repair of damaged stores. */
 @Timeout(1_800)
 @Tag("integration")
 class RepairTest {
@@ -61,7 +61,7 @@ class RepairTest {
     }
 
     @Test
-    void wholeStore_isFoundWholeAndLeftAlone() throws Exception {
+    void intactStore_isLeftUnchanged() throws Exception {
         try (Folder folder = disk.open()) {
             fill(folder, 10);
             var files = disk.files();
@@ -76,7 +76,7 @@ class RepairTest {
     }
 
     @Test
-    void damageInTheMiddle_cutsTheLogThereAndKeepsTheRestAside() throws Exception {
+    void damageInTheMiddle_truncatesTheLogAndSetsTheRestAside() throws Exception {
         try (Folder folder = disk.open()) {
             fill(folder, 0);
             damage(folder, Segments.name(8), 128 + 2 * 64 + 30);
@@ -105,7 +105,7 @@ class RepairTest {
     }
 
     @Test
-    void damageThatASnapshotTells_costsNothing() throws Exception {
+    void damageCoveredByASnapshot_losesNothing() throws Exception {
         try (Folder folder = disk.open()) {
             fill(folder, 20);
             damage(folder, Segments.name(8), 164);
@@ -117,7 +117,7 @@ class RepairTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 3})
-    void logThatEndsBeforeASnapshot_isDamageAndRepairGoesOnBehindTheSnapshot(int segmentsLeft) throws Exception {
+    void logThatEndsBeforeASnapshot_isDamaged_andRepairResumesAfterTheSnapshot(int segmentsLeft) throws Exception {
         long last;
         try (Folder folder = disk.open()) {
             fill(folder, RECORDS);
@@ -137,7 +137,7 @@ class RepairTest {
             Repair.Report report = Repair.of(folder);
             assertThat(report.after().flaws()).isEmpty();
             assertThat(report.setAside())
-                    .hasSize(segmentsLeft == 0 ? 0 : segmentsLeft + 1); // Opening began a next one.
+                    .hasSize(segmentsLeft == 0 ? 0 : segmentsLeft + 1); // Opening has started another segment.
             assertThat(report.after().snapshots()).hasSize(1);
         }
         try (FolderStore store = FolderStore.open(disk.open(), FolderStoreSettings.DEFAULTS.withLog(SETTINGS))) {
@@ -147,7 +147,7 @@ class RepairTest {
     }
 
     @Test
-    void damageWithASnapshotAfterIt_goesOnBehindTheSnapshot() throws Exception {
+    void damageBeforeASnapshot_resumesAfterTheSnapshot() throws Exception {
         try (Folder folder = disk.open()) {
             fill(folder, RECORDS);
             damage(folder, Segments.name(29), 134);
@@ -182,7 +182,7 @@ class RepairTest {
     }
 
     @Test
-    void repair_crashedAtEachOperation_comesToItsEndTheNextTime() throws Exception {
+    void repairCrashesAtEachOperation_completesOnTheNextRun() throws Exception {
         for (long damaged : new long[] {1, 8, 29}) {
             for (int snapshot : SLOW ? new int[] {0, 20, RECORDS} : new int[] {damaged == 1 ? 0 : 20}) {
                 Map<String, byte[]> files = damaged(damaged, snapshot);
@@ -203,7 +203,7 @@ class RepairTest {
         return files;
     }
 
-    /** A damaged store that is repaired. */
+    /** A crash scenario that repairs a damaged store. */
     private static final class Repaired implements CrashScenario {
         private final Map<String, byte[]> files;
         private final long damaged;
@@ -238,7 +238,9 @@ class RepairTest {
             }
         }
 
-        /** All before the damage, or, where the snapshot is farther, all that it does not tell. */
+        /**
+         * Returns the records after the snapshot: up to the damage, or all of them if the snapshot covers the damage.
+         */
         private List<Long> expected() {
             return damaged < snapshot ? numbers(snapshot + 1, RECORDS) : numbers(snapshot + 1, damaged - 1);
         }

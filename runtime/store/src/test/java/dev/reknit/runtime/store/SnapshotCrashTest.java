@@ -7,14 +7,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Snapshots, crashed at each operation on files. */
+/** Crashes the writing of snapshots at each file operation. */
 @Timeout(600)
 @Tag("integration")
 class SnapshotCrashTest {
     private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
 
     @Test
-    void crashAtEachOperation_leavesWholeSnapshotsAndTheAcknowledged() {
+    void crashAtEachOperation_leavesOnlyIntactSnapshots_includingTheAcknowledgedOne() {
         CrashSuite suite = CrashSuite.of(SnapshotScenario::new);
         CrashSuite.Report report = SLOW ? suite.seeds(0, 60).thorough().run() : suite.run();
         assertThat(report.operations()).isGreaterThan(30);

@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Some snapshots, two of which are kept. */
+/** A crash scenario that writes several snapshots and retains two. */
 final class SnapshotScenario implements CrashScenario {
     private static final int KEPT = 2;
     private static final int RECORDS = 30;
@@ -53,7 +53,7 @@ final class SnapshotScenario implements CrashScenario {
         }
         long newest = all.isEmpty() ? 0 : all.get(all.size() - 1).number();
         assertThat(newest).isGreaterThanOrEqualTo(acknowledged);
-        acknowledged = newest; // who has read it may rely on it
+        acknowledged = newest; // Once it has been read, a snapshot must survive.
         write(snapshots, newest + 1);
         assertThat(snapshots.list()).hasSizeLessThanOrEqualTo(KEPT);
     }

@@ -11,12 +11,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Snapshots of all stores use the same buffers, one after the other. */
+/** The snapshots of all stores reuse the same buffers. */
 class SpareBuffersTest {
     private static final byte[] SECRET = "secret".repeat(10_000).getBytes(StandardCharsets.ISO_8859_1);
 
     @Test
-    void snapshot_hasNothingOfTheOneBefore(@TempDir Path one, @TempDir Path another) throws IOException {
+    void snapshot_containsNoDataOfThePreviousOne(@TempDir Path one, @TempDir Path another) throws IOException {
         try (DiskFolder first = DiskFolder.open(one);
                 DiskFolder second = DiskFolder.open(another)) {
             Snapshots.open(first).write(0, output -> {

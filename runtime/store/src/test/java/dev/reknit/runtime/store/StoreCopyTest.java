@@ -29,7 +29,7 @@ class StoreCopyTest {
         }
     }
 
-    /** A snapshot of all there is, after which those before it, and the log that they needed, are deleted. */
+    /** Writes a snapshot of everything, then deletes the older snapshots and the journal that they needed. */
     private static void tidy(Store store) {
         store.writeSnapshot(store.durable(), output -> output.add(1, buffer -> buffer.putLong(42)));
         List<Snapshot> all = store.snapshots();
@@ -39,7 +39,7 @@ class StoreCopyTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void storeInUse_isCopiedWithAllThatWasAcknowledged(boolean isEncrypted) throws Exception {
+    void storeInUse_isCopiedWithAllAcknowledgedRecords(boolean isEncrypted) throws Exception {
         Path folder = temporary.resolve("store");
         KeyProvider keys = isEncrypted ? KeyRing.ofVariable("KEYS", "a=" + "A".repeat(43) + "=") : null;
         FolderStoreSettings settings =
@@ -73,7 +73,7 @@ class StoreCopyTest {
     }
 
     @Test
-    void copyThatWasNotFinished_isDamagedForWhoeverOpensIt() throws Exception {
+    void unfinishedCopy_isRejectedAsDamaged() throws Exception {
         Path folder = temporary.resolve("store");
         Path target = temporary.resolve("copy");
         try (FolderStore store = FolderStore.open(folder, FolderStoreSettings.DEFAULTS)) {

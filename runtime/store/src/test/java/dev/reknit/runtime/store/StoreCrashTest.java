@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A store as a whole, crashed at each operation on files. */
+/** Crashes a whole store at each file operation. */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 @Tag("integration")
 class StoreCrashTest {
@@ -21,7 +21,7 @@ class StoreCrashTest {
     }
 
     @Test
-    void crashAtEachOperation_withEncryptionAndANewKey_keepsTheSame() {
+    void crashAtEachOperationWithEncryptionAndANewKey_keepsAcknowledgedRecords() {
         run(CrashSuite.of(StoreScenario::encrypted));
     }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** Each defect of the log that loses or invents something turns the crash suite red. */
+/** The crash suite detects each seeded journal defect that loses or invents data. */
 @Timeout(600)
 @Tag("integration")
 class StoreDefectsTest {
@@ -73,14 +73,14 @@ class StoreDefectsTest {
 
     @ParameterizedTest
     @FieldSource("OF_THE_LOG")
-    void defectOfTheLog_turnsTheSuiteRed(Defect defect) {
+    void journalDefect_failsTheSuite(Defect defect) {
         Mutant mutant = new Mutant(List.of(defect.mutations()));
         assertThatThrownBy(() -> mutant.run(LogSuite.class)).isInstanceOf(AssertionError.class);
     }
 
     @ParameterizedTest
     @FieldSource("OF_SNAPSHOTS")
-    void defectOfSnapshots_turnsTheSuiteRed(Defect defect) {
+    void snapshotDefect_failsTheSuite(Defect defect) {
         Mutant mutant = new Mutant(List.of(defect.mutations()));
         assertThatThrownBy(() -> mutant.run(SnapshotSuite.class)).isInstanceOf(AssertionError.class);
     }
@@ -88,32 +88,32 @@ class StoreDefectsTest {
     @ParameterizedTest
     @FieldSource("OF_STORES")
     @Tag("smoke")
-    void defectOfStores_turnsTheSuiteRed(Defect defect) {
+    void storeDefect_failsTheSuite(Defect defect) {
         Mutant mutant = new Mutant(List.of(defect.mutations()));
         assertThatThrownBy(() -> mutant.run(StoreSuite.class)).isInstanceOf(AssertionError.class);
     }
 
     @ParameterizedTest
     @FieldSource("OF_ENCRYPTION")
-    void defectOfEncryption_turnsItsTestsRed(Defect defect) {
+    void encryptionDefect_failsItsTests(Defect defect) {
         Mutant mutant = new Mutant(List.of(defect.mutations()));
         assertThatThrownBy(() -> mutant.run(EncryptionSuite.class)).isInstanceOf(AssertionError.class);
     }
 
-    /** Left over from a batch that was torn, and read after a crash in the next one. */
+    /** The remains of a torn batch would be read after a crash in the next batch. */
     @Test
-    void tornEndThatIsNotCutOff_turnsTheSuiteRed() {
+    void untruncatedTornTail_failsTheSuite() {
         Mutant mutant = new Mutant(List.of(in("LogRecovery", "resume", "zero", SKIPPED)));
         assertThatThrownBy(() -> mutant.run(BatchSuite.class)).isInstanceOf(AssertionError.class);
     }
 
     @Test
     @Tag("smoke")
-    void noDefect_leavesTheSuiteGreen() {
+    void noDefect_passesTheSuite() {
         assertThatCode(() -> new Mutant(List.of()).run(BriefSuite.class)).doesNotThrowAnyException();
     }
 
-    /** What is run within the class loader of a mutant. */
+    /** The tasks that run in a mutant's class loader. */
     static final class LogSuite implements Runnable {
         @Override
         public void run() {
@@ -154,7 +154,7 @@ class StoreDefectsTest {
         }
     }
 
-    /** As much as tells that a class loader of its own does no harm. */
+    /** Runs just enough to show that the separate class loader does no harm. */
     static final class BriefSuite implements Runnable {
         @Override
         public void run() {

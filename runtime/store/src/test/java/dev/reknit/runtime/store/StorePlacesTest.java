@@ -22,7 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Stores where people run them: small runtime images, programs that copy their own folder, file systems with fewer operations. */
+/**
+ * Stores in real deployments: minimal runtime images, applications that copy their own folder, and limited file
+ * systems.
+ */
 @Timeout(120)
 @Tag("integration")
 class StorePlacesTest {
@@ -59,7 +62,7 @@ class StorePlacesTest {
     }
 
     @Test
-    void runtimeImageWithTheModulesThatAreNeededOnly_hasStores() throws IOException {
+    void minimalRuntimeImage_supportsStores() throws IOException {
         Driven small = start(
                 temporary.resolve("store"),
                 "--limit-modules",
@@ -70,7 +73,7 @@ class StorePlacesTest {
     }
 
     @Test
-    void programThatCopiesItsOwnFolder_keepsItForItself() throws Exception {
+    void applicationThatCopiesItsOwnFolder_keepsItsLock() throws Exception {
         Path folder = temporary.resolve("store");
         Driven first = start(folder);
         assertThat(first.answers().readLine()).isEqualTo("open");
@@ -91,10 +94,10 @@ class StorePlacesTest {
         assertThat(next.tell("append")).isEqualTo("3");
     }
 
-    /** Processes on other machines cannot be looked for; so here the file is written as by one. */
+    /** Processes on other machines cannot be inspected, so the test writes the lock file as such a process would. */
     @ParameterizedTest
     @ValueSource(strings = {"process 1 on another, started 2026-01-02T03:04:05Z", ""})
-    void folderThatAnotherMachineHasTaken_isLeftAsItIsByWhoHadIt(String holder) throws Exception {
+    void folderTakenOverByAnotherMachine_isNotWrittenByItsFormerOwner(String holder) throws Exception {
         Path folder = temporary.resolve("store");
         Driven first = start(folder);
         assertThat(first.answers().readLine()).isEqualTo("open");
@@ -106,7 +109,7 @@ class StorePlacesTest {
     }
 
     @Test
-    void lockThatIsDeleted_endsTheStoreBeforeAnythingIsAcknowledged() throws Exception {
+    void deletedLockFile_failsTheStoreBeforeAnythingIsAcknowledged() throws Exception {
         Driven first = start(temporary);
         assertThat(first.answers().readLine()).isEqualTo("open");
         Files.delete(temporary.resolve(FolderLock.NAME));
@@ -116,7 +119,7 @@ class StorePlacesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"Invalid argument", "Operation not supported", "Function not implemented"})
-    void folderThatCannotBeForced_isUsedAllTheSame(String words) throws IOException {
+    void folderWithoutFsyncSupport_isStillUsed(String words) throws IOException {
         assertThat(FolderSync.isDone(() -> {
                     throw new IOException(words);
                 }))
@@ -126,7 +129,7 @@ class StorePlacesTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void fileSystemThatCannotForceFolders_isToldApartByWhatTheKernelSays() throws IOException {
+    void fileSystemWithoutDirectoryFsync_isRecognizedByTheKernelError() throws IOException {
         assertThat(DiskFolder.sync(Path.of("/proc"))).isFalse();
         assertThat(DiskFolder.sync(temporary)).isTrue();
     }
@@ -134,7 +137,7 @@ class StorePlacesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"Input/output error", "No space left on device", "Stale file handle", "Read-only file system"})
-    void folderWhoseForceFails_isRefused(String words) {
+    void folderWhoseFsyncFails_isRejected(String words) {
         IOException failure = new IOException(words);
         assertThatThrownBy(() -> FolderSync.isDone(() -> {
                     throw failure;

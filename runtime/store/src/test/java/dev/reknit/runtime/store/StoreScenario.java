@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What those do who use a store: a list of words is kept in its log and, from time to time, in a snapshot, after which the older snapshots
- * and the older part of the log are given up. The list is read back from the newest snapshot and the log behind it.
+ * A typical use of a store. A list of words is saved in the journal and in periodic snapshots, after which older
+ * snapshots and records are deleted. The list is recovered from the newest snapshot and the records after it.
  */
 final class StoreScenario implements CrashScenario {
     private static final int KEPT = 2;
@@ -19,7 +19,7 @@ final class StoreScenario implements CrashScenario {
     private final FolderStoreSettings first;
     private final FolderStoreSettings later;
 
-    /** All words, acknowledged or not; the same after each recovery as what was found. */
+    /** All words, acknowledged or not. Each recovery resets the list to the recovered words. */
     private final List<String> words = new ArrayList<>();
 
     private int acknowledged;
@@ -39,7 +39,7 @@ final class StoreScenario implements CrashScenario {
         return new StoreScenario(settings(512), settings(512));
     }
 
-    /** Compressed, and encrypted with a key that changes in its second life. */
+    /** Compressed, and encrypted with a key that changes in the second run. */
     static StoreScenario encrypted() {
         FolderStoreSettings settings = settings(640).withCompression(true);
         return new StoreScenario(settings.withKeys(Keys.of("k1")), settings.withKeys(Keys.of("k1", "k2")));
@@ -86,7 +86,7 @@ final class StoreScenario implements CrashScenario {
         }
     }
 
-    /** Of all words, appended or safe. */
+    /** Writes a snapshot of all appended words, durable or not. */
     private void checkpoint(Store store) {
         long[] last = {0};
         store.append(2, buffer -> {}, Durability.ASYNC);
@@ -101,7 +101,7 @@ final class StoreScenario implements CrashScenario {
         store.prune(store.snapshots().get(0).position() + 1);
     }
 
-    /** From each snapshot the same. */
+    /** Recovers the list from each snapshot in turn. */
     private static List<String> read(Store store) {
         List<Snapshot> all = store.snapshots();
         List<String> newest = all.isEmpty() ? from(store, null) : List.of();

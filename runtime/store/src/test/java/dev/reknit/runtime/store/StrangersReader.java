@@ -15,7 +15,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Reads a file of a store by what {@code docs/format.md} says and nothing else, and explains its bytes. */
+/** An independent reader that parses a store file from {@code docs/format.md} alone, and annotates its bytes. */
 final class StrangersReader {
     record Record(long number, int type, String text) {}
 
@@ -28,7 +28,7 @@ final class StrangersReader {
         this(file, new byte[0]);
     }
 
-    /** The key is that of the file, if it is encrypted. */
+    /** The key is needed only if the file is encrypted. */
     StrangersReader(byte[] file, byte[] key) {
         bytes = ByteBuffer.wrap(file); // big-endian
         this.key = key;
@@ -68,7 +68,7 @@ final class StrangersReader {
         return bytes.getLong(16);
     }
 
-    /** Of the label and bytes 0 to 7 and 16 to 31 of the header. */
+    /** Computes the MAC of the label, and of bytes 0 to 7 and 16 to 31 of the header. */
     private byte[] mac(String label) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
@@ -82,7 +82,7 @@ final class StrangersReader {
         }
     }
 
-    /** Up to the first that is not valid. */
+    /** Reads records up to the first invalid one. */
     private void records(int first, int salt) {
         int at = first;
         long number = 0;
@@ -175,7 +175,7 @@ final class StrangersReader {
         return expanded;
     }
 
-    /** Eight bytes in a line. */
+    /** Prints eight bytes per line. */
     private void explain(int at, int length, String what) {
         for (int from = 0; from < length; from += 8) {
             String hex =

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WaitersTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void threadThatIsWokenAhead_waitsForTheOutcome(boolean becomesSafe) throws Exception {
+    void threadWokenEarly_waitsForTheOutcome(boolean becomesSafe) throws Exception {
         Waiters waiters = new Waiters(0, () -> false);
         FutureTask<Boolean> outcome = new FutureTask<>(() -> waiters.await(1));
         Thread thread = new Thread(outcome);

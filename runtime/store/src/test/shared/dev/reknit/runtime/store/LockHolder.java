@@ -3,11 +3,11 @@ package dev.reknit.runtime.store;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A process that has a folder open until its input ends. */
+/** A process that keeps a folder open until its input ends. */
 final class LockHolder {
     private LockHolder() {}
 
-    /** Takes the folder. */
+    /** The argument is the folder. */
     public static void main(String[] arguments) throws IOException {
         try (DiskFolder folder = DiskFolder.open(Path.of(arguments[0]))) {
             System.out.println("open " + folder);

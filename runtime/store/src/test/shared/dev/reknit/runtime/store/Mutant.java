@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 
-/** Loads the store, pools, and what tests them once more, with defects in them. */
+/** A class loader that reloads the store, the pools and their tests with seeded defects. */
 public final class Mutant extends ClassLoader {
     private static final List<String> OWN = List.of(
             "dev.reknit.runtime.shipping.",
@@ -15,7 +15,7 @@ public final class Mutant extends ClassLoader {
             "dev.reknit.runtime.atomic.",
             "dev.reknit.runtime.journal.",
             "dev.reknit.runtime.redundancy.",
-            "dev.reknit.runtime.Parts", // which makes objects of the classes above
+            "dev.reknit.runtime.Parts", // It instantiates the classes above.
             "dev.reknit.testkit.crash.");
 
     private final List<Mutation> mutations;
@@ -25,7 +25,7 @@ public final class Mutant extends ClassLoader {
         this.mutations = mutations;
     }
 
-    /** Runs a task whose class is loaded in here; what it throws is thrown. */
+    /** Runs a task whose class is loaded by this loader, and rethrows its exception. */
     public void run(Class<? extends Runnable> task) throws ReflectiveOperationException {
         var constructor = loadClass(task.getName()).getDeclaredConstructor();
         constructor.setAccessible(true);

@@ -9,29 +9,29 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
 /**
- * A defect to be put into one method of Reknit's class files: in each call of one method there, something else is done. So the code
- * that is shipped has no switches for its own defects.
+ * A defect to be seeded into one method of Reknit's class files, by altering the calls that it makes. The shipped code
+ * therefore needs no switches for defects.
  *
  * @param type the simple name of the class
- * @param method the name of the method, whichever its parameters
- * @param called the names of the methods whose calls are changed
- * @param effect what becomes of them
+ * @param method the name of the method, with any parameters
+ * @param called the names of the methods whose calls are altered
+ * @param effect how they are altered
  */
 public record Mutation(String type, String method, Set<String> called, Effect effect) {
-    /** What becomes of a call. */
+    /** How a call is altered. */
     @FunctionalInterface
     public interface Effect {
         void write(MethodVisitor code, Call call);
     }
 
-    /** A call as it was. */
+    /** The original call. */
     public record Call(int opcode, String owner, String name, String descriptor, boolean isInterface) {
         public void write(MethodVisitor code) {
             code.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
         }
     }
 
-    /** Not called; what it would have returned is 0. */
+    /** Skips the call, and yields 0. */
     public static final Effect SKIPPED = (code, call) -> {
         Type[] arguments = Type.getArgumentTypes(call.descriptor());
         for (int i = arguments.length - 1; i >= 0; i--) {
@@ -45,14 +45,14 @@ public record Mutation(String type, String method, Set<String> called, Effect ef
         }
     };
 
-    /** Called, and then its result is true. */
+    /** Makes the call, and replaces its result with true. */
     static final Effect TRUE = (code, call) -> {
         call.write(code);
         code.visitInsn(Opcodes.POP);
         code.visitInsn(Opcodes.ICONST_1);
     };
 
-    /** Of two methods of the same form, each is called where the other was. */
+    /** Swaps the calls of two methods with the same signature. */
     static Mutation swapped(String type, String method, String one, String other) {
         return new Mutation(type, method, Set.of(one, other), (code, call) -> {
             String name = call.name().equals(one) ? other : one;
@@ -60,7 +60,7 @@ public record Mutation(String type, String method, Set<String> called, Effect ef
         });
     }
 
-    /** A static method of the tests is called that takes the object of the call as its first argument. */
+    /** Calls a static test method instead, with the receiver as its first argument. */
     static Effect replacedBy(Class<?> owner) {
         return (code, call) -> new Call(
                         Opcodes.INVOKESTATIC,
@@ -71,7 +71,7 @@ public record Mutation(String type, String method, Set<String> called, Effect ef
                 .write(code);
     }
 
-    /** The long that it returns is changed by so much. */
+    /** Adds an offset to the long result. */
     static Effect plus(long amount) {
         return (code, call) -> {
             call.write(code);
@@ -84,7 +84,7 @@ public record Mutation(String type, String method, Set<String> called, Effect ef
         return className.endsWith("." + type);
     }
 
-    /** The class file with the defect. */
+    /** Returns the class file with the defect. */
     byte[] applied(byte[] classFile) {
         ClassReader reader = new ClassReader(classFile);
         ClassWriter writer = new ClassWriter(reader, ClassWriter.COMPUTE_MAXS);
@@ -105,7 +105,7 @@ public record Mutation(String type, String method, Set<String> called, Effect ef
         return writer.toByteArray();
     }
 
-    /** Also in its lambdas. */
+    /** Includes the method's lambdas. */
     private boolean isWithin(String name) {
         return name.equals(method) || name.startsWith("lambda$" + method + "$");
     }

@@ -3,7 +3,10 @@ package dev.reknit.runtime.store;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Seeded defects take long, since each has its own class loader and suite: the default run has every fourth, {@code -Pslow} all. */
+/**
+ * Seeded defects are slow, because each has its own class loader and suite. The default run tests every fourth, and
+ * {@code -Pslow} tests all.
+ */
 final class Sampled {
     private static final int EACH = Boolean.getBoolean("reknit.slow") ? 1 : 4;
 

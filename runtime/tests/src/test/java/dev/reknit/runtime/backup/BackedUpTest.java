@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Files that methods change, and that are put back when these fail. */
+/** Files that a method changes are restored when it fails. */
 @Timeout(120)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Needs symbolic links and POSIX permissions")
 class BackedUpTest {
@@ -86,7 +86,7 @@ class BackedUpTest {
         }
     }
 
-    /** Restores the backup that was made for the attempt that begins. */
+    /** Restores the backup that was taken for the current attempt. */
     private static void assertBackedUp(String folder) {
         Path path = Path.of(folder);
         Path shelf = path.resolveSibling("." + path.getFileName() + ".reknit-backup");
@@ -97,7 +97,7 @@ class BackedUpTest {
         }
     }
 
-    /** Without the backups of a folder within, and the folder that has a link for them. */
+    /** Excludes the backups of a nested folder, and the folder that links to them. */
     private static Map<String, String> ownFiles(Map<String, String> tree) {
         tree.keySet().removeIf(each -> each.isEmpty() || each.contains(".reknit-backup"));
         return tree;
@@ -141,7 +141,7 @@ class BackedUpTest {
     }
 
     @Test
-    void failure_putsAllBackAlsoOnAnInterruptedThread() {
+    void failure_restoresAllFiles_evenOnAnInterruptedThread() {
         Map<String, String> before = Tree.of(Path.of(REPORTS));
         assertThatThrownBy(() -> writer.both(() -> {
                     Tree.write(MAY, "new");
@@ -160,7 +160,7 @@ class BackedUpTest {
     }
 
     @Test
-    void fileThatIsOpen_staysTheSame() throws IOException {
+    void openFile_keepsItsIdentity() throws IOException {
         try (OutputStream out = Files.newOutputStream(MAY, StandardOpenOption.APPEND)) {
             assertThatThrownBy(() -> writer.both(() -> {
                         out.write('?');
@@ -173,7 +173,7 @@ class BackedUpTest {
     }
 
     @Test
-    void eachAttempt_findsWhatTheFirstFound() throws IOException {
+    void eachAttempt_seesTheOriginalFiles() throws IOException {
         AtomicInteger attempts = new AtomicInteger();
         writer.retried(() -> {
             Tree.write(MAY, Files.readString(MAY) + "+");
@@ -185,7 +185,7 @@ class BackedUpTest {
     }
 
     @Test
-    void callsWithinEachOther_putBackTheirOwnPart() {
+    void nestedCalls_restoreOnlyTheirOwnChanges() {
         Body failing = () -> {
             Tree.write(MAY, "inner");
             throw failure;
@@ -226,7 +226,7 @@ class BackedUpTest {
     }
 
     @Test
-    void backupThatCannotBeMade_keepsTheMethodFromRunning() throws IOException {
+    void failedBackup_preventsTheMethodFromRunning() throws IOException {
         Files.createFile(SHELF);
         assertThatThrownBy(() -> writer.both(() -> Tree.write(MAY, "new")))
                 .isInstanceOf(BackedUpException.class)

@@ -25,7 +25,9 @@ class AdaptiveBulkheadTest {
     private final Guarded guarded = Play.guarded(Adaptive.class);
     private int running;
 
-    /** Makes calls for 70 seconds, so many that 50 are in flight without overload; returns how many were rejected. */
+    /**
+     * Makes calls for 70 seconds, at a rate that keeps 50 in flight without overload; returns the number of rejections.
+     */
     private int rejections(VirtualTime time, Duration latency, int capacity) throws Throwable {
         Duration gap = latency.dividedBy(50);
         Script server = Staged.making(() -> {

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
-/** Stages that wait for a permit, and hold one. */
+/** Asynchronous calls that wait for a permit or hold one. */
 @ReknitTest
 class BulkheadStagesTest {
     @Bulkhead(value = 1, waitingTaskQueue = 3)
@@ -42,7 +42,7 @@ class BulkheadStagesTest {
     private final CompletableFuture<Object> running = new CompletableFuture<>();
 
     @Test
-    void full_waitsWithoutAThreadAndIsBegunWhenAPermitIsFree(VirtualTime time) throws Throwable {
+    void bulkheadFull_waitsWithoutAThreadAndStartsWhenAPermitIsFree(VirtualTime time) throws Throwable {
         Guarded guarded = Play.guarded(One.class);
         CompletableFuture<Object> first = stage(guarded, Staged.returning(running));
         CompletableFuture<Object> attempt = new CompletableFuture<>();
@@ -107,9 +107,9 @@ class BulkheadStagesTest {
         assertThat(script.attempts()).isZero();
     }
 
-    /** The permit is assigned but the attempt not begun; it goes to the next in the queue. */
+    /** The permit is assigned but the attempt has not started, so the permit passes to the next waiter. */
     @Test
-    void cancelWhenPermitIsOnItsWay_nextGetsIt(VirtualTime time) throws Throwable {
+    void cancelAfterThePermitIsAssigned_nextWaiterGetsIt(VirtualTime time) throws Throwable {
         Guarded guarded = Play.guarded(One.class);
         stage(guarded, Staged.returning(running));
         Script cancelled = Staged.returning(running);
@@ -122,9 +122,9 @@ class BulkheadStagesTest {
         assertThat(permits(guarded).running()).isZero();
     }
 
-    /** The timeout around has given up waiting, and the permit comes before it has said so. */
+    /** The enclosing timeout has expired, and the permit arrives before the wait is cancelled. */
     @Test
-    void permitComesWhileTheWaitIsCalledOff_isGivenBack(VirtualTime time) throws Throwable {
+    void permitArrivesWhileTheWaitIsCancelled_isReleased(VirtualTime time) throws Throwable {
         AtomicReference<Runnable> meanwhile = new AtomicReference<>(() -> {});
         Scheduler interfering = (nanos, task) -> {
             if (nanos == 0) {
@@ -150,9 +150,9 @@ class BulkheadStagesTest {
         }
     }
 
-    /** Nobody has a use for the attempt when its turn comes, and nobody has said so. */
+    /** The attempt is no longer needed when its turn comes, but the bulkhead was not notified. */
     @Test
-    void callerCompletesTheStageWhileWaiting_permitIsGivenBack(VirtualTime time) throws Throwable {
+    void callerCompletesTheStageWhileWaiting_permitIsReleased(VirtualTime time) throws Throwable {
         Guarded guarded = Play.guarded(One.class);
         stage(guarded, Staged.returning(running));
         Script script = Staged.returning(running);
@@ -164,7 +164,7 @@ class BulkheadStagesTest {
     }
 
     @Test
-    void maxWaitOver_stageFailsAndLeavesTheQueue(VirtualTime time) throws Throwable {
+    void maxWaitExpires_stageFailsAndLeavesTheQueue(VirtualTime time) throws Throwable {
         Guarded guarded = Play.guarded(Patient.class);
         stage(guarded, Staged.returning(running));
         CompletableFuture<Object> second = stage(guarded, Staged.returning(running));
@@ -179,7 +179,7 @@ class BulkheadStagesTest {
     }
 
     @Test
-    void permitInTime_expiryIsCalledOff(VirtualTime time) throws Throwable {
+    void permitInTime_cancelsTheExpiryTimer(VirtualTime time) throws Throwable {
         Guarded guarded = Play.guarded(Patient.class);
         stage(guarded, Staged.returning(running));
         CompletableFuture<Object> second =
@@ -189,7 +189,7 @@ class BulkheadStagesTest {
         assertThat(time.pending()).isEmpty();
     }
 
-    /** Cancelling the caller's stage cancels the attempt's, but this one takes no notice and goes on. */
+    /** Cancelling the caller's stage cancels the attempt's stage, but this attempt ignores that and continues. */
     @Test
     void cancelWhileRunning_permitIsHeldUntilTheAttemptHasEnded() throws Throwable {
         Guarded guarded = Play.guarded(One.class);
@@ -207,7 +207,7 @@ class BulkheadStagesTest {
         assertThat(permits(guarded).running()).isZero();
     }
 
-    /** Attempts that end at once, each letting in the next, do not pile up on the stack. */
+    /** Attempts that complete immediately, each admitting the next, must not overflow the stack. */
     @Test
     void longQueue_isServedInOrder(VirtualTime time) throws Throwable {
         Guarded guarded = Play.guarded(LongQueue.class);

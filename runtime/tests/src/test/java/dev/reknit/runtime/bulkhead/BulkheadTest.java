@@ -23,8 +23,8 @@ import dev.reknit.testkit.VirtualTime;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * A bulkhead in every mode. That no permit is held and nobody waits after a call is looked at by {@link Play} and {@link
- * ReknitTest}, each time.
+ * A bulkhead in every mode. After each call, {@link Play} and {@link ReknitTest} check that no permit is held and
+ * nobody waits.
  */
 @ReknitTest
 class BulkheadTest {
@@ -47,21 +47,21 @@ class BulkheadTest {
     interface Adaptive {}
 
     @EveryMode
-    void callSucceeds_valueAndNoEvent(Mode mode) {
+    void callSucceeds_returnsItsValueWithoutAnEvent(Mode mode) {
         Outcome outcome = play(mode, Defaults.class, Script.giving("done"));
         assertThat(outcome.value()).isEqualTo("done");
         assertThat(outcome.events().all()).isEmpty();
     }
 
     @EveryMode
-    void callFails_sameObjectAndPermitIsBack(Mode mode) {
+    void callFails_rethrowsTheExceptionAndReleasesThePermit(Mode mode) {
         IllegalStateException failure = new IllegalStateException();
         assertThat(play(mode, One.class, Script.throwing(failure)).failure()).isSameAs(failure);
     }
 
-    /** With one permit, each attempt after the first is let in only if the one before gave it back. */
+    /** With one permit, each retry is admitted only if the previous attempt has released it. */
     @EveryMode
-    void retry_eachAttemptTakesAPermitAndGivesItBack(Mode mode) {
+    void retry_eachAttemptAcquiresAndReleasesAPermit(Mode mode) {
         Outcome outcome = play(mode, OneRetried.class, Script.failingTimes(3));
         assertThat(outcome.value()).isEqualTo("done");
         assertThat(outcome.attempts()).isEqualTo(4);
@@ -94,7 +94,7 @@ class BulkheadTest {
     }
 
     @EveryMode
-    void rejected_isRetriedAsAnyFailure(Mode mode, VirtualTime time) throws Throwable {
+    void rejection_isRetriedLikeAnyFailure(Mode mode, VirtualTime time) throws Throwable {
         Guarded guarded = Play.guarded(OneRetried.class);
         AtomicReference<Throwable> rejection = new AtomicReference<>();
         CapturedContext otherCaller = CapturedContext.of(Environment.current(), getClass());
@@ -123,7 +123,7 @@ class BulkheadTest {
     }
 
     @EveryMode
-    void adaptive_limitIsKeptAndPermitsComeBack(Mode mode, VirtualTime time) throws Throwable {
+    void adaptiveLimit_isRespectedAndPermitsAreReleased(Mode mode, VirtualTime time) throws Throwable {
         Guarded guarded = Play.guarded(Adaptive.class);
         for (int i = 0; i < 100; i++) {
             Script script = Script.of(() -> {

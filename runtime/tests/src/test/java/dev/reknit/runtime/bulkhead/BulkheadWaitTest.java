@@ -41,7 +41,7 @@ class BulkheadWaitTest {
     }
 
     @Test
-    void permitInTime_callGoesOn(VirtualTime time) throws Exception {
+    void permitInTime_callProceeds(VirtualTime time) throws Exception {
         Guarded guarded = Play.guarded(Patient.class);
         FutureTask<Object> first = running(guarded);
         FutureTask<Object> second = start(guarded, Script.giving("second"));
@@ -102,7 +102,7 @@ class BulkheadWaitTest {
     }
 
     @Test
-    void interruptedWhileWaiting_rejectedAtOnceWithItsFlag(VirtualTime time) throws Exception {
+    void interruptedWhileWaiting_isRejectedImmediatelyAndKeepsTheFlag(VirtualTime time) throws Exception {
         Guarded guarded = Play.guarded(Patient.class);
         FutureTask<Object> first = running(guarded);
         Thread caller = Thread.currentThread();

@@ -24,7 +24,7 @@ import dev.reknit.runtime.scenario.Series;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** A breaker among other policies, shared by name, for each object, and operated by hand. */
+/** A breaker combined with other policies, shared by name, scoped per object, and operated manually. */
 class BreakerCompanyTest {
     @CircuitBreaker(requestVolumeThreshold = 2, delay = 500)
     @Retry(maxRetries = 4, delay = 200, jitter = 0)
@@ -72,9 +72,9 @@ class BreakerCompanyTest {
                 .isInstanceOf(IOException.class);
     }
 
-    /** Failures at 0 and 200 open it; at 400 and 600 it rejects, at 800 it lets a trial pass. */
+    /** Failures at 0 and 200 open it; it rejects at 400 and 600, and admits a trial at 800. */
     @EveryMode
-    void retryAround_eachAttemptCountsAndRejectionsAreRetried(Mode mode) {
+    void enclosingRetry_eachAttemptCountsAndRejectionsAreRetried(Mode mode) {
         Outcome outcome = play(mode, Retried.class, Script.failingTimes(2));
         assertThat(outcome.value()).isEqualTo("done");
         assertThat(outcome.attempts()).isEqualTo(3);
@@ -96,7 +96,7 @@ class BreakerCompanyTest {
     }
 
     @EveryMode
-    void fallbackAround_answersWhileOpen(Mode mode) throws Throwable {
+    void enclosingFallback_answersWhileOpen(Mode mode) throws Throwable {
         try (Series series = new Series(mode)) {
             Guarded guarded = Play.guarded(WithFallback.class);
             fail(series, guarded);
@@ -108,7 +108,7 @@ class BreakerCompanyTest {
     }
 
     @EveryMode
-    void sameName_oneBreaker(Mode mode) {
+    void sameName_sharesOneBreaker(Mode mode) {
         try (Series series = new Series(mode)) {
             Guarded one = Play.guarded(Named.class);
             Guarded other = Play.guarded(NamedAlike.class);
@@ -126,7 +126,7 @@ class BreakerCompanyTest {
     }
 
     @EveryMode
-    void sameNameOtherSettings_latestApplyAndAWarningSaysSo(Mode mode) {
+    void sameNameWithOtherSettings_appliesTheLatestAndWarns(Mode mode) {
         try (Series series = new Series(mode)) {
             Guarded one = Play.guarded(Named.class);
             Guarded other = Play.guarded(NamedOtherwise.class);
@@ -140,7 +140,7 @@ class BreakerCompanyTest {
     }
 
     @EveryMode
-    void scopeMethod_sharedByObjectsButNotByMethods(Mode mode) {
+    void methodScope_isSharedByObjectsButNotByMethods(Mode mode) {
         try (Series series = new Series(mode)) {
             fail(series, Play.guarded(OfMethod.class));
             Guarded other = Play.guarded(OfMethod.class);
@@ -150,7 +150,7 @@ class BreakerCompanyTest {
     }
 
     @EveryMode
-    void scopeClass_sharedByMethods(Mode mode) {
+    void classScope_isSharedByMethods(Mode mode) {
         try (Series series = new Series(mode)) {
             fail(series, Play.guarded(OfClass.class));
             Guarded other = Play.guarded(OfClass.class);
@@ -168,7 +168,7 @@ class BreakerCompanyTest {
     }
 
     @EveryMode
-    void scopeInstance_eachObjectHasItsOwn(Mode mode) {
+    void instanceScope_hasABreakerForEachObject(Mode mode) {
         assumeTrue(mode.isMethod(), "a guard has no object, and is refused");
         try (Series series = new Series(mode)) {
             Guarded one = Play.guarded(OfInstance.class);
@@ -181,7 +181,7 @@ class BreakerCompanyTest {
     }
 
     @EveryMode
-    void operatedByHand_doesAsTold(Mode mode) {
+    void manualOperations_changeTheState(Mode mode) {
         try (Series series = new Series(mode)) {
             Guarded guarded = Play.guarded(OfMethod.class);
             passes(series, guarded);

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Calls that overlap, as stages that the test completes. */
+/** Overlapping calls, as stages that the test completes. */
 @ReknitTest(manual = true)
 class BreakerStagesTest {
     @CircuitBreaker(requestVolumeThreshold = 1, delay = 1_000)
@@ -61,7 +61,7 @@ class BreakerStagesTest {
     }
 
     @Test
-    void callOfAnEarlierState_countsForNothing(VirtualTime time) throws Throwable {
+    void callAdmittedInAnEarlierState_isNotCounted(VirtualTime time) throws Throwable {
         Guarded guarded = Play.guarded(One.class);
         CompletableFuture<Object> slow = new CompletableFuture<>();
         CompletableFuture<Object> early = call(guarded, slow);
@@ -75,7 +75,7 @@ class BreakerStagesTest {
     }
 
     @Test
-    void trialUnderWay_othersAreRejected(VirtualTime time) throws Throwable {
+    void trialInProgress_othersAreRejected(VirtualTime time) throws Throwable {
         Guarded guarded = Play.guarded(One.class);
         open(guarded);
         time.advance(Duration.ofSeconds(1));
@@ -88,7 +88,7 @@ class BreakerStagesTest {
     }
 
     @Test
-    void asManyTrialsAtATimeAsMustSucceed(VirtualTime time) throws Throwable {
+    void concurrentTrials_areLimitedToTheSuccessThreshold(VirtualTime time) throws Throwable {
         Guarded guarded = Play.guarded(TwoTrials.class);
         open(guarded);
         time.advance(Duration.ofSeconds(1));
@@ -104,7 +104,7 @@ class BreakerStagesTest {
     }
 
     @Test
-    void trialThatDoesNotEnd_makesRoomAfterItsTime(VirtualTime time) throws Throwable {
+    void trialThatNeverEnds_freesItsSlotAfterItsTimeLimit(VirtualTime time) throws Throwable {
         Guarded guarded = Play.guarded(TwoTrials.class);
         open(guarded);
         time.advance(Duration.ofSeconds(1));
@@ -144,7 +144,7 @@ class BreakerStagesTest {
     }
 
     @Test
-    void callsThatHang_openBeforeTheyEnd(VirtualTime time) throws Throwable {
+    void hangingCalls_openTheBreakerBeforeTheyEnd(VirtualTime time) throws Throwable {
         Guarded guarded = Play.guarded(Slow.class);
         for (int i = 0; i < 4; i++) {
             complete(guarded, new CompletableFuture<>());
@@ -166,7 +166,7 @@ class BreakerStagesTest {
     }
 
     @Test
-    void callsThatHungAndWereCancelled_areSlowNoMore(VirtualTime time) throws Throwable {
+    void cancelledHangingCalls_noLongerCountAsSlow(VirtualTime time) throws Throwable {
         Guarded guarded = Play.guarded(Slow.class);
         List<CompletableFuture<Object>> calls = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
@@ -179,7 +179,7 @@ class BreakerStagesTest {
     }
 
     @Test
-    void trialThatHangs_opensAgainAtTheNextCall(VirtualTime time) throws Throwable {
+    void hangingTrial_reopensTheBreakerAtTheNextCall(VirtualTime time) throws Throwable {
         Guarded guarded = Play.guarded(Slow.class);
         for (int i = 0; i < 4; i++) {
             call(guarded, CompletableFuture.failedFuture(new IOException("down")));

@@ -19,7 +19,7 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.time.Duration;
 
-/** When it opens, what becomes of calls then, and when it closes. */
+/** When a breaker opens, how it treats calls while it is open, and when it closes. */
 class BreakerStatesTest {
     @CircuitBreaker(requestVolumeThreshold = 4, failureRatio = 0.5, delay = 1_000)
     interface HalfOfFour {}
@@ -124,7 +124,7 @@ class BreakerStatesTest {
     }
 
     @EveryMode
-    void failuresThatHaveLeftTheWindow_countNoMore(Mode mode) throws Throwable {
+    void failuresThatHaveLeftTheWindow_noLongerCount(Mode mode) throws Throwable {
         try (Series series = new Series(mode)) {
             Guarded guarded = Play.guarded(HalfOfFour.class);
             for (int i = 0; i < 5; i++) {
@@ -148,7 +148,7 @@ class BreakerStatesTest {
     }
 
     @EveryMode
-    void ratioOfZero_opensAtOneFailureNotAtNone(Mode mode) throws Throwable {
+    void ratioOfZero_opensAtTheFirstFailureButNotWithoutOne(Mode mode) throws Throwable {
         try (Series series = new Series(mode)) {
             Guarded guarded = Play.guarded(AnyOfFour.class);
             succeed(series, guarded, 10);
@@ -194,7 +194,7 @@ class BreakerStatesTest {
     }
 
     @EveryMode
-    void twoTrialsAsked_oneSuccessDoesNotClose(Mode mode) throws Throwable {
+    void twoTrialsRequired_oneSuccessDoesNotClose(Mode mode) throws Throwable {
         try (Series series = new Series(mode)) {
             Guarded guarded = Play.guarded(TwoTrials.class);
             fail(series, guarded, 1);
@@ -264,7 +264,7 @@ class BreakerStatesTest {
     }
 
     @EveryMode
-    void nothingIsFailure_slowCallsStillOpen(Mode mode) throws Throwable {
+    void noExceptionCountsAsAFailure_slowCallsStillOpen(Mode mode) throws Throwable {
         try (Series series = new Series(mode)) {
             Guarded guarded = Play.guarded(OnlyNotSlow.class);
             fail(series, guarded, 10);
@@ -276,7 +276,7 @@ class BreakerStatesTest {
     }
 
     @EveryMode
-    void windowOfTime_forgetsWhatIsOlder(Mode mode) throws Throwable {
+    void timeWindow_dropsOlderOutcomes(Mode mode) throws Throwable {
         try (Series series = new Series(mode)) {
             Guarded guarded = Play.guarded(OfASecond.class);
             fail(series, guarded, 1);

@@ -61,7 +61,7 @@ class GeneratedCallersTest {
 
     @ParameterizedTest
     @EnumSource
-    void anyCaller_hasTheProperty(Property property) {
+    void anyArrangementOfCallers_satisfiesEachProperty(Property property) {
         for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
             Application application = new Application(seed, property);
             try (Environment.Binding ignored = application.environment.bind()) {

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Policies together, in the order and with the meaning of MicroProfile Fault Tolerance 4.1. */
+/** Combined policies, with the order and semantics of MicroProfile Fault Tolerance 4.1. */
 class CombinationsTest {
     @Retry(jitter = 0)
     @Timeout(100)
@@ -114,7 +114,7 @@ class CombinationsTest {
         };
     }
 
-    /** A stage that takes its time cannot be made by sleeping, so those modes are left out. */
+    /** A slow stage cannot be simulated by sleeping, so the asynchronous modes are omitted. */
     private static boolean sleeps(Mode mode) {
         return mode.blocks();
     }
@@ -185,7 +185,7 @@ class CombinationsTest {
     }
 
     @EveryMode
-    void eachAttempt_takesThePermitAnew(Mode mode) {
+    void eachAttempt_reacquiresThePermit(Mode mode) {
         Script script = Script.failingTimes(3);
         assertThat(call(mode, Play.guarded(RetryBulkhead.class), script)).isEqualTo("done");
         assertThat(script.attempts()).isEqualTo(4);
@@ -199,7 +199,7 @@ class CombinationsTest {
     }
 
     @Test
-    void stageTimesOutButGoesOn_permitIsHeldUntilItEnds() throws Throwable {
+    void stageTimesOutButKeepsRunning_permitIsHeldUntilItEnds() throws Throwable {
         try (Environment.Binding ignored = environment.bind()) {
             Guarded guarded = Play.guarded(TimeoutBulkhead.class);
             CompletableFuture<Object> stubborn = new CompletableFuture<>() {
@@ -220,7 +220,7 @@ class CombinationsTest {
     }
 
     @Test
-    void callerCancels_permitIsGivenBack() throws Throwable {
+    void callerCancels_permitIsReleased() throws Throwable {
         try (Environment.Binding ignored = environment.bind()) {
             Guarded guarded = Play.guarded(TimeoutBulkhead.class);
             CompletableFuture<@Nullable Object> result =
@@ -232,7 +232,7 @@ class CombinationsTest {
     }
 
     @EveryMode
-    void allOfThem_letACallThatIsFineGoBy(Mode mode) {
+    void allPolicies_passASuccessfulCall(Mode mode) {
         assumeTrue(mode != Mode.OTHER_THREAD, "virtual time does not wait for that thread");
         assertThat(call(mode, Play.guarded(AllOfThem.class), Script.giving("fine")))
                 .isEqualTo("fine");
@@ -240,7 +240,7 @@ class CombinationsTest {
     }
 
     @EveryMode
-    void allOfThem_endInTheFallback(Mode mode) {
+    void allPoliciesOnAFailingCall_endInTheFallback(Mode mode) {
         assumeTrue(mode != Mode.OTHER_THREAD, "virtual time does not wait for that thread");
         Script script = Script.of(failing());
         assertThat(call(mode, Play.guarded(AllOfThem.class), script)).isEqualTo("last");
@@ -248,7 +248,7 @@ class CombinationsTest {
     }
 
     @Test
-    void rejections_areOfOneRoot() {
+    void rejections_shareOneBaseClass() {
         assertThat(BulkheadException.class.getSuperclass())
                 .isEqualTo(RateLimitException.class.getSuperclass())
                 .isEqualTo(TimeoutException.class.getSuperclass())

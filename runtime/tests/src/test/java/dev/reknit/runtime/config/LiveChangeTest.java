@@ -30,7 +30,7 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of calls when something is configured otherwise. */
+/** How calls behave when the configuration changes. */
 @ReknitTest
 @Tag("integration")
 class LiveChangeTest {
@@ -52,7 +52,7 @@ class LiveChangeTest {
     private static final IOException FAILURE = new IOException("down");
 
     @EveryMethod
-    void changedValue_holdsForTheNextCall(Mode mode, Environment environment, VirtualTime time) throws Throwable {
+    void changedValue_appliesToTheNextCall(Mode mode, Environment environment, VirtualTime time) throws Throwable {
         assertThat(attempts(mode, Both.class, time)).isEqualTo(3);
         environment.configuration().set("Retry/maxRetries", "4");
         assertThat(attempts(mode, Both.class, time)).isEqualTo(5);
@@ -61,7 +61,7 @@ class LiveChangeTest {
     }
 
     @Test
-    void changeThatIsTold_isInForce(Environment environment, VirtualTime time) throws Throwable {
+    void change_isInEffectWhenItsEventIsDelivered(Environment environment, VirtualTime time) throws Throwable {
         assertThat(attempts(Mode.BLOCKING, Both.class, time)).isEqualTo(3);
         List<Integer> then = new ArrayList<>();
         environment.add(event -> {
@@ -75,7 +75,7 @@ class LiveChangeTest {
     }
 
     @EveryMethod
-    void policySwitchedOff_isNotThere(Mode mode, Environment environment, VirtualTime time) throws Throwable {
+    void policySwitchedOff_hasNoEffect(Mode mode, Environment environment, VirtualTime time) throws Throwable {
         environment.configuration().set("Retry/enabled", "false");
         assertThat(attempts(mode, Both.class, time)).isEqualTo(1);
         environment.configuration().set(Map.of("Retry/enabled", "true", "Fallback/enabled", "false"));
@@ -95,7 +95,7 @@ class LiveChangeTest {
     }
 
     @EveryMethod
-    void methodSwitchedOff_othersStayAsTheyAre(Mode mode, Environment environment, VirtualTime time) throws Throwable {
+    void methodSwitchedOff_othersAreUnaffected(Mode mode, Environment environment, VirtualTime time) throws Throwable {
         String method = Play.guarded(Both.class).getClass().getName() + "/" + mode.method();
         environment.configuration().set(method + "/Retry/enabled", "false");
         assertThat(attempts(mode, Both.class, time)).isEqualTo(1);
@@ -111,7 +111,7 @@ class LiveChangeTest {
     }
 
     @Test
-    void numbersThatKeepAPolicyFromActing_areToldOnce(Environment environment, VirtualTime time, RecordedEvents events)
+    void valuesThatDisableAPolicy_areReportedOnce(Environment environment, VirtualTime time, RecordedEvents events)
             throws Throwable {
         Play.call(Mode.BLOCKING, Play.guarded(Hedged.class), Script.giving("done"), time);
         assertThat(events.of(Event.PolicyWithoutEffect.class)).isEmpty();
@@ -126,9 +126,8 @@ class LiveChangeTest {
     }
 
     @EveryMethod
-    void callThatIsGoingOn_keepsThePlanItBeganWith(Mode mode, Environment environment, VirtualTime time)
-            throws Throwable {
-        // In the second attempt: what has had no use for a plan yet takes the new one whole.
+    void runningCall_keepsItsOriginalPlan(Mode mode, Environment environment, VirtualTime time) throws Throwable {
+        // Change it in the second attempt, because a call that has not needed a plan yet would use the new one.
         Script script = Script.of(
                 () -> {
                     throw FAILURE;
@@ -146,7 +145,7 @@ class LiveChangeTest {
     }
 
     @EveryMethod
-    void valueOutOfRange_leavesThePlanAsItIs(
+    void valueOutOfRange_leavesThePlanUnchanged(
             Mode mode, Environment environment, VirtualTime time, RecordedEvents events) throws Throwable {
         environment.configuration().set("Retry/maxRetries", "4");
         assertThat(attempts(mode, Both.class, time)).isEqualTo(5);
@@ -181,7 +180,7 @@ class LiveChangeTest {
     }
 
     @EveryMethod
-    void predicateConfigured_isAskedThoughTheWeaverSawNone(Mode mode, Environment environment, VirtualTime time)
+    void configuredPredicate_isCalledAlthoughTheWeaverSawNone(Mode mode, Environment environment, VirtualTime time)
             throws Throwable {
         environment.configuration().set("Retry/on", "isStale");
         Script script = Script.giving("stale", "stale", "done");
@@ -190,9 +189,9 @@ class LiveChangeTest {
     }
 
     @EveryMethod
-    void whatAPolicyKeeps_outlivesTheChange(Mode mode, Environment environment, VirtualTime time) throws Throwable {
+    void policyState_survivesTheChange(Mode mode, Environment environment, VirtualTime time) throws Throwable {
         Guarded guarded = Play.guarded(Remembering.class);
-        // One script, since the good result is kept by arguments.
+        // Use one script, because the last good result is cached by arguments.
         Script script = Script.giving("good", FAILURE);
         assertThat(Play.call(mode, guarded, script, time)).isEqualTo("good");
         environment.configuration().set("Retry/maxRetries", "0");
@@ -201,7 +200,7 @@ class LiveChangeTest {
     }
 
     @Test
-    void callsDuringAChange_haveTheOldPlanOrTheNewOneWhole(Environment environment, VirtualTime time) throws Exception {
+    void callsDuringAChange_useEitherTheOldPlanOrTheNewOne(Environment environment, VirtualTime time) throws Exception {
         Guarded guarded = Play.guarded(Both.class);
         Map<String, String> few = Map.of("Retry/maxRetries", "1", "Fallback/enabled", "false");
         Map<String, String> many = Map.of("Retry/maxRetries", "5", "Fallback/enabled", "true");
@@ -243,7 +242,7 @@ class LiveChangeTest {
     }
 
     @Test
-    void otherEnvironment_isNotConcerned(Environment environment, VirtualTime time) throws Throwable {
+    void otherEnvironment_isUnaffected(Environment environment, VirtualTime time) throws Throwable {
         environment.configuration().set("Retry/maxRetries", "0");
         Environment other = new Environment(time, time, null);
         assertThat(other.<Integer>call(() -> unchecked(() -> attempts(Mode.BLOCKING, Both.class, time))))

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable;
 
-/** An object that can be changed and that durable ones hold. Equal only to itself. */
+/** A mutable part of durable objects, with identity equality. */
 public final class Box {
     private long count;
 

@@ -7,7 +7,7 @@ import java.time.temporal.ChronoUnit;
 public final class Depot {
     private Depot() {}
 
-    /** Fails behind both changes if a stock has less than nothing. */
+    /** Makes both changes, and then fails if a stock is negative. */
     @Atomic
     public static void move(Stock from, Stock to, String item, long count) {
         from.take(item, count);
@@ -17,13 +17,13 @@ public final class Depot {
         }
     }
 
-    /** As {@link #run}, for as long as it takes. */
+    /** Like {@link #run}, with a long lock timeout. */
     @Atomic(lockTimeout = 60)
     public static void runLong(Runnable body) {
         body.run();
     }
 
-    /** Anything; nothing is locked before. */
+    /** Runs any task, without locking objects in advance. */
     @Atomic(lockTimeout = 300, lockTimeoutUnit = ChronoUnit.MILLIS)
     public static void run(Runnable body) {
         body.run();

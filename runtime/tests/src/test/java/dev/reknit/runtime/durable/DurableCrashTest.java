@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Durable objects, crashed at each operation on files. */
+/** Crashes durable objects at each file operation. */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 @Tag("integration")
 class DurableCrashTest {
@@ -18,7 +18,7 @@ class DurableCrashTest {
 
     @ParameterizedTest
     @EnumSource(names = {"EFFECTS", "CALLS"})
-    void crashAtEachOperation_keepsWhatWasAcknowledgedAndABeginning(JournalMode mode) {
+    void crashAtEachOperation_keepsAPrefixWithEverythingAcknowledged(JournalMode mode) {
         CrashSuite suite = CrashSuite.of(() -> new DurableScenario(mode));
         CrashSuite.Report report = SLOW
                 ? suite.seeds(0, 12).run()

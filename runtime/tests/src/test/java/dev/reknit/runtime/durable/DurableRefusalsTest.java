@@ -19,7 +19,7 @@ import javax.management.ObjectName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What is not allowed, what happens when the disk fails, and what an operator sees of it. */
+/** Invalid uses, disk failures, and what an operator sees of them. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class DurableRefusalsTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
@@ -27,7 +27,7 @@ class DurableRefusalsTest {
     private final SimulatedDisk disk = new SimulatedDisk();
 
     @Test
-    void secondObjectWithTheSameKey_isRefused() {
+    void secondObjectWithTheSameKey_isRejected() {
         try (World world = new World(disk)) {
             Stock stock = new Stock("main");
             assertThatThrownBy(() -> new Stock("main"))
@@ -39,7 +39,7 @@ class DurableRefusalsTest {
     }
 
     @Test
-    void callsAfterTheStoreIsClosed_sayThatItIs() {
+    void callsAfterTheStoreIsClosed_failWithThatReason() {
         World world = new World(disk);
         Stock stock = new Stock("main");
         world.close();
@@ -49,7 +49,7 @@ class DurableRefusalsTest {
     }
 
     @Test
-    void checkpointWithinACall_isRefusedWithTheCure() {
+    void checkpointInsideACall_isRejectedWithTheRemedy() {
         try (World world = new World(disk)) {
             Stock stock = new Stock("main");
             Stock.OUTSIDE.set(() -> {
@@ -63,7 +63,7 @@ class DurableRefusalsTest {
     }
 
     @Test
-    void journaledCallOfAnotherObjectFromWithinOne_isRefusedAndNothingHappens() {
+    void nestedJournaledCallOnAnotherObject_isRejectedWithoutEffect() {
         try (World world = new World(disk)) {
             Stock one = new Stock("one");
             Stock other = new Stock("other");
@@ -83,7 +83,7 @@ class DurableRefusalsTest {
     }
 
     @Test
-    void storeThatFails_endsJournaledCallsAndCheckpointsAndSaysSoOnce() {
+    void failedStore_rejectsJournaledCallsAndCheckpoints_andIsReportedOnce() {
         World world = new World(disk);
         Stock stock = new Stock("main");
         stock.add("nut", 3);

@@ -13,14 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Two durable objects with journaled calls, calls that throw and checkpoints, in several processes. Each state that an object has been in
- * is noted; after a crash it has to be in the last one that was acknowledged, or a later one.
+ * Two durable objects with journaled calls, failing calls and checkpoints, across several processes. Every state is
+ * recorded. After a crash, an object must be in its last acknowledged state or a later one.
  */
 final class DurableScenario implements CrashScenario {
     private final History main = new History("main");
     private final History other = new History("other");
 
-    /** They have a thread each, and there are many thousands of them. */
+    /** Each has a thread, and there are many thousands of them. */
     private final List<World> vanished = new ArrayList<>();
 
     private final JournalMode mode;
@@ -29,7 +29,7 @@ final class DurableScenario implements CrashScenario {
         this.mode = mode;
     }
 
-    /** What is known of one object by those who used it. */
+    /** What the callers know about one object. */
     private final class History {
         final String name;
         final List<String> states = new ArrayList<>();
@@ -54,7 +54,7 @@ final class DurableScenario implements CrashScenario {
             return stock;
         }
 
-        /** Makes a call, which may not come to its end. */
+        /** Makes a call that a crash may interrupt. */
         void call(Stock stock, Runnable call) {
             try {
                 call.run();
@@ -66,7 +66,7 @@ final class DurableScenario implements CrashScenario {
             }
         }
 
-        /** Makes one that nobody waits for, or that is safe with the next. */
+        /** Makes a call that is not acknowledged until a later one is durable. */
         void callAsynchronously(Stock stock, Runnable call) {
             call.run();
             note(stock);
@@ -138,11 +138,11 @@ final class DurableScenario implements CrashScenario {
         }
     }
 
-    /** A call that throws for a reason outside leaves nothing, not even after a crash within it. */
+    /** A call that throws for an external reason leaves no change, even after a crash during the call. */
     private static void fail(History history, Stock stock) {
         String before = stock.toString();
         Stock.OUTSIDE.set(() -> {
-            awaitAll(stock); // So that its entry would be safe if there was one.
+            awaitAll(stock); // If the call wrote an entry, this would make it durable.
             return true;
         });
         try {
@@ -159,7 +159,10 @@ final class DurableScenario implements CrashScenario {
         failAround(history, stock);
     }
 
-    /** A checkpointed call takes back the journaled ones in it, which have returned: once it has thrown, they are gone for good. */
+    /**
+     * A checkpointed call rolls back the journaled calls that have returned inside it. Once it has thrown, they are
+     * permanently gone.
+     */
     private static void failAround(History history, Stock stock) {
         String before = stock.toString();
         int known = history.states.size();
@@ -185,7 +188,7 @@ final class DurableScenario implements CrashScenario {
                 .awaitDurable(Checkpoints.status(stock).position());
     }
 
-    /** A process: ends in good order, or just ends. */
+    /** Runs a process that shuts down cleanly or just stops. */
     private void run(Folder folder, Process process) {
         vanished.forEach(World::bury);
         vanished.clear();

@@ -3,9 +3,9 @@ package dev.reknit.runtime.durable;
 import dev.reknit.JournalMode;
 import dev.reknit.testkit.crash.CrashSuite;
 
-/** The crash suite of durable objects in its shortest form, to be run on code with a defect. */
+/** The shortest form of the crash suite of durable objects, for code with a seeded defect. */
 public final class DurableSuite implements Runnable {
-    /** For whoever loads it anew. */
+    /** Public for the class loader that reloads this class. */
     public DurableSuite() {}
 
     @Override

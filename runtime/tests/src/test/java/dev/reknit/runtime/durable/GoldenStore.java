@@ -8,15 +8,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Writes the store that {@link GoldenStoreTest} opens, as this version writes it: a full checkpoint, increments on it, and calls after them, of
- * which one threw. To be run once for a version of the format, into {@code src/test/resources/golden/} and that version.
+ * Writes the store that {@link GoldenStoreTest} opens, in the current format: a full checkpoint, increments, and later
+ * calls, one of which threw. Run it once per format version, into that version's folder under
+ * {@code src/test/resources/golden/}.
  */
 final class GoldenStore {
     static final String EXPECTED = "expected.txt";
 
     private GoldenStore() {}
 
-    /** Takes the folder, which must not be there. */
+    /** The argument is the folder, which must not exist. */
     public static void main(String[] arguments) throws IOException {
         Path folder = Path.of(arguments[0]);
         World world = new World(open(folder));
@@ -38,7 +39,7 @@ final class GoldenStore {
             stock.take("item number 8", 4);
         }
         String states = stock + "\n" + other + "\n";
-        world.vanish(); // Not in good order, so that there are calls to be made again.
+        world.vanish(); // No clean shutdown, so that there are calls to replay.
         Files.delete(folder.resolve("lock"));
         Files.writeString(folder.resolve(EXPECTED), states);
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Stores that earlier versions have written, each with the states that its objects had. */
+/** Stores that earlier versions wrote, each with the expected states of its objects. */
 class GoldenStoreTest {
     @TempDir
     Path temporary;

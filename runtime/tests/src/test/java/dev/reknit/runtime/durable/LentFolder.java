@@ -3,7 +3,7 @@ package dev.reknit.runtime.durable;
 import dev.reknit.runtime.store.Folder;
 import dev.reknit.runtime.store.internal.ForwardingFolder;
 
-/** A folder that several stores are given one after the other, so that none may close it. */
+/** A folder that several stores use in turn, so none of them may close it. */
 public final class LentFolder extends ForwardingFolder {
     public LentFolder(Folder folder) {
         super(folder);

@@ -26,14 +26,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What journaled calls put into an outbox is delivered once they are safe, and again after a crash until it was done. */
+/**
+ * A message that a journaled call adds to an outbox is delivered once the call is durable, and again after a crash
+ * until its delivery is recorded.
+ */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 public class OutboxTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     private final SimulatedDisk disk = new SimulatedDisk();
 
-    /** What the world was told, by all processes. */
+    /** The messages that all processes have delivered. */
     private final BlockingQueue<String> told = new LinkedBlockingQueue<>();
 
     private final Outbox.Handler<String> tell = told::add;
@@ -78,7 +81,7 @@ public class OutboxTest {
         return texts;
     }
 
-    /** Returns when nothing is left to deliver, and that is written down. */
+    /** Returns when all messages are delivered and their delivery is recorded. */
     private static void awaitEmpty(Letters letters) {
         while (letters.letters.size() > 0) {
             Thread.onSpinWait();
@@ -91,7 +94,7 @@ public class OutboxTest {
     }
 
     @Test
-    void messageOfAnAtomicUnit_isDeliveredOnceThatIsSafe_andNeverIfItFails() throws Exception {
+    void messageOfATransaction_isDeliveredOnceDurable_andNeverAfterARollback() throws Exception {
         World world = new World(disk);
         Letters letters = new Letters(tell);
         Stock stock = new Stock("main");
@@ -115,7 +118,7 @@ public class OutboxTest {
     }
 
     @Test
-    void messages_areDeliveredInOrderAndOnceOverCrashesAndCheckpoints() throws Exception {
+    void messages_areDeliveredInOrderAndOnceAcrossCrashesAndCheckpoints() throws Exception {
         for (int run = 0; run < 4; run++) {
             World world = new World(disk);
             Letters letters = new Letters(tell);
@@ -179,7 +182,7 @@ public class OutboxTest {
     }
 
     @Test
-    void callThatThrows_tellsNothing() throws Exception {
+    void failedCall_deliversNothing() throws Exception {
         try (World world = new World(disk)) {
             Letters letters = new Letters(tell);
             assertThatThrownBy(() -> letters.write("one", true)).hasMessage("not written after all");
@@ -190,9 +193,9 @@ public class OutboxTest {
         assertThat(told).isEmpty();
     }
 
-    /** The handler is at work when the process goes down, with and without a checkpoint that has the message. */
+    /** The process crashes while the handler runs, with and without a checkpoint that contains the message. */
     @Test
-    void messageThatWasNotDelivered_isDeliveredByTheNextProcess() throws Exception {
+    void undeliveredMessage_isDeliveredByTheNextProcess() throws Exception {
         for (boolean saved : new boolean[] {false, true}) {
             World before = new World(disk);
             Semaphore begun = new Semaphore(0);
@@ -219,7 +222,7 @@ public class OutboxTest {
     }
 
     @Test
-    void handlerThatThrows_isGivenTheMessageAgainBeforeTheNext() throws Exception {
+    void handlerThrows_getsTheSameMessageAgainBeforeTheNext() throws Exception {
         int[] failures = {1};
         try (World world = new World(disk)) {
             Letters letters = new Letters(text -> {
@@ -239,7 +242,7 @@ public class OutboxTest {
     }
 
     @Test
-    void objectForEachRequest_deliversItsMessagesBeforeItIsReleased() {
+    void perRequestObject_deliversItsMessagesBeforeItIsReleased() {
         Thread request = Thread.currentThread();
         try (World world = new World(disk)) {
             for (int i = 0; i < 3; i++) {
@@ -355,7 +358,7 @@ public class OutboxTest {
     }
 
     @Test
-    void releaseWhileTheHandlerThrows_isTold_andTheNextObjectDelivers() {
+    void releaseWhileTheHandlerThrows_isReported_andTheNextInstanceDelivers() {
         try (World world = new World(disk)) {
             Checkpoints.release(undeliverable());
             assertThat(world.value(StoreCode.OUTBOX_NOT_DRAINED, "outbox")).isEqualTo("letters");
@@ -367,7 +370,7 @@ public class OutboxTest {
 
     @Test
     @Tag("integration")
-    void objectThatNobodyRefersTo_staysForTheNextAttempt() {
+    void unreferencedObject_isRetainedForTheNextAttempt() {
         try (World world = new World(World.open(disk.open()), VirtualTime.manual())) {
             WeakReference<Letters> letters = new WeakReference<>(undeliverable());
             while (world.events(StoreEvent.Undelivered.class).isEmpty()) {
@@ -381,7 +384,7 @@ public class OutboxTest {
     }
 
     @Test
-    void messageOutsideOfAJournaledCall_isRefusedWithTheCure() {
+    void messageOutsideOfAJournaledCall_isRejectedWithTheRemedy() {
         try (World world = new World(disk)) {
             Letters letters = new Letters(tell);
             assertThatThrownBy(() -> letters.letters.add("x"))

@@ -11,7 +11,7 @@ import dev.reknit.runtime.store.StoreFailedException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A store that hands everything on to another one. */
+/** A store that delegates everything to another one. */
 public class PassedOn implements Store {
     public final Store store;
 

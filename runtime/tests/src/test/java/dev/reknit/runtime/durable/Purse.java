@@ -4,7 +4,7 @@ import dev.reknit.Checkpointed;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
 
-/** A durable object that is in a store of its own: some coins. */
+/** A durable count of coins, in a separate store. */
 @Checkpointed(name = "purse", store = "purses", keep = 2)
 public final class Purse {
     @Key

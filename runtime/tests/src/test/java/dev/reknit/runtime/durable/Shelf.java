@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A durable object: things by whatever keys there are, in a map of whatever kind. */
+/** A durable object with a map of any kind and arbitrary keys. */
 @Checkpointed(name = "shelf", keep = 1)
 public class Shelf implements Cloneable {
     @Key
@@ -29,7 +29,7 @@ public class Shelf implements Cloneable {
         things.put(key, value);
     }
 
-    /** Names the class of what is put there, so that the weaver knows it for a part of the state. */
+    /** Names the class of the values, so that the weaver treats it as state. */
     @Journaled
     public void putBox(Object key, Box box) {
         things.put(key, box);
@@ -41,13 +41,13 @@ public class Shelf implements Cloneable {
         return things.remove(key);
     }
 
-    /** Removes a thing, whatever its key. */
+    /** Removes a value under any key. */
     @Journaled
     void drop(Object thing) {
         boolean unused = things.values().remove(thing);
     }
 
-    /** A checkpointed call that does what it is told. */
+    /** A checkpointed method that runs a task. */
     public void within(Runnable body) {
         body.run();
     }
@@ -56,7 +56,7 @@ public class Shelf implements Cloneable {
         return things;
     }
 
-    /** As a class with {@code clone()} of its own would give it out. */
+    /** Returns a copy, as a class with its own {@code clone()} would. */
     public Shelf copy() {
         try {
             return (Shelf) clone();

@@ -13,14 +13,14 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A durable object: what is in stock, by name. */
+/** A durable object that counts items by name. */
 @Checkpointed(name = "stock", keep = 2)
-@FormerNames("stock") // as the class is called in the golden store
+@FormerNames("stock") // The name of the class in the golden store.
 public class Stock {
-    /** Whether {@link #take} fails for a reason outside, which is not there when the call is run again. */
+    /** Makes {@link #take} fail for an external reason, which is absent during replay. */
     public static final ThreadLocal<BooleanSupplier> OUTSIDE = ThreadLocal.withInitial(() -> () -> false);
 
-    /** Is run at the end of the body of {@link #add}. */
+    /** Runs at the end of the body of {@link #add}. */
     public static final ThreadLocal<Runnable> ADDED = ThreadLocal.withInitial(() -> () -> {});
 
     @Key
@@ -67,7 +67,7 @@ public class Stock {
         stock.total += more;
     }
 
-    /** Checkpointed, with journaled calls within; fails after them if {@link #OUTSIDE} says so. */
+    /** Checkpointed, with nested journaled calls; fails after them if {@link #OUTSIDE} is set. */
     public void addTwice(String item, long count) {
         add(item, count);
         add(item, count);
@@ -100,7 +100,7 @@ public class Stock {
         return goods;
     }
 
-    /** All of it, as text; also within calls, of which making a collection would be a part. */
+    /** Returns the whole state as a string. Safe inside calls, where creating a collection would count as an effect. */
     @Override
     public String toString() {
         String sorted = goods.entrySet().stream()

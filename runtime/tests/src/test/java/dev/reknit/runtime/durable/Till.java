@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.LongUnaryOperator;
 
-/** An object with replicas, in each of the ways there are. All have the same state, a {@link Drawer}. */
+/** A replicated object, in each replication mode. All variants have the same state, a {@link Drawer}. */
 public interface Till {
     /** Journaled; refuses to go below zero. */
     long add(String name, long amount);
@@ -25,20 +25,20 @@ public interface Till {
     /** Not journaled. */
     long set(String name, long amount);
 
-    /** Not journaled, but two calls within are. */
+    /** Not journaled, but makes two journaled calls. */
     void twice(String name, long amount);
 
-    /** Journaled; keeps time and chance. */
+    /** Journaled; stores the time and a random value. */
     String stamp();
 
-    /** Journaled, and given a part of the state. */
+    /** Journaled; its argument is a part of the state. */
     long raise(Slot slot);
 
     Slot slot(String name);
 
     String contents();
 
-    /** What is wrong with each replica, and what each has done. */
+    /** The fault of each replica, and the calls that each has executed. */
     final class Devices {
         @Ephemeral
         private final Set<Integer> broken = ConcurrentHashMap.newKeySet();
@@ -94,7 +94,7 @@ public interface Till {
         }
     }
 
-    /** Changes first, and fails then. */
+    /** Changes the state, and then fails. */
     final class Drawer {
         private final Map<String, Slot> slots = new TreeMap<>();
         private String stamp = "";

@@ -19,7 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** A process, as far as durable objects know: an environment of its own with a store on a disk that outlives it. */
+/** A simulated process: a separate environment with a store on a disk that outlives it. */
 public final class World implements AutoCloseable {
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
@@ -74,7 +74,7 @@ public final class World implements AutoCloseable {
         return String.valueOf(events.valuesOf(code).get(field));
     }
 
-    /** Constructs objects in a process that crashes then, and gives the methods whose calls did something else than at first. */
+    /** Constructs objects in a process that then crashes, and returns the methods whose replay diverged. */
     public static List<String> diverging(SimulatedDisk disk, Supplier<Object> construction) {
         World world = new World(disk);
         Object unused = construction.get();
@@ -85,24 +85,24 @@ public final class World implements AutoCloseable {
         return methods;
     }
 
-    /** Ends in good order. */
+    /** Shuts down cleanly. */
     @Override
     public void close() {
         Stores.of(environment).close();
         binding.close();
     }
 
-    /** Ends without a word, as a process that is killed does. */
+    /** Stops abruptly, like a killed process. */
     public void vanish() {
         binding.close();
     }
 
-    /** Ends the threads of one that vanished; after its folder has ended, so that they can do no more. */
+    /** Stops the threads of a killed process. Call it after the folder is closed, so that they cannot write. */
     public void bury() {
         Stores.of(environment).close();
     }
 
-    /** Ends, with whatever is not safe lost. */
+    /** Crashes, losing whatever is not durable. */
     public void crash(SimulatedDisk disk, long seed) {
         disk.crash(seed);
         binding.close();

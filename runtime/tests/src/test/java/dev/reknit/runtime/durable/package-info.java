@@ -1,4 +1,7 @@
-/** Durable objects on disks that fail, in processes that end; start reading at {@link dev.reknit.runtime.durable.Stock}. */
+/**
+ * Durable objects on failing disks and in crashing processes; start reading at
+ * {@link dev.reknit.runtime.durable.Stock}.
+ */
 @NullMarked
 package dev.reknit.runtime.durable;
 

@@ -69,8 +69,8 @@ class FallbackHandlerTest {
     }
 
     @Test
-    void nullArgument_isHandedOver() throws Throwable {
-        // The body cannot do without its script, so the call fails by a NullPointerException.
+    void nullArgument_isPassedToTheHandler() throws Throwable {
+        // The body needs its script, so the call fails with a NullPointerException.
         FailedCall call = ((Told) Play.guarded(ByHandler.class).call(null)).call();
         assertThat(call.failure()).isInstanceOf(NullPointerException.class);
         assertThat(call.arguments()).containsExactly((Object) null);
@@ -85,7 +85,7 @@ class FallbackHandlerTest {
     }
 
     @Test
-    void asynchronousMethod_handlersStageIsFollowed() throws Throwable {
+    void asynchronousMethod_completesWithTheHandlersStage() throws Throwable {
         Guarded guarded = Play.guarded(ByStageHandler.class);
         var result = guarded.stage(Script.throwing(new IOException())).toCompletableFuture();
         assertThat(result.get()).isInstanceOf(Told.class);

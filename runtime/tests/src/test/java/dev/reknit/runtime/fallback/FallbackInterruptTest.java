@@ -52,7 +52,7 @@ class FallbackInterruptTest {
     }
 
     @Test
-    void asynchronousMethodThrowsIt_flagIsSetAgain() throws Throwable {
+    void asynchronousMethodThrowsInterruptedException_flagIsSetAgain() throws Throwable {
         try (Series ignored = new Series(Mode.BLOCKING)) {
             assertThat(Play.begin(Play.guarded(Failing.class), Script.throwing(new InterruptedException())))
                     .isCompletedExceptionally();

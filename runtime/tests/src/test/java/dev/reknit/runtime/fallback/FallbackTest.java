@@ -15,7 +15,7 @@ import dev.reknit.runtime.scenario.Script;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 
-/** Who answers in place of a failed call, and what the caller gets. */
+/** Which fallback handles a failed call, and what the caller receives. */
 class FallbackTest {
     @Fallback(fallbackMethod = "last")
     interface ByMethod {}
@@ -50,7 +50,7 @@ class FallbackTest {
     }
 
     @EveryMode
-    void failure_fallbackAnswersAndSaysSo(Mode mode) {
+    void failure_fallbackAnswersAndIsReported(Mode mode) {
         IOException failure = new IOException("gone");
         Outcome outcome = play(mode, ByMethod.class, Script.throwing(failure));
         assertThat(outcome.value()).isEqualTo("last");
@@ -68,7 +68,7 @@ class FallbackTest {
     }
 
     @EveryMode
-    void severalTakeTheFailure_mostSpecificIsCalledWithIt(Mode mode) {
+    void severalFallbacksAcceptTheFailure_mostSpecificIsCalledWithIt(Mode mode) {
         assertAnswer(mode, new NumberFormatException(), "argument");
         assertAnswer(mode, new IllegalArgumentException(), "argument");
         assertAnswer(mode, new IllegalStateException(), "runtime");
@@ -83,7 +83,7 @@ class FallbackTest {
     }
 
     @EveryMode
-    void noneTakesTheFailure_itReachesTheCaller(Mode mode) {
+    void noFallbackAcceptsTheFailure_itReachesTheCaller(Mode mode) {
         assumeTrue(mode.isMethod(), "a lambda takes every failure");
         IOException failure = new IOException();
         Outcome outcome = play(mode, OnlyArguments.class, Script.throwing(failure));
@@ -100,7 +100,7 @@ class FallbackTest {
     }
 
     @EveryMode
-    void failureNotApplied_reachesTheCaller(Mode mode) {
+    void failureOutsideApplyOn_reachesTheCaller(Mode mode) {
         RuntimeException other = new IllegalStateException();
         assertThat(play(mode, ButNotMissing.class, Script.throwing(other)).failure())
                 .isSameAs(other);
@@ -118,7 +118,7 @@ class FallbackTest {
     }
 
     @EveryMode
-    void fallbackFails_itsFailureWithTheFirstSuppressed(Mode mode) {
+    void fallbackFails_throwsItsFailureWithTheFirstSuppressed(Mode mode) {
         IOException failure = new IOException("first");
         Outcome outcome = play(mode, ThatFails.class, Script.throwing(failure));
         assertThat(outcome.failure())

@@ -28,7 +28,7 @@ class LastKnownGoodTest {
     @Fallback(lastKnownGood = true, fallbackMethod = "last")
     interface KeptOrElse {}
 
-    /** Calls one after the other, in one environment, on one object unless a test makes another. */
+    /** Successive calls in one environment, on one object unless a test creates another. */
     private static final class Calls implements AutoCloseable {
         final VirtualTime time = VirtualTime.autoAdvancing();
         final RecordedEvents events = new RecordedEvents();
@@ -58,7 +58,7 @@ class LastKnownGoodTest {
     }
 
     @EveryMode
-    void callFails_theLastResultForEqualArgumentsIsGiven(Mode mode) {
+    void callFails_returnsTheLastResultForEqualArguments(Mode mode) {
         try (Calls calls = new Calls(mode)) {
             Guarded guarded = Play.guarded(Kept.class);
             Script script = Script.giving("first", new IOException("down"));
@@ -82,7 +82,7 @@ class LastKnownGoodTest {
     }
 
     @EveryMode
-    void otherObject_hasNothingToGive(Mode mode) {
+    void otherObject_hasNoCachedResult(Mode mode) {
         assumeTrue(mode.isMethod(), "a guard has no object");
         try (Calls calls = new Calls(mode)) {
             IOException failure = new IOException("down");
@@ -93,7 +93,7 @@ class LastKnownGoodTest {
     }
 
     @EveryMode
-    void nothingIsKnown_theFallbackAnswers(Mode mode) {
+    void noCachedResult_theFallbackAnswers(Mode mode) {
         try (Calls calls = new Calls(mode)) {
             Script script = Script.giving(new IOException("down"));
             assertThat(calls.call(Play.guarded(KeptOrElse.class), script)).isEqualTo("last");
@@ -101,7 +101,7 @@ class LastKnownGoodTest {
     }
 
     @Test
-    void weightOfAResult_growsWithWhatItHolds() {
+    void weightOfAResult_growsWithItsContents() {
         assertThat(LastKnownGood.weight(null)).isEqualTo(1);
         assertThat(LastKnownGood.weight(42)).isEqualTo(1);
         assertThat(LastKnownGood.weight("four")).isEqualTo(5);

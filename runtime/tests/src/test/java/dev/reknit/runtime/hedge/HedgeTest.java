@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Two attempts of one call; the first of them is slow: it waits in virtual time until the second is started. */
+/** Two attempts of one call. The first is slow: it waits in virtual time until the second has started. */
 class HedgeTest {
     private static final long DELAY_NANOS = 100_000_000;
 
@@ -71,7 +71,7 @@ class HedgeTest {
         }
     }
 
-    /** Takes longer than the delay, then waits for ever unless it is interrupted. */
+    /** Outlasts the delay, then waits forever unless it is interrupted. */
     private static Attempt hanging(AtomicInteger interrupted) {
         return () -> {
             try {
@@ -99,7 +99,7 @@ class HedgeTest {
 
     @ParameterizedTest
     @EnumSource(names = {"BLOCKING", "DETOUR", "COMPLETE", "LATER", "FUTURE", "THROWING"})
-    void attemptIsFast_thereIsNoSecond(Mode mode) {
+    void attemptIsFast_startsNoHedge(Mode mode) {
         Script script = Script.of(() -> "first");
         assertThat(call(mode, Hedged.class, script)).isEqualTo("first");
         assertThat(script.attempts()).isEqualTo(1);
@@ -108,7 +108,7 @@ class HedgeTest {
 
     @ParameterizedTest
     @EnumSource(names = {"BLOCKING", "DETOUR", "COMPLETE", "LATER", "FUTURE", "THROWING"})
-    void attemptFailsAtOnce_thereIsNoSecond(Mode mode) {
+    void attemptFailsImmediately_startsNoHedge(Mode mode) {
         IOException failure = new IOException("down");
         Script script = Script.throwing(failure);
         assertThat(call(mode, Hedged.class, script)).isSameAs(failure);
@@ -117,7 +117,7 @@ class HedgeTest {
 
     @ParameterizedTest
     @EnumSource(names = {"BLOCKING", "DETOUR"})
-    void attemptFailsWhileTheSecondIsGoingOn_thatDecides(Mode mode) {
+    void firstFailsWhileTheSecondRuns_secondDecides(Mode mode) {
         CountDownLatch failed = new CountDownLatch(1);
         Script script = Script.of(
                 () -> {
@@ -134,7 +134,7 @@ class HedgeTest {
 
     @ParameterizedTest
     @EnumSource(names = {"BLOCKING", "DETOUR"})
-    void bothFail_theFirstFailureIsTheOutcomeAndHasTheOther(Mode mode) {
+    void bothFail_firstFailureIsThrownWithTheOtherAttached(Mode mode) {
         IOException first = new IOException("first");
         IOException second = new IOException("second");
         CountDownLatch failed = new CountDownLatch(1);
@@ -154,7 +154,7 @@ class HedgeTest {
 
     @ParameterizedTest
     @EnumSource(names = {"BLOCKING", "DETOUR"})
-    void budgetIsUsedUp_thereIsNoSecond(Mode mode) {
+    void budgetIsExhausted_startsNoHedge(Mode mode) {
         Script script = Script.of(() -> {
             Environment.current().clock().sleep(2 * DELAY_NANOS);
             return "first";
@@ -165,7 +165,7 @@ class HedgeTest {
     }
 
     @Test
-    void callerIsInterrupted_theInterruptIsTheCallers() {
+    void callerIsInterrupted_interruptReachesTheCaller() {
         CountDownLatch begun = new CountDownLatch(1);
         Thread caller = Thread.currentThread();
         Script script = Script.of(
@@ -259,7 +259,7 @@ class HedgeTest {
     }
 
     @Test
-    void quantile_isWaitedOnceEnoughCallsAreKnown() {
+    void quantile_setsTheDelayOnceEnoughCallsAreRecorded() {
         Guarded guarded = Play.guarded(Observed.class);
         for (int i = 0; i < Latencies.ENOUGH; i++) {
             call(Mode.BLOCKING, guarded, Script.of(() -> {

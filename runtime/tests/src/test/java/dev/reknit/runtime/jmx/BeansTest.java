@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Beans on a server of their own, asked as any console would. */
+/** MBeans on a separate server, queried as a JMX console would. */
 class BeansTest {
     private final VirtualTime time = VirtualTime.autoAdvancing();
     private final Environment environment = new Environment(time, time, new Random(42));
@@ -64,7 +64,7 @@ class BeansTest {
     }
 
     @Test
-    void console_seesWhatEachAttributeAndOperationIs() throws Exception {
+    void attributesAndOperations_haveDescriptions() throws Exception {
         MBeanInfo info = server.getMBeanInfo(new ObjectName("dev.reknit:type=Runtime"));
         assertThat(info.getDescription()).isEqualTo("Process-wide state of Reknit");
         assertThat(info.getAttributes())
@@ -86,7 +86,7 @@ class BeansTest {
                 StoreMXBean.class,
                 ClusterMXBean.class
             })
-    void otherBeans_sayItToo(Class<?> type) {
+    void otherBeans_haveDescriptionsToo(Class<?> type) {
         MBeanInfo info = WeakBean.of(this, type, any -> any).getMBeanInfo();
         assertThat(info.getAttributes())
                 .isNotEmpty()
@@ -95,7 +95,7 @@ class BeansTest {
     }
 
     @Test
-    void program_saysWhatThereIsAndSwitchesTheCountingOfSuccesses() throws Exception {
+    void runtimeBean_describesTheApplicationAndTogglesSuccessCounting() throws Exception {
         ObjectName name = new ObjectName("dev.reknit:type=Runtime");
         assertThat(server.getAttribute(name, "CountingSuccesses")).isEqualTo(false);
         server.setAttribute(name, new Attribute("CountingSuccesses", true));
@@ -151,8 +151,8 @@ class BeansTest {
     }
 
     @Test
-    void classThatIsGone_itsBeanIsTakenAway() throws Exception {
-        // An environment of its own holds what was called in it; the program's does not.
+    void unloadedClass_hasItsBeanUnregistered() throws Exception {
+        // A separate environment retains the classes that were called in it; the system environment does not.
         MBeanServer programs = MBeanServerFactory.newMBeanServer();
         Beans beans = new Beans(Environment.system(), programs);
         ObjectName name = new ObjectName("dev.reknit:type=Method,class=\"com.acme.Copy\",method=\"call()\"");
@@ -195,7 +195,7 @@ class BeansTest {
         assertThat(kept.isOpen()).isTrue();
     }
 
-    /** A door, seen from outside. */
+    /** The management interface of a door. */
     public interface DoorMXBean {
         boolean isOpen();
 

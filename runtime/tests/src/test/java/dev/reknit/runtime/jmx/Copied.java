@@ -3,10 +3,10 @@ package dev.reknit.runtime.jmx;
 import dev.reknit.Retry;
 import java.util.concurrent.Callable;
 
-/** A guarded class, to be defined in other loaders under another name. */
+/** A guarded class that tests define in other class loaders under another name. */
 @Retry(maxRetries = 1, jitter = 0)
 public class Copied implements Callable<Object> {
-    /** For whoever loads it. */
+    /** Public for the tests that load it. */
     public Copied() {}
 
     @Override

@@ -25,7 +25,10 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a store remembers of the holders that have written to it. Each program here has its locks in another place, where tokens begin at 1. */
+/**
+ * A store remembers the tokens of the lock holders that have written to it. Each process here has its own lock store,
+ * whose tokens start at 1.
+ */
 class FencingTest {
     private static final Guard LOCKED = Guard.of("report", policy(Locked.class).with(Locked::value, "report"));
     private static final Guard LEADER =
@@ -48,7 +51,7 @@ class FencingTest {
         }
     }
 
-    /** With the type that tokens have. */
+    /** Appends a record of the type that tokens use. */
     private static long write(Store store) {
         return store.append(10, buffer -> buffer.put(new byte[200]), Durability.SYNC);
     }
@@ -78,7 +81,7 @@ class FencingTest {
     }
 
     @Test
-    void holderWithALowerToken_isRefused_andTheNextGoesOnAbove() {
+    void holderWithALowerToken_isRejected_andTheNextGetsAHigherOne() {
         for (Guard guard : List.of(LOCKED, LEADER)) {
             program(store -> {
                 long before = store.durable();
@@ -129,7 +132,7 @@ class FencingTest {
     }
 
     @Test
-    void storeThatWasRead_hasTheFirstHolderGoOnAbove() {
+    void storeThatWasRead_givesTheFirstHolderAHigherToken() {
         program(store -> {
             store.read(
                     store.first(),

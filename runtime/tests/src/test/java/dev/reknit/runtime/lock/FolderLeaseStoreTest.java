@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Leases of one machine. */
+/** Leases on one machine. */
 class FolderLeaseStoreTest {
-    /** Takes a lease in a process of its own, says what became of that, and keeps it until its input ends. */
+    /** Acquires a lease in a separate process, prints the outcome, and holds the lease until its input ends. */
     static final class Holder {
         private Holder() {}
 

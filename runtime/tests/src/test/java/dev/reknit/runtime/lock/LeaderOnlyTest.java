@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Work of the leader, in two programs. */
+/** Leader-only work in two processes. */
 class LeaderOnlyTest {
     private final VirtualTime time = VirtualTime.autoAdvancing();
     private final SimulatedLeases leases = new SimulatedLeases(time);
@@ -37,7 +37,7 @@ class LeaderOnlyTest {
     }
 
     @Test
-    void firstProgram_leadsUntilItEnds() {
+    void firstProcess_leadsUntilItEnds() {
         for (int i = 0; i < 20; i++) {
             work(one, "one");
             work(two, "two");

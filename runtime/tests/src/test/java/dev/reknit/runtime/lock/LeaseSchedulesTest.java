@@ -15,11 +15,11 @@ import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Programs that ask, work, are paused and go on, in random order. */
+/** Processes that request a lease, work, pause and resume, in random order. */
 class LeaseSchedulesTest {
     private static final int STEPS = 3_000;
 
-    /** A program. While it is paused, nothing that it has scheduled is done. */
+    /** A simulated process. Its scheduled tasks do not run while it is paused. */
     private static final class Program implements Scheduler {
         private final VirtualTime time;
         private final NamedLock lock;
@@ -81,7 +81,7 @@ class LeaseSchedulesTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void neverAreThereTwoHolders(long seed) {
+    void randomSchedules_neverHaveTwoHolders(long seed) {
         Random random = new Random(seed);
         VirtualTime time = VirtualTime.autoAdvancing();
         SimulatedLeases leases = new SimulatedLeases(time);

@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** One at a time, among several programs. */
+/** Mutual exclusion among several processes. */
 @ReknitTest
 class LockedTest {
     private static final String LOCK = "lock report";
@@ -64,7 +64,7 @@ class LockedTest {
     }
 
     @Test
-    void lockOfAnotherProgram_isWaitedFor() {
+    void lockHeldByAnotherProcess_isAwaited() {
         long token = other.take(LOCK).token();
         time.schedule(TimeUnit.SECONDS.toNanos(3), () -> other.release(LOCK, token));
         locked(5).run(() -> assertThat(Lease.token()).isGreaterThan(token));
@@ -72,7 +72,7 @@ class LockedTest {
     }
 
     @Test
-    void lockThatDoesNotBecomeFree_isRefusedInTime() {
+    void lockThatStaysHeld_rejectsTheCallOnTime() {
         assertThat(other.take(LOCK).token()).isPositive();
         assertThatThrownBy(() -> locked(5).run(() -> {}))
                 .isInstanceOf(LockedException.class)
@@ -93,11 +93,11 @@ class LockedTest {
         assertThat(other.take(LOCK).token()).isPositive();
     }
 
-    /** Whoever comes next may begin when the lease has ended, and not before. */
+    /** The next holder may start only after the lease has expired. */
     @Test
-    void lockThatCannotBeRenewed_endsTheMethodBefore() {
+    void failedRenewal_endsTheMethodBeforeTheLeaseExpires() {
         assertThatThrownBy(() -> locked(1).call(() -> {
-                    locked(0).run(() -> {}); // The end of a call within does not spare this one.
+                    locked(0).run(() -> {}); // The end of a nested call does not exempt the outer one.
                     leases.setDown(true);
                     sleep(60);
                     return true;
@@ -128,7 +128,7 @@ class LockedTest {
     }
 
     @Test
-    void callWithinACallWithTheSameLock_goesOnWithIt() {
+    void nestedCallWithTheSameLock_reusesIt() {
         locked(1).run(() -> {
             long token = Lease.token();
             locked(0).run(() -> assertThat(Lease.token()).isEqualTo(token));
@@ -138,7 +138,7 @@ class LockedTest {
     }
 
     @Test
-    void eachAttempt_takesTheLockAnew() {
+    void eachAttempt_reacquiresTheLock() {
         List<Long> tokens = new ArrayList<>();
         Guard guard = Guard.of(
                 "report",
@@ -152,7 +152,7 @@ class LockedTest {
     }
 
     @Test
-    void stage_holdsUntilItCompletesAndOthersWaitWithoutAThread() throws Exception {
+    void stage_holdsTheLockUntilItCompletes_andOthersWaitWithoutAThread() throws Exception {
         CompletableFuture<String> running = new CompletableFuture<>();
         CompletableFuture<String> first = locked(5).stage(() -> running).toCompletableFuture();
         CompletableFuture<String> second = locked(5)
@@ -171,7 +171,7 @@ class LockedTest {
     }
 
     @Test
-    void cancelledStage_leavesTheLine() throws Exception {
+    void cancelledStage_leavesTheQueue() throws Exception {
         assertThat(other.take(LOCK).token()).isPositive();
         CompletableFuture<String> waiting =
                 locked(60).stage(() -> CompletableFuture.completedFuture("")).toCompletableFuture();
@@ -181,7 +181,7 @@ class LockedTest {
     }
 
     @Test
-    void stageWithinACall_holdsWhenThatHasReturned() {
+    void stageInsideACall_holdsTheLockAfterThatCallReturns() {
         CompletableFuture<String> running = new CompletableFuture<>();
         locked(1).run(() -> locked(1).stage(() -> running));
         assertThat(other.take(LOCK).token()).isZero();
@@ -190,7 +190,7 @@ class LockedTest {
     }
 
     @Test
-    void busyProgram_leavesAGapForOthers() {
+    void busyProcess_leavesAGapForOthers() {
         CompletableFuture<String> running = new CompletableFuture<>();
         locked(60).stage(() -> running);
         CompletableFuture<String> next =

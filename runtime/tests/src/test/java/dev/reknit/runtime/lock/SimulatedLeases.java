@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A place for leases that several programs of a test use, by one clock. */
+/** A lease store that the simulated processes of a test share, with one clock. */
 final class SimulatedLeases {
     static final Duration LENGTH = Duration.ofSeconds(10);
 
@@ -19,7 +19,7 @@ final class SimulatedLeases {
         this.clock = clock;
     }
 
-    /** From now on, or not any more, nobody reaches it. */
+    /** Makes the store unreachable, or reachable again. */
     synchronized void setDown(boolean is) {
         down = is;
     }
@@ -50,7 +50,7 @@ final class SimulatedLeases {
         }
     }
 
-    /** As one program sees it. */
+    /** Returns one process's view of the store. */
     LeaseStore of(String program) {
         return new LeaseStore() {
             private volatile boolean closed;

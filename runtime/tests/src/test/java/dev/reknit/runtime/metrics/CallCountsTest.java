@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** What the meters say after one call: in each mode, and whether successes are counted or not. */
+/** The meter values after one call, in each mode, with and without success counting. */
 class CallCountsTest {
     @Retry(maxRetries = 2, jitter = 0, abortOn = FileNotFoundException.class)
     interface Retried {}
@@ -33,7 +33,7 @@ class CallCountsTest {
     interface AnswerFails {}
 
     @EveryMode
-    void success_isCountedIfAnybodyReads(Mode mode) {
+    void success_isCountedIfMetersAreRead(Mode mode) {
         assertThat(counted(mode, Retried.class, Script.giving("done"), true))
                 .containsOnly(
                         Map.entry("ft.invocations.total valueReturned notDefined", 1L),
@@ -41,10 +41,10 @@ class CallCountsTest {
     }
 
     @EveryMode
-    void success_isNotCountedIfNobodyReads(Mode mode) {
+    void success_isNotCountedIfMetersAreNotRead(Mode mode) {
         Map<String, Long> counted = counted(mode, Retried.class, Script.giving("done"), false);
         switch (mode) {
-            // What is not complete when it is looked at is followed in any case.
+            // A stage that is still pending on return is always tracked to completion.
             case LATER, FUTURE, LAMBDA_STAGE -> assertThat(counted).hasSize(2);
             case OTHER_THREAD -> assertThat(counted.size()).isIn(0, 2);
             default -> assertThat(counted).isEmpty();
@@ -72,7 +72,7 @@ class CallCountsTest {
     }
 
     @EveryMode
-    void failureThatNoRetryIsFor_isNotRetryable(Mode mode) {
+    void failureOutsideRetryOn_isNotRetryable(Mode mode) {
         assertThat(counted(mode, Retried.class, Script.throwing(new FileNotFoundException("x")), true))
                 .containsOnly(
                         Map.entry("ft.invocations.total exceptionThrown notDefined", 1L),
@@ -103,7 +103,7 @@ class CallCountsTest {
     }
 
     @EveryMode
-    void fallback_isAppliedOrNot(Mode mode) {
+    void fallback_isCountedAsAppliedOrNot(Mode mode) {
         assertThat(counted(mode, Answered.class, Script.failingTimes(9), true))
                 .containsOnly(
                         Map.entry("ft.invocations.total valueReturned applied", 1L),
@@ -115,7 +115,7 @@ class CallCountsTest {
                 .containsOnly(Map.entry("ft.invocations.total exceptionThrown applied", 1L));
     }
 
-    /** The meters that are not 0, by their names and the values of their tags after the first. */
+    /** Returns the nonzero meters, by name and the values of all tags but the first. */
     private static Map<String, Long> counted(Mode mode, Class<?> bearer, Script script, boolean reads) {
         AtomicReference<Metrics> metrics = new AtomicReference<>();
         play(mode, bearer, script, 42, environment -> {

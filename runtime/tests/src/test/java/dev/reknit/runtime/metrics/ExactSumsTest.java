@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Many threads, random outcomes: what callers saw is what was counted. */
+/** With many threads and random outcomes, the counts equal what the callers saw. */
 class ExactSumsTest {
     private static final int THREADS = 4;
     private static final int CALLS = 3_000;
@@ -76,7 +76,7 @@ class ExactSumsTest {
 
     @ParameterizedTest
     @EnumSource
-    void notCountingSuccesses_whatGoesWrongIsCountedAllTheSame(Woven woven) throws Exception {
+    void notCountingSuccesses_failuresAreStillCounted(Woven woven) throws Exception {
         callFromManyThreads(Play.guarded(Retried.class), woven);
         assertThat(sum(Catalogue.INVOCATIONS, "result", "exceptionThrown")).isEqualTo(thrown.sum());
         assertThat(sum(Catalogue.RETRIES, "", "")).isEqualTo(attempts.sum() - returned.sum() - thrown.sum());
@@ -87,7 +87,7 @@ class ExactSumsTest {
     }
 
     @Test
-    void switchedWhileCallsRun_neverMoreThanThereWere() throws Exception {
+    void countingToggledDuringCalls_neverOvercounts() throws Exception {
         Guarded guarded = Play.guarded(Retried.class);
         Thread switching = new Thread(() -> {
             for (int i = 0; i < 200; i++) {

@@ -30,18 +30,21 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Test;
 
-/** A million calls by eight threads (a tenth of them in the short run), with failures, timeouts and cancelled stages: each counter is what a plain count says. */
+/**
+ * A million calls on eight threads (a tenth in the short run), with failures, timeouts and cancelled stages. Each
+ * counter must match an independent count.
+ */
 class MillionCallsTest {
     private static final int THREADS = 8;
     private static final int CALLS = Boolean.getBoolean("reknit.slow") ? 1_000_000 : 100_000;
 
-    /** Of so many attempts one hangs until it is interrupted. */
+    /** One in this many attempts hangs until it is interrupted. */
     private static final int HANGING = 10_000;
 
     private final Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
     private final Guard guard = guard("ended", 50);
 
-    /** For cancelled calls: one whose time is up before it is cancelled would be both. */
+    /** For cancelled calls, which would count twice if they timed out before the cancellation. */
     private final Guard patient = guard("cancelled", 3_600_000);
 
     private final LongAdder attempts = new LongAdder();
@@ -64,7 +67,7 @@ class MillionCallsTest {
     }
 
     @Test
-    void everyCounter_isWhatAPlainCountSays() throws Exception {
+    void everyCounter_matchesAnIndependentCount() throws Exception {
         environment.metrics().countSuccesses(true);
         AtomicBoolean over = new AtomicBoolean();
         ExecutorService pool = Executors.newFixedThreadPool(THREADS + 1);
@@ -191,7 +194,7 @@ class MillionCallsTest {
         };
     }
 
-    /** The sum of the counters of a name of which a tag has a value; of all of them if that is empty. */
+    /** Returns the sum of the counters with a name and a tag value; an empty value matches all. */
     private long sum(String name, String tag) {
         return environment.metrics().meters().stream()
                 .filter(each -> each.type().name().equals(name))

@@ -10,7 +10,7 @@ import dev.reknit.runtime.scenario.Script;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** In the program's own environment, where calls take short cuts: those must not be taken while calls are counted. */
+/** Calls in the system environment have fast paths, which must be bypassed while calls are counted. */
 class SystemCountsTest {
     private final Metrics metrics = Environment.system().metrics();
 
@@ -55,7 +55,7 @@ class SystemCountsTest {
     }
 
     @Test
-    void wayKeptWithAdmissions_isForgottenWhenSwitchedOn() throws Throwable {
+    void switchedOn_discardsTheCachedPolicyChain() throws Throwable {
         Guarded guarded = Play.guarded(WithAdmission.class);
         call(guarded, 3);
         metrics.countSuccesses(true);

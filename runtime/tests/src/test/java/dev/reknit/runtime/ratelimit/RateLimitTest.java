@@ -25,7 +25,7 @@ import java.time.temporal.ChronoUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A rate limit in every mode. What each type lets in, to the nanosecond, is pinned by {@code LimitTwinTest}. */
+/** A rate limit in every mode. {@code LimitTwinTest} checks the exact admission times of each type. */
 @ReknitTest
 class RateLimitTest {
     @RateLimit(value = 2)
@@ -55,8 +55,8 @@ class RateLimitTest {
         "LATER,Fixed,1000", "LATER,Rolling,1000", "LATER,Smooth,500",
         "COMPLETE,Fixed,1000", "COMPLETE,Rolling,1000", "COMPLETE,Smooth,500"
     })
-    void tooMany_rejectedWithTheTimeToWait(Mode mode, String type, long wait, VirtualTime time, RecordedEvents events)
-            throws Throwable {
+    void limitExceeded_isRejectedWithTheTimeToWait(
+            Mode mode, String type, long wait, VirtualTime time, RecordedEvents events) throws Throwable {
         Guarded guarded = Play.guarded(Class.forName(RateLimitTest.class.getName() + "$" + type));
         call(mode, guarded, time);
         time.advance(Duration.ofSeconds(100));
@@ -88,9 +88,9 @@ class RateLimitTest {
         call(mode, guarded, time);
     }
 
-    /** The first attempt fails, the next is rejected, the one after that has waited as the rejection said. */
+    /** The first attempt fails, the second is rejected, and the third waits as long as the rejection advised. */
     @EveryMode
-    void retry_countsEachAttemptAndWaitsAsLongAsTheRejectionSays(Mode mode) {
+    void retry_countsEachAttemptAndWaitsAsLongAsTheRejectionAdvises(Mode mode) {
         Outcome outcome = play(mode, Retried.class, Script.failingTimes(1));
         assertThat(outcome.value()).isEqualTo("done");
         assertThat(outcome.begun()).containsExactly(Duration.ZERO, Duration.ofSeconds(10));

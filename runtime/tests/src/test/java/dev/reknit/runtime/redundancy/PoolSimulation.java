@@ -18,15 +18,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A pool whose instances fail, hang, dawdle and lie by a plan made from a seed, on virtual time, while calls overlap. One
- * instance is always well, and with votes the majority is. What must hold is checked at each call of an instance, and when
- * the caller's time is up.
+ * A pool whose instances fail, hang, slow down and return wrong results by a seeded plan, in virtual time, with
+ * overlapping calls. One instance is always healthy, or the majority if they vote. The invariants are checked at each
+ * call of an instance, and at the caller's deadline.
  */
 final class PoolSimulation implements Runnable {
     private static final int CALLS = 60;
     private static final long TIMEOUT_MILLIS = 100;
 
-    /** What instances share: the answer to a question is seven times the question. */
+    /** The interface of the instances; the correct answer is seven times the question. */
     interface Node {
         CompletableFuture<Integer> ask(int question);
     }
@@ -94,7 +94,7 @@ final class PoolSimulation implements Runnable {
         }
     }
 
-    /** Runs plans of a few seeds; for defects, which the first of them find. */
+    /** Runs the plans of a few seeds, which suffice to detect the seeded defects. */
     PoolSimulation() {
         this(0);
     }
@@ -214,7 +214,7 @@ final class PoolSimulation implements Runnable {
             return mood;
         }
 
-        /** An ejected instance gets a call only if that has tried all that are not. */
+        /** An ejected instance receives a call only after that call has tried all other instances. */
         private void checkMayBeAsked(int question) {
             Set<String> others = asked.get(question);
             Long until = ejectedUntil.get(name);

@@ -14,17 +14,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** Whatever happens to the instances, the promises of a pool hold; and defects that break one are found. */
+/** The guarantees of a pool hold under any faults of its instances. Seeded defects are detected. */
 class PoolSimulationTest {
     private static final int SEEDS = Boolean.getBoolean("reknit.slow") ? 10_000 : 300;
 
-    /** Not called; null instead. */
+    /** Skips the call, and yields null. */
     private static final Effect NULL = (code, call) -> {
         SKIPPED.write(code, call);
         code.visitInsn(Opcodes.ACONST_NULL);
     };
 
-    /** Called, and then the result is 1.0. */
+    /** Makes the call, and replaces its result with 1.0. */
     private static final Effect ONE = (code, call) -> {
         call.write(code);
         code.visitInsn(Opcodes.POP2);
@@ -51,13 +51,13 @@ class PoolSimulationTest {
 
     @Test
     @Tag("integration")
-    void instancesFailHangAndLie_promisesHold() {
+    void instancesFailHangOrReturnWrongResults_guaranteesHold() {
         PoolSimulation.run(Long.getLong("reknit.seed", System.nanoTime()), SEEDS);
     }
 
     @ParameterizedTest
     @FieldSource("DEFECTS")
-    void defect_isFound(Defect defect) {
+    void seededDefect_isDetected(Defect defect) {
         Mutant mutant = new Mutant(List.of(defect.mutation()));
         assertThatThrownBy(() -> mutant.run(PoolSimulation.class))
                 .isInstanceOf(AssertionError.class)

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
-/** The testkit strikes the members of pools and stops their probes, and settings tune the probes. */
+/** The testkit injects faults into pool members and stops their probes; settings tune the probes. */
 @ReknitTest
 class PoolTestingTest {
     private static final String FIELD = Shop.class.getName() + "/probed/Probe/";
@@ -63,7 +63,7 @@ class PoolTestingTest {
     private final Shop shop = new Shop();
 
     @Test
-    void faultOnTheField_strikesOnlyThatPool(Chaos chaos) {
+    void faultOnTheField_affectsOnlyThatPool(Chaos chaos) {
         assertThat(shop.mirror.fetch()).isEqualTo("north");
         chaos.in(Shop.class, "mirror").first(1).fail(IllegalStateException::new);
         assertThat(shop.probed.fetch()).isEqualTo("north");
@@ -73,7 +73,7 @@ class PoolTestingTest {
     }
 
     @Test
-    void faultOnTheInterface_strikesEveryMember(Chaos chaos) {
+    void faultOnTheInterface_affectsEveryMember(Chaos chaos) {
         chaos.in(Mirror.class, "fetch").fail(IllegalStateException::new);
         assertThatThrownBy(shop.mirror::fetch).isInstanceOf(AllInstancesFailedException.class);
         assertThat(shop.mirror.later()).isCompletedWithValue("north");

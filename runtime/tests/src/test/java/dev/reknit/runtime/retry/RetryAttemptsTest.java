@@ -11,7 +11,7 @@ import dev.reknit.runtime.scenario.Script;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 
-/** How often a call is made, and after which outcomes. */
+/** How many attempts a call makes, and which outcomes are retried. */
 class RetryAttemptsTest {
     @Retry(jitter = 0)
     interface Defaults {}
@@ -44,7 +44,7 @@ class RetryAttemptsTest {
     interface RetriesInterrupts {}
 
     @EveryMode
-    void success_oneAttemptNoEvent(Mode mode) {
+    void success_makesOneAttemptWithoutAnEvent(Mode mode) {
         Outcome outcome = play(mode, Defaults.class, Script.giving("done"));
         assertThat(outcome.value()).isEqualTo("done");
         assertThat(outcome.attempts()).isEqualTo(1);
@@ -67,7 +67,7 @@ class RetryAttemptsTest {
     }
 
     @EveryMode
-    void fourFailures_lastOneIsThrownAsTheSameObject(Mode mode) {
+    void fourFailures_lastOneIsRethrownUnchanged(Mode mode) {
         Exception last = new IOException("4");
         Script script = Script.throwing(new IOException("1"), new IOException("2"), new IOException("3"), last);
         Outcome outcome = play(mode, Defaults.class, script);
@@ -76,19 +76,19 @@ class RetryAttemptsTest {
     }
 
     @EveryMode
-    void maxRetriesZero_oneAttempt(Mode mode) {
+    void maxRetriesZero_makesOneAttempt(Mode mode) {
         assertThat(play(mode, Never.class, Script.failingTimes(1)).attempts()).isEqualTo(1);
     }
 
     @EveryMode
-    void maxRetriesUnlimited_goesOnUntilItSucceeds(Mode mode) {
+    void maxRetriesUnlimited_retriesUntilSuccess(Mode mode) {
         Outcome outcome = play(mode, Unlimited.class, Script.failingTimes(50));
         assertThat(outcome.value()).isEqualTo("done");
         assertThat(outcome.attempts()).isEqualTo(51);
     }
 
     @EveryMode
-    void maxRetriesAtTheEndOfTheRange_isNoLimit(Mode mode) {
+    void maxRetriesAtTheEndOfTheRange_meansNoLimit(Mode mode) {
         assertThat(play(mode, AsGoodAsUnlimited.class, Script.failingTimes(5)).attempts())
                 .isEqualTo(6);
     }
@@ -137,7 +137,7 @@ class RetryAttemptsTest {
     }
 
     @EveryMode
-    void resultThatCallsForRetry_isRetried(Mode mode) {
+    void rejectedResult_isRetried(Mode mode) {
         for (Class<?> each : new Class<?>[] {Stale.class, StaleStatic.class}) {
             Outcome outcome = play(mode, each, Script.giving("stale", "fresh"));
             assertThat(outcome.value()).isEqualTo("fresh");
@@ -146,7 +146,7 @@ class RetryAttemptsTest {
     }
 
     @EveryMode
-    void resultCallsForRetryToTheEnd_lastResultIsReturned(Mode mode) {
+    void everyResultIsRejected_lastResultIsReturned(Mode mode) {
         Outcome outcome = play(mode, Stale.class, Script.giving("stale"));
         assertThat(outcome.value()).isEqualTo("stale");
         assertThat(outcome.failure()).isNull();
@@ -155,7 +155,7 @@ class RetryAttemptsTest {
     }
 
     @EveryMode
-    void predicateThrows_thatIsTheOutcome(Mode mode) {
+    void predicateThrows_itsExceptionIsTheOutcome(Mode mode) {
         Outcome outcome = play(mode, Broken.class, Script.giving("fine"));
         assertThat(outcome.failure()).isInstanceOf(IllegalStateException.class).hasMessage("predicate on fine");
         assertThat(outcome.attempts()).isEqualTo(1);
@@ -168,9 +168,9 @@ class RetryAttemptsTest {
         assertThat(outcome.attempts()).isEqualTo(1);
     }
 
-    /** Else a thread whose pool is shut down might go on for ever. */
+    /** Otherwise a thread whose pool is shut down might retry forever. */
     @EveryMode
-    void interruptedExceptionInAnother_isNotRetried(Mode mode) {
+    void wrappedInterruptedException_isNotRetried(Mode mode) {
         IllegalStateException wrapped = new IllegalStateException(new IOException(new InterruptedException()));
         Outcome outcome = play(mode, Defaults.class, Script.throwing(wrapped));
         assertThat(outcome.failure()).isSameAs(wrapped);
@@ -178,7 +178,7 @@ class RetryAttemptsTest {
     }
 
     @EveryMode
-    void interruptedExceptionListedItself_isRetried(Mode mode) {
+    void explicitlyListedInterruptedException_isRetried(Mode mode) {
         assertThat(play(mode, RetriesInterrupts.class, Script.giving(new InterruptedException(), "done"))
                         .attempts())
                 .isEqualTo(2);

@@ -41,7 +41,7 @@ class RetryBudgetTest {
     }
 
     @EveryMode
-    void budgetIsUsedUp_lastFailureIsTheOutcome(Mode mode) {
+    void budgetIsExhausted_lastFailureIsTheOutcome(Mode mode) {
         environment.add(events);
         Guarded guarded = Play.guarded(Halved.class);
         succeed(mode, guarded, 3);
@@ -65,7 +65,7 @@ class RetryBudgetTest {
     }
 
     @EveryMode
-    void twoMethodsNameIt_theyShareIt(Mode mode) {
+    void twoMethodsWithOneBudgetName_shareIt(Mode mode) {
         succeed(mode, Play.guarded(Halved.class), 3);
         Script script = Script.throwing(new IOException("down"));
         call(mode, Play.guarded(AlsoHalved.class), script);

@@ -14,7 +14,7 @@ import dev.reknit.runtime.scenario.Outcome;
 import dev.reknit.runtime.scenario.Script;
 import java.io.IOException;
 
-/** What listeners are told of retries, field by field. */
+/** The fields of retry events. */
 class RetryEventsTest {
     private static final long DELAY_NANOS = 100_000_000;
 
@@ -28,7 +28,7 @@ class RetryEventsTest {
     interface OnlyIo {}
 
     @EveryMode
-    void successAfterRetries_eachFailureThenRecovered(Mode mode) {
+    void successAfterRetries_reportsEachFailureAndTheRecovery(Mode mode) {
         IOException first = new IOException("1");
         IOException second = new IOException("2");
         Outcome outcome = play(mode, Thrice.class, Script.giving(first, second, "done"));
@@ -41,7 +41,7 @@ class RetryEventsTest {
     }
 
     @EveryMode
-    void noAttemptLeft_gaveUpWithTheLastFailure(Mode mode) {
+    void noAttemptLeft_reportsGaveUpWithTheLastFailure(Mode mode) {
         IOException each = new IOException("each");
         Outcome outcome = play(mode, Thrice.class, Script.throwing(each));
         Site site = outcome.site();
@@ -75,7 +75,7 @@ class RetryEventsTest {
     }
 
     @EveryMode
-    void firstFailureNotRetried_noEvent(Mode mode) {
+    void firstFailureNotRetried_reportsNothing(Mode mode) {
         assertThat(play(mode, OnlyIo.class, Script.throwing(new IllegalStateException()))
                         .events()
                         .all())
@@ -83,7 +83,7 @@ class RetryEventsTest {
     }
 
     @EveryMode
-    void laterFailureNotRetried_gaveUp(Mode mode) {
+    void laterFailureNotRetried_reportsGaveUp(Mode mode) {
         IOException first = new IOException("1");
         IllegalStateException second = new IllegalStateException("2");
         Outcome outcome = play(mode, OnlyIo.class, Script.throwing(first, second));

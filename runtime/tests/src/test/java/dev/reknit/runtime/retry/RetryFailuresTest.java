@@ -49,7 +49,7 @@ class RetryFailuresTest {
     }
 
     @EveryMode
-    void sameObjectEachTime_isNotAttachedToItself(Mode mode) {
+    void sameExceptionEachTime_isNotAttachedToItself(Mode mode) {
         Throwable shared = new IllegalStateException("shared");
         Outcome outcome = play(mode, Thrice.class, Script.throwing(shared));
         assertThat(outcome.failure()).isSameAs(shared);
@@ -57,7 +57,7 @@ class RetryFailuresTest {
     }
 
     @EveryMode
-    void sameEarlierObjectTwice_isAttachedOnce(Mode mode) {
+    void sameEarlierExceptionTwice_isAttachedOnce(Mode mode) {
         Throwable shared = new IllegalStateException("shared");
         Throwable last = new IllegalStateException("last");
         play(mode, Thrice.class, Script.throwing(shared, shared, last));
@@ -82,7 +82,7 @@ class RetryFailuresTest {
     }
 
     @EveryMode
-    void suppressionDisabled_sameObjectAsItWas(Mode mode) {
+    void suppressionDisabled_exceptionIsUnchanged(Mode mode) {
         Throwable bare = new Bare();
         Outcome outcome = play(mode, Thrice.class, Script.throwing(new IllegalStateException(), bare));
         assertThat(outcome.failure()).isSameAs(bare);

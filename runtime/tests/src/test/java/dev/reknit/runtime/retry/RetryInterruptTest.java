@@ -67,7 +67,7 @@ class RetryInterruptTest {
 
     @Test
     @ReknitTest(manual = true)
-    void interruptedByAnotherThread_stopsThoughTimeStandsStill(VirtualTime time) throws Exception {
+    void interruptedByAnotherThread_stopsWithoutTheClockAdvancing(VirtualTime time) throws Exception {
         AtomicReference<Throwable> thrown = new AtomicReference<>();
         AtomicBoolean flag = new AtomicBoolean();
         Guarded guarded = Play.guarded(Delayed.class);

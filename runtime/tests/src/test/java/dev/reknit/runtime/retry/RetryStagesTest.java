@@ -23,7 +23,7 @@ import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What is particular to methods that return a stage. */
+/** Retry behaviour specific to methods that return a stage. */
 @ReknitTest
 class RetryStagesTest {
     @Retry(delay = 100, jitter = 0)
@@ -36,13 +36,13 @@ class RetryStagesTest {
     interface Stale {}
 
     @Test
-    void stageSucceededAlready_isReturnedAsItIs() throws Throwable {
+    void alreadySuccessfulStage_isReturnedUnchanged() throws Throwable {
         CompletableFuture<Object> done = CompletableFuture.completedFuture("done");
         assertThat(guarded(Delayed.class).stage(Staged.returning(done))).isSameAs(done);
     }
 
     @Test
-    void nullInsteadOfAStage_isReturnedAsItIs(RecordedEvents events) throws Throwable {
+    void nullInsteadOfAStage_isReturnedUnchanged(RecordedEvents events) throws Throwable {
         Script script = Staged.returning((CompletableFuture<Object>) null);
         assertThat(guarded(Delayed.class).stage(script)).isNull();
         assertThat(script.attempts()).isEqualTo(1);
@@ -50,7 +50,7 @@ class RetryStagesTest {
     }
 
     @Test
-    void attemptPending_callerIsNotHeldAndNothingIsScheduled(VirtualTime time) throws Throwable {
+    void attemptPending_callerIsNotBlockedAndNothingIsScheduled(VirtualTime time) throws Throwable {
         CompletableFuture<Object> attempt = new CompletableFuture<>();
         CompletableFuture<Object> result = stage(Delayed.class, Staged.returning(attempt));
         assertThat(result).isNotDone();
@@ -105,7 +105,7 @@ class RetryStagesTest {
         assertThat(script.attempts()).isEqualTo(2);
     }
 
-    /** The method may have given the stage to somebody who waits for what its caller makes of it. */
+    /** The method may have passed the stage to code that waits for the caller to complete it. */
     @Test
     void completedByTheCaller_attemptIsCompletedLikewise(VirtualTime time) throws Throwable {
         CompletableFuture<Object> first = new CompletableFuture<>();
@@ -129,7 +129,7 @@ class RetryStagesTest {
     }
 
     @Test
-    void attemptIsCancelledByOthers_isAFailureLikeAnother(VirtualTime time) throws Throwable {
+    void attemptIsCancelledByOthers_countsAsAFailure(VirtualTime time) throws Throwable {
         CompletableFuture<Object> first = new CompletableFuture<>();
         CompletableFuture<Object> result =
                 stage(Delayed.class, Staged.returning(first, CompletableFuture.completedFuture("done")));
@@ -138,7 +138,8 @@ class RetryStagesTest {
     }
 
     @Test
-    void completedByAThreadOfAnotherEnvironment_nextAttemptIsInTheCallers(Environment environment) throws Throwable {
+    void completedInAnotherEnvironment_nextAttemptRunsInTheCallersEnvironment(Environment environment)
+            throws Throwable {
         CompletableFuture<Object> first = new CompletableFuture<>();
         Iterator<CompletableFuture<Object>> stages = List.of(first).iterator();
         Script script = Staged.making(
@@ -175,7 +176,7 @@ class RetryStagesTest {
     }
 
     @Test
-    void resultTestWithStageSucceededAlready_isAskedOfTheValue(VirtualTime time) throws Throwable {
+    void resultPredicateOnACompletedStage_receivesTheValue(VirtualTime time) throws Throwable {
         Script script = Staged.returning(
                 CompletableFuture.completedFuture("stale"), CompletableFuture.completedFuture("fresh"));
         assertThat(time.await(stage(Stale.class, script))).isEqualTo("fresh");
@@ -206,7 +207,7 @@ class RetryStagesTest {
     }
 
     @Test
-    void waitingOnACancelledResult_saysSo(VirtualTime time) throws Throwable {
+    void waitingOnACancelledResult_reportsTheCancellation(VirtualTime time) throws Throwable {
         CompletableFuture<Object> result =
                 stage(Delayed.class, Staged.returning(CompletableFuture.failedFuture(new Failed())));
         result.cancel(false);
@@ -221,7 +222,7 @@ class RetryStagesTest {
         return guarded(bearer).stage(script).toCompletableFuture();
     }
 
-    /** A failure that costs little, since there are many. */
+    /** A cheap exception, because the test needs many. */
     private static final class Failed extends Exception {
         private static final long serialVersionUID = 1;
 

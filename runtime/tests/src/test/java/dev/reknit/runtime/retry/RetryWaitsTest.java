@@ -89,7 +89,7 @@ class RetryWaitsTest {
     }
 
     @EveryMode
-    void sameSeed_sameWaits(Mode mode) {
+    void sameSeed_givesTheSameWaits(Mode mode) {
         Outcome one = play(mode, Jittered.class, Script.failingTimes(7), 7);
         Outcome again = play(mode, Jittered.class, Script.failingTimes(7), 7);
         Outcome other = play(mode, Jittered.class, Script.failingTimes(7), 8);
@@ -98,7 +98,7 @@ class RetryWaitsTest {
     }
 
     @EveryMode
-    void fixed_sameWaitEachTime(Mode mode) {
+    void fixed_waitsTheSameEachTime(Mode mode) {
         Outcome outcome = play(mode, Fixed.class, Script.failingTimes(3));
         assertThat(outcome.begun())
                 .containsExactly(Duration.ZERO, Duration.ofMillis(100), Duration.ofMillis(200), Duration.ofMillis(300));
@@ -119,7 +119,7 @@ class RetryWaitsTest {
     }
 
     @EveryMode
-    void fibonacci_growsAsTheNumbersUpToMaxDelay(Mode mode) {
+    void fibonacci_followsTheSequenceUpToMaxDelay(Mode mode) {
         assertThat(play(mode, Fibonacci.class, Script.failingTimes(7)).waits())
                 .containsExactly(100L, 200L, 300L, 500L, 800L, 1000L, 1000L);
     }
@@ -142,7 +142,7 @@ class RetryWaitsTest {
     }
 
     @EveryMode
-    void waitWouldEndLater_isNotBegun(Mode mode) {
+    void waitWouldEndAfterMaxDuration_isNotStarted(Mode mode) {
         Outcome outcome = play(mode, ShortDuration.class, Script.throwing(new IllegalStateException()));
         assertThat(outcome.attempts()).isEqualTo(4);
         assertThat(outcome.took()).isEqualTo(Duration.ofMillis(300));
@@ -150,14 +150,14 @@ class RetryWaitsTest {
     }
 
     @EveryMode
-    void waitEndsAtMaxDuration_isBegun(Mode mode) {
+    void waitEndsAtMaxDuration_isStarted(Mode mode) {
         assertThat(play(mode, WaitEndsAtMaxDuration.class, Script.throwing(new IllegalStateException()))
                         .attempts())
                 .isEqualTo(4);
     }
 
     @EveryMode
-    void maxDurationZero_isNoLimit(Mode mode) {
+    void maxDurationZero_meansNoLimit(Mode mode) {
         assertThat(play(mode, NoDuration.class, Script.failingTimes(5)).took()).isEqualTo(Duration.ofDays(5));
     }
 
@@ -176,7 +176,7 @@ class RetryWaitsTest {
     }
 
     @EveryMode
-    void hintZeroOrNegative_isNone(Mode mode) {
+    void hintZeroOrNegative_isIgnored(Mode mode) {
         for (long millis : new long[] {0, -5000}) {
             Script script = Script.giving(new Busy(Duration.ofMillis(millis)), "done");
             assertThat(play(mode, Hinted.class, script).waits())
@@ -197,7 +197,7 @@ class RetryWaitsTest {
         }
     }
 
-    /** A first attempt that takes its time and fails, then attempts that fail at once. */
+    /** Returns a script with a slow first attempt that fails, followed by attempts that fail immediately. */
     private static Script slow(Duration first) {
         return Script.of(
                 () -> {

@@ -4,16 +4,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** A woven class with a method of either kind; what their bodies do is in the script. */
+/** A woven class with blocking and asynchronous methods, whose bodies run a script. */
 public interface Guarded {
     @Nullable
     Object call(Script script) throws Throwable;
 
-    /** As {@link #call}, but the woven code asks no policy on the clean path. */
+    /** Like {@link #call}, but the woven code consults no policy on the success path. */
     @Nullable
     Object begun(Script script) throws Throwable;
 
-    /** As {@link #begun}, woven by an earlier release, which takes the detour to be counted. */
+    /** Like {@link #begun}, but woven by an earlier release, which takes the slow path in order to be counted. */
     @Nullable
     Object detour(Script script) throws Throwable;
 

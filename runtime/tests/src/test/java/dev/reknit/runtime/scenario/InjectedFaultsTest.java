@@ -23,7 +23,7 @@ class InjectedFaultsTest {
     interface Broken {}
 
     @EveryMode
-    void firstAttemptsFail_bodyIsReachedByTheNext(Mode mode, Chaos chaos, VirtualTime time) throws Throwable {
+    void firstAttemptsFail_nextAttemptReachesTheBody(Mode mode, Chaos chaos, VirtualTime time) throws Throwable {
         Guarded guarded = Play.guarded(Retrying.class);
         Script script = Script.giving("done");
         chaos.in(guarded.getClass()).first(2).fail(IOException::new);
@@ -33,7 +33,7 @@ class InjectedFaultsTest {
     }
 
     @EveryMode
-    void allAttemptsFail_failureIsTheCallers(Mode mode, Chaos chaos, VirtualTime time) {
+    void allAttemptsFail_failureReachesTheCaller(Mode mode, Chaos chaos, VirtualTime time) {
         Guarded guarded = Play.guarded(Retrying.class);
         Script script = Script.giving("never");
         IOException failure = new IOException();
@@ -71,7 +71,7 @@ class InjectedFaultsTest {
     }
 
     @EveryMode
-    void forcedClosedOrDisabled_staysSoWhateverHappens(Mode mode, Breakers breakers, VirtualTime time) {
+    void forcedClosedOrDisabled_staysSoDespiteFailures(Mode mode, Breakers breakers, VirtualTime time) {
         Guarded guarded = Play.guarded(Broken.class);
         Breakers.Chosen breaker = breakers.of(guarded.getClass(), name(mode));
         breaker.forceClosed();

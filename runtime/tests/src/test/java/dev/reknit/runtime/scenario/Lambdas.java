@@ -14,9 +14,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A guard as the annotations of a class say, with lambdas in the place of the methods that they name. */
+/** Builds a guard from the annotations of a class, with lambdas in place of the methods that they name. */
 final class Lambdas {
-    /** Like a method's, so that what tests expect of events is the same. */
+    /** Named like a method, so that tests can expect the same events. */
     private static final String NAME = "lambda(Script)";
 
     private final Guarded guarded;
@@ -74,7 +74,7 @@ final class Lambdas {
         T make() throws Throwable;
     }
 
-    /** Scripts throw everything. */
+    /** Scripts may throw anything. */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
     private static <T extends @Nullable Object, X extends Throwable> T attempt(Throwing<T> body) throws X {
         try {

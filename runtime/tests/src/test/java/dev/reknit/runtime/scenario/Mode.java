@@ -23,7 +23,7 @@ public enum Mode {
             return guarded.call(script);
         }
     },
-    /** The method returns or throws, and was woven when no policy had anything to do on the clean path. */
+    /** The method returns or throws, and was woven when no policy acted on the success path. */
     DETOUR {
         @Override
         Object end(Script.Attempt attempt) throws Throwable {
@@ -35,7 +35,7 @@ public enum Mode {
             return guarded.detour(script);
         }
     },
-    /** The method returns a future that is no stage. */
+    /** The method returns a future that is not a stage. */
     FUTURE {
         @Override
         Object end(Script.Attempt attempt) {
@@ -78,7 +78,7 @@ public enum Mode {
             return result;
         }
     },
-    /** The method returns a stage that another thread completes, before or after it is looked at. */
+    /** The method returns a stage that another thread completes, before or after it is inspected. */
     OTHER_THREAD {
         @Override
         Object end(Script.Attempt attempt) {
@@ -87,7 +87,7 @@ public enum Mode {
             return result;
         }
     },
-    /** The method returns a stage that hangs on another, so that its failure is wrapped. */
+    /** The method returns a dependent stage, so its failure is wrapped. */
     DEPENDENT {
         @Override
         Object end(Script.Attempt attempt) {
@@ -101,7 +101,7 @@ public enum Mode {
             return CompletableFuture.completedFuture(attempt.make());
         }
     },
-    /** The method is none: a guard calls a lambda. */
+    /** A guard calls a lambda instead of a method. */
     LAMBDA {
         @Override
         Object end(Script.Attempt attempt) throws Throwable {
@@ -113,7 +113,7 @@ public enum Mode {
             return new Lambdas(guarded).call(script);
         }
     },
-    /** The method is none: a guard calls a lambda that returns a stage. */
+    /** A guard calls a lambda that returns a stage. */
     LAMBDA_STAGE {
         @Override
         Object end(Script.Attempt attempt) throws Throwable {
@@ -129,7 +129,7 @@ public enum Mode {
     /** Ends an attempt or a fallback. */
     abstract @Nullable Object end(Script.Attempt attempt) throws Throwable;
 
-    /** Makes a call, and gives its result or throws its failure. */
+    /** Makes a call, and returns its result or throws its failure. */
     @Nullable
     Object call(Guarded guarded, Script script, VirtualTime time) throws Throwable {
         return await(guarded.stage(script), time);
@@ -143,7 +143,7 @@ public enum Mode {
         }
     }
 
-    /** The method of {@link Guarded} that is called; of a guard its name, without what makes it look like a method. */
+    /** The name of the called method of {@link Guarded}, or the plain name of the guard. */
     public String method() {
         return switch (this) {
             case BLOCKING -> "call";

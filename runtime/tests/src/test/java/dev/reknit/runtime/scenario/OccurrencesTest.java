@@ -36,7 +36,7 @@ class OccurrencesTest {
     private final Environment environment = new Environment(time, time, new Random(1));
     private final List<Occurrence> told = new ArrayList<>();
 
-    /** As an extension has them. */
+    /** An event such as an extension defines. */
     public record CacheMissed(String cache) implements ExtensionEvent {
         @Override
         public String topic() {
@@ -114,7 +114,7 @@ class OccurrencesTest {
     }
 
     @Test
-    void rejection_isOfTheCallThatGivesUp() throws Exception {
+    void rejection_belongsToTheCallThatGivesUp() throws Exception {
         listen(false);
         Guard guard = Guard.of(
                 "rejected",
@@ -135,7 +135,7 @@ class OccurrencesTest {
     }
 
     @Test
-    void attempts_areToldWhileSomebodyFollowsThem() throws Exception {
+    void attempts_areReportedOnlyWhileAListenerWantsThem() throws Exception {
         Guard guard = retried("followed");
         listen(false);
         environment.call(() -> guard.call(() -> "done"));
@@ -160,9 +160,9 @@ class OccurrencesTest {
         assertThat(meter.value()).isEqualTo(2);
     }
 
-    /** Whoever opens something when an attempt begins, such as a span, closes it when that ends. */
+    /** A listener that opens a span when an attempt begins needs the end event to close it. */
     @Test
-    void attemptThatIsCancelled_ends() throws Exception {
+    void cancelledAttempt_hasAnEndEvent() throws Exception {
         listen(true);
         Guard guard = Guard.of("cancelled", policy(Retry.class), policy(Timeout.class));
         CompletableFuture<String> attempt = new CompletableFuture<>();
@@ -177,9 +177,9 @@ class OccurrencesTest {
                 .containsExactlyInAnyOrder(1L, 0L);
     }
 
-    /** An alarm that is sent by a guarded call, while the receiver is down. */
+    /** For example, a guarded call sends an alert while the receiver is down. */
     @Test
-    void listenerThatMakesAGuardedCall_isNotToldOfIt() throws Exception {
+    void listenerThatMakesAGuardedCall_isNotNotifiedOfIt() throws Exception {
         Guard send = Guard.of(
                 "send", policy(Retry.class).with(Retry::jitter, 0L).with(Retry::delay, 100L), policy(Timeout.class));
         List<String> alarms = new ArrayList<>();

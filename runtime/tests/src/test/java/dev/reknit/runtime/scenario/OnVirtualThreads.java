@@ -8,8 +8,8 @@ import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 
 /**
- * Runs each test on a virtual thread, in the environment of the thread that would have run it. Found by JUnit where
- * detection of extensions is switched on, which is on a JDK that has virtual threads.
+ * Runs each test on a virtual thread, in the environment of the original thread. JUnit detects this extension
+ * automatically on JDKs with virtual threads, where the build enables detection.
  */
 public final class OnVirtualThreads implements InvocationInterceptor {
     @Override

@@ -9,15 +9,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of a call.
+ * The outcome of a call.
  *
- * @param value what it returned
- * @param failure what it threw
- * @param attempts how many attempts were made
- * @param begun when each began, from the beginning of the first
- * @param took how long the call took
- * @param events what the listeners were told
- * @param site where the call was made, for events
+ * @param value the result
+ * @param failure the thrown exception
+ * @param attempts the number of attempts
+ * @param begun the start of each attempt, relative to the first
+ * @param took the duration of the call
+ * @param events the events that listeners received
+ * @param site the call site that events name
  */
 public record Outcome(
         @Nullable Object value,

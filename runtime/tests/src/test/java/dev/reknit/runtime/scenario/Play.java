@@ -17,15 +17,15 @@ import net.bytebuddy.dynamic.loading.ClassLoadingStrategy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a scenario in a mode: a script, on a copy of {@link Template} that bears the annotations of
- * some type, in virtual time, with seeded chance.
+ * Runs a scenario in a mode: a script on a copy of {@link Template} with the annotations of a given type, in virtual
+ * time and with seeded randomness.
  */
 public final class Play {
     private static final Map<Class<?>, Class<? extends Guarded>> COPIES = new ConcurrentHashMap<>();
 
     private Play() {}
 
-    /** Runs a scenario; {@code bearer} is what bears the annotations. */
+    /** Runs a scenario with the annotations of {@code bearer}. */
     public static Outcome play(Mode mode, Class<?> bearer, Script script) {
         return play(mode, bearer, script, 42);
     }
@@ -35,7 +35,7 @@ public final class Play {
         return play(mode, bearer, script, seed, ignored -> {});
     }
 
-    /** Runs a scenario in an environment that is prepared for it. */
+    /** Runs a scenario in a prepared environment. */
     public static Outcome play(
             Mode mode, Class<?> bearer, Script script, long seed, Consumer<Environment> preparation) {
         VirtualTime time = VirtualTime.autoAdvancing();
@@ -65,19 +65,19 @@ public final class Play {
         return new Outcome(value, failure, script.attempts(), script.begun(), time.now(), events, site);
     }
 
-    /** Makes one call of several, in the environment of the thread. */
+    /** Makes one of several calls, in the current thread's environment. */
     public static @Nullable Object call(Mode mode, Guarded guarded, Script script, VirtualTime time) throws Throwable {
         script.mode(mode);
         return mode.call(guarded, script, time);
     }
 
-    /** Begins a call whose attempts return stages that the script makes itself. */
+    /** Starts a call whose attempts return stages that the script creates. */
     public static CompletionStage<@Nullable Object> begin(Guarded guarded, Script script) throws Throwable {
         script.mode(Mode.BLOCKING);
         return guarded.stage(script);
     }
 
-    /** An object of a class that bears the annotations of a type. */
+    /** Returns an object whose class has the annotations of a type. */
     public static Guarded guarded(Class<?> bearer) {
         try {
             return COPIES.computeIfAbsent(bearer, Play::copy)

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** What the attempts of one call do, in order; the last is repeated. Notes when each began. */
+/** The attempts of one call, in order; the last one is repeated. Records when each began. */
 public final class Script {
     private final List<Attempt> attempts;
     private final List<Long> begun = Collections.synchronizedList(new ArrayList<>());
@@ -26,12 +26,12 @@ public final class Script {
         this.attempts = attempts;
     }
 
-    /** Attempts that do as told. */
+    /** Returns a script of the given attempts. */
     public static Script of(Attempt... attempts) {
         return new Script(List.of(attempts));
     }
 
-    /** Attempts that throw these, in order; the last one again and again. */
+    /** Returns a script that throws these failures in order, and repeats the last one. */
     public static Script throwing(Throwable... failures) {
         List<Attempt> attempts = new ArrayList<>();
         for (Throwable each : failures) {
@@ -42,7 +42,7 @@ public final class Script {
         return new Script(attempts);
     }
 
-    /** Attempts that give these, in order; a {@link Throwable} is thrown. */
+    /** Returns a script with these outcomes in order; a {@link Throwable} is thrown. */
     public static Script giving(Object... outcomes) {
         List<Attempt> attempts = new ArrayList<>();
         for (Object each : outcomes) {
@@ -56,7 +56,7 @@ public final class Script {
         return new Script(attempts);
     }
 
-    /** That many attempts that throw a failure each, then one that gives {@code "done"}. */
+    /** Returns a script that fails a number of times, and then returns {@code "done"}. */
     public static Script failingTimes(int times) {
         List<Object> outcomes = new ArrayList<>();
         for (int i = 1; i <= times; i++) {
@@ -66,12 +66,12 @@ public final class Script {
         return giving(outcomes.toArray());
     }
 
-    /** How many attempts there were. */
+    /** Returns the number of attempts. */
     public int attempts() {
         return begun.size();
     }
 
-    /** The failure that the fallback was given; null if none was. */
+    /** Returns the failure that the fallback received, or null. */
     public @Nullable Throwable handed() {
         return handed;
     }
@@ -80,7 +80,7 @@ public final class Script {
         this.mode = mode;
     }
 
-    /** When each attempt began, from the beginning of the first. */
+    /** Returns the start of each attempt, relative to the first. */
     List<Duration> begun() {
         return begun.stream().map(each -> Duration.ofNanos(each - begun.get(0))).toList();
     }

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** Calls one after the other in one environment, for policies that remember. Bound to its thread until it is closed. */
+/** Successive calls in one environment, for stateful policies. It is bound to its thread until it is closed. */
 public final class Series implements AutoCloseable {
     private final Mode mode;
     private final VirtualTime time = VirtualTime.autoAdvancing();
@@ -16,20 +16,20 @@ public final class Series implements AutoCloseable {
     private final Environment environment = new Environment(time, time, new Random(42));
     private final Environment.Binding binding;
 
-    /** Begins a series without calls. */
+    /** Starts an empty series. */
     public Series(Mode mode) {
         this.mode = mode;
         environment.add(events);
         binding = environment.bind();
     }
 
-    /** Makes a call, and gives its result or throws its failure. */
+    /** Makes a call, and returns its result or throws its failure. */
     public @Nullable Object call(Guarded guarded, Script script) throws Throwable {
         script.mode(mode);
         return mode.call(guarded, script, time);
     }
 
-    /** Makes a call, and gives its failure; null if it has none. */
+    /** Makes a call, and returns its failure, or null if it succeeds. */
     public @Nullable Throwable failure(Guarded guarded, Script script) {
         try {
             Object unused = call(guarded, script);
@@ -39,7 +39,7 @@ public final class Series implements AutoCloseable {
         }
     }
 
-    /** Lets time pass. */
+    /** Advances the time. */
     public void pass(long millis) {
         time.advance(Duration.ofMillis(millis));
     }
@@ -49,12 +49,12 @@ public final class Series implements AutoCloseable {
         return environment;
     }
 
-    /** What listeners were told. */
+    /** Returns the events that listeners have received. */
     public RecordedEvents events() {
         return events;
     }
 
-    /** Where calls of an object are made, for events. */
+    /** Returns the call site that events name for an object. */
     public Site site(Guarded guarded) {
         return new Site(guarded.getClass(), mode.method() + "(Script)");
     }

@@ -6,11 +6,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Scripts for tests that hold the stages of the attempts in their own hands. */
+/** Scripts for tests that complete the stages of the attempts themselves. */
 public final class Staged {
     private Staged() {}
 
-    /** Attempts that return these stages; the last one again and again. */
+    /** Returns a script that returns these stages in order, and repeats the last one. */
     @SafeVarargs
     public static Script returning(@Nullable CompletableFuture<Object>... stages) {
         Iterator<@Nullable CompletableFuture<Object>> next = stages.length == 1
@@ -19,9 +19,9 @@ public final class Staged {
         return making(() -> next.hasNext() ? next.next() : stages[stages.length - 1]);
     }
 
-    /** Attempts that return what a source gives. */
+    /** Returns a script that takes its stages from a supplier. */
     public static Script making(Supplier<@Nullable CompletableFuture<Object>> source) {
-        // The mode of a script that nobody plays hands an attempt's result over as it is.
+        // In its default mode, a script passes an attempt's result on unchanged.
         return Script.of(source::get);
     }
 

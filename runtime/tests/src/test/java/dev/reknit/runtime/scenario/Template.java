@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** A class as the weaver leaves it, written by hand. {@link Play} makes copies of it that bear annotations. */
+/** A hand-written equivalent of a woven class. {@link Play} creates annotated copies of it. */
 public class Template implements Guarded {
     static final String CALL_DESCRIPTOR = "(Ldev/reknit/runtime/scenario/Script;)Ljava/lang/Object;";
     private static final Gate CALL = Gate.of(MethodHandles.lookup(), "call", CALL_DESCRIPTOR, 2);
@@ -171,7 +171,7 @@ public class Template implements Guarded {
         return (Future<@Nullable Object>) script.attempt();
     }
 
-    // What annotations name.
+    // The members that annotations refer to.
 
     private boolean isStale(Object result) {
         return result.equals("stale");
@@ -217,7 +217,7 @@ public class Template implements Guarded {
         return script.fallbackFails();
     }
 
-    /** Not a fallback: it takes something else. */
+    /** Not a fallback, because its parameters differ. */
     private Object odd(String other) {
         return other;
     }

@@ -273,7 +273,7 @@ class ScopesTest {
 
     /** Other processes and versions must compute the same. */
     @Test
-    void keyText_isStable() {
+    void keyString_isStable() {
         assertThat(Keys.text(new Account("a,b", 7))).isEqualTo("a\\,b,7");
         assertThat(Keys.text(List.of(ChronoUnit.DAYS, 7))).isEqualTo("DAYS,7");
         assertThat(Keys.text("\0")).isEqualTo("6e340b9cffb37a989ca544e6bb780a2c78901d3fb33738768511a30617afa01d");
@@ -282,7 +282,7 @@ class ScopesTest {
 
     @ParameterizedTest
     @ValueSource(classes = {Service.class, Client.class})
-    void composedName_remainsTheBreakers(Class<?> type) throws Exception {
+    void composedName_stillAppliesToTheBreaker(Class<?> type) throws Exception {
         Declared declared = Declared.of(type.getMethod("composed"));
         assertThat(declared.annotation(CircuitBreaker.class).name()).isEqualTo("stock");
         assertThat(declared.annotation(RateLimit.class).name()).isEmpty();

@@ -105,7 +105,7 @@ class WeightsAndPausesTest {
     }
 
     @Test
-    void weightAboveTheLimit_isRefusedAndTakesNothing() {
+    void weightAboveTheLimit_isRejectedAndTakesNothing() {
         assertThatThrownBy(() -> api.send("bob", Collections.nCopies(6, "a")))
                 .isInstanceOf(RefusedCallException.class)
                 .hasMessageContaining("needs 12 permits, and a window has 10");

@@ -15,11 +15,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** Each defect of atomic units that leaves a half of one turns their crash suite red. */
+/** The crash suites detect each seeded defect that leaves a partial transaction. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("integration")
 class AtomicDefectsTest {
-    /** Not called, with nothing or an object for its argument; what it would have returned is null. */
+    /** Skips a call with no argument or an object argument, and yields null. */
     private static final Mutation.Effect NULL = (code, call) -> {
         SKIPPED.write(code, call);
         code.visitInsn(Opcodes.ACONST_NULL);
@@ -56,25 +56,25 @@ class AtomicDefectsTest {
 
     @ParameterizedTest
     @FieldSource("OF_RANDOM_UNITS")
-    void defect_turnsRandomUnitsRed(Defect defect) {
+    void defect_failsTheRandomTransactions(Defect defect) {
         assertRed(defect, AtomicSuite.OfRandomUnits.class);
     }
 
     @ParameterizedTest
     @FieldSource("OF_ONE_STORE")
-    void defect_turnsTheSuiteOfOneStoreRed(Defect defect) {
+    void defect_failsTheSingleStoreSuite(Defect defect) {
         assertRed(defect, AtomicSuite.OfOneStore.class);
     }
 
     @ParameterizedTest
     @FieldSource("OF_SEVERAL")
-    void defect_turnsTheSuiteOfSeveralRed(Defect defect) {
+    void defect_failsTheMultiStoreSuite(Defect defect) {
         assertRed(defect, AtomicSuite.OfSeveral.class);
     }
 
     @ParameterizedTest
     @FieldSource("OF_RECOVERY")
-    void defect_turnsTheTestsOfRecoveryRed(Defect defect) {
+    void defect_failsTheRecoveryTests(Defect defect) {
         assertRed(defect, AtomicSuite.OfRecovery.class);
     }
 

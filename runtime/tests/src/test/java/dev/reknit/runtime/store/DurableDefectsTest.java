@@ -20,11 +20,11 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** Each defect of durable objects that loses or invents something turns their crash suite red. */
+/** The crash suites detect each seeded defect of durable objects that loses or invents data. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("integration")
 class DurableDefectsTest {
-    /** Not called, with a long for an argument and 0 for its result. */
+    /** Skips a call with a long argument, and yields 0. */
     private static final Mutation.Effect ZERO = (code, call) -> {
         code.visitInsn(Opcodes.POP2);
         code.visitInsn(Opcodes.POP);
@@ -81,7 +81,7 @@ class DurableDefectsTest {
 
     @ParameterizedTest
     @FieldSource("DEFECTS")
-    void defect_turnsTheSuiteRed(Defect defect) {
+    void defect_failsTheSuite(Defect defect) {
         Mutant mutant = new Mutant(List.of(defect.mutation()));
         assertThatThrownBy(() -> mutant.run(DurableSuite.OfCommands.class))
                 .isInstanceOf(AssertionError.class)
@@ -97,7 +97,7 @@ class DurableDefectsTest {
 
     @ParameterizedTest
     @FieldSource("DEFECTS_OF_EFFECTS")
-    void defectOfEffects_turnsTheSuiteRed(Defect defect) {
+    void defectOfEffects_failsTheSuite(Defect defect) {
         Mutant mutant = new Mutant(List.of(defect.mutation()));
         assertThatThrownBy(() -> mutant.run(DurableSuite.class))
                 .isInstanceOf(AssertionError.class)
@@ -111,7 +111,7 @@ class DurableDefectsTest {
 
     @ParameterizedTest
     @FieldSource("DEFECTS_OF_LIVES")
-    void defectOfLives_turnsTheirSuitesRed(Defect defect) {
+    void lifecycleDefect_failsItsSuites(Defect defect) {
         Mutant mutant = new Mutant(List.of(defect.mutation()));
         assertThatThrownBy(() -> mutant.run(LivesSuite.class))
                 .isInstanceOf(AssertionError.class)
@@ -119,7 +119,7 @@ class DurableDefectsTest {
     }
 
     @Test
-    void returnedCallThatIsStruckOutWhenItThrows_turnsItsSuiteRed() {
+    void droppingAReturnedCallWhoseReplayThrows_failsItsSuite() {
         Defect defect = defect("struck out", "Replay", "call", "isGivenUp", Mutation.TRUE);
         assertThatThrownBy(() -> new Mutant(List.of(defect.mutation())).run(RefusalSuite.class))
                 .isInstanceOf(AssertionError.class);
@@ -128,7 +128,7 @@ class DurableDefectsTest {
 
     @Test
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true", disabledReason = "as long as all the others")
-    void noDefect_leavesTheSuitesGreen() {
+    void noDefect_passesTheSuites() {
         assertThatCode(() -> new Mutant(List.of()).run(DurableSuite.class)).doesNotThrowAnyException();
         assertThatCode(() -> new Mutant(List.of()).run(DurableSuite.OfCommands.class))
                 .doesNotThrowAnyException();

@@ -16,19 +16,19 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A disk on which there is no room when the next segment is made ready. */
+/** The disk is full when the next segment is preallocated. */
 @ReknitTest
 @Timeout(60)
 class FullDiskTest {
     private static final LogSettings SETTINGS = LogSettings.DEFAULTS.withSegmentBytes(576);
 
-    /** After as many records the next segment is made ready. */
+    /** The next segment is preallocated after this many records. */
     private static final int HALF = 3;
 
     private final SimulatedDisk disk = new SimulatedDisk();
     private final CompletableFuture<Runnable> firstAttempt = new CompletableFuture<>();
 
-    /** Opens a log whose first attempt to make a segment ready is left to the test. */
+    /** Opens a journal whose first preallocation the test runs. */
     private Log open(Runnable beforeLaterAttempts) {
         return Log.open(disk.open(), SETTINGS, 0, Reading.NOTHING, task -> {
             if (!firstAttempt.complete(task)) {
@@ -44,7 +44,7 @@ class FullDiskTest {
         }
     }
 
-    /** Has the segment created, and filling it fail. */
+    /** Creates the segment, and fails to fill it. */
     private void attemptInVain(Fault fault) {
         Runnable attempt = firstAttempt.join();
         disk.failAt(disk.operations() + 2, fault);
@@ -55,11 +55,11 @@ class FullDiskTest {
 
     @ParameterizedTest
     @EnumSource(Fault.class)
-    void roomThatWasMissingForAMoment_isTakenWhenItIsNeeded(Fault fault, RecordedEvents events) {
+    void brieflyFullDisk_allocatesTheSegmentWhenItIsNeeded(Fault fault, RecordedEvents events) {
         Log log = open(() -> {});
         append(log, HALF);
         attemptInVain(fault);
-        append(log, 1); // Behind the attempt, on the thread that tells.
+        append(log, 1); // This runs after the attempt, on the reporting thread.
         assertThat(events.valuesOf(StoreCode.JOURNAL_PREALLOCATION_FAILED))
                 .containsEntry("segment", "00000000000000000001.log");
         append(log, 20);
@@ -72,7 +72,7 @@ class FullDiskTest {
     }
 
     @Test
-    void roomThatIsStillMissing_endsTheLogAndLeavesWhatThereIsToOthers() {
+    void diskThatStaysFull_failsTheLogAndFreesTheRemainingSpace() {
         Log log = open(() -> disk.failAt(disk.operations() + 2, Fault.SHORT_WRITE));
         append(log, HALF);
         attemptInVain(Fault.SHORT_WRITE);

@@ -32,7 +32,7 @@ public final class ObservedStore extends ForwardingStore {
         rejectsDecision.set(true);
     }
 
-    /** Has the next snapshot wait until it is known whether it fails; the result completes when it waits. */
+    /** Blocks the next snapshot until the test decides whether it fails; the result completes when it is blocked. */
     public CompletableFuture<?> holdNextSnapshot(CompletableFuture<Boolean> fails) {
         CompletableFuture<Boolean> reached = new CompletableFuture<>();
         beforeSnapshot.set(() -> {

@@ -50,7 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Stores by their names, and what becomes of those who use one that ends. */
+/** Named stores, and the effects of a store's failure on its users. */
 @ReknitTest
 @Timeout(60)
 class StoresTest {
@@ -115,7 +115,7 @@ class StoresTest {
     }
 
     @Test
-    void store_isOpenedAsConfiguredAndKeptUntilItIsClosed() throws Exception {
+    void store_isOpenedAsConfiguredAndCachedUntilClosed() throws Exception {
         Path keys = Files.writeString(temporary.resolve("keys"), "k1 = " + "A".repeat(43) + "=");
         assumeTrue(Files.getFileStore(keys).supportsFileAttributeView("posix"));
         Files.setPosixFilePermissions(keys, PosixFilePermissions.fromString("rw-------"));
@@ -136,7 +136,7 @@ class StoresTest {
         assertThat(positions(stores.named("orders"))).containsExactly(1L);
     }
 
-    /** As in a jar that was made of several. */
+    /** As in a shaded jar. */
     private static final class WithoutServiceFiles extends URLClassLoader {
         WithoutServiceFiles(List<Path> classes) throws IOException {
             super(
@@ -158,7 +158,7 @@ class StoresTest {
         }
     }
 
-    /** Opens a store in a folder, appends to it, and tells where it is. */
+    /** Opens a store in a folder, appends to it, and prints its location. */
     public static final class Opening implements UnaryOperator<String> {
         @Override
         public String apply(String folder) {
@@ -172,7 +172,7 @@ class StoresTest {
 
     @Test
     @SuppressWarnings("unchecked")
-    void runtimeWithoutItsServiceFiles_hasStoresInFolders() throws Exception {
+    void runtimeWithoutItsServiceFiles_supportsFolderStores() throws Exception {
         List<Path> classes = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .map(Path::of)
                 .toList();
@@ -185,7 +185,7 @@ class StoresTest {
     }
 
     @Test
-    void tasks_areDoneBeforeTheStoresAreClosed() {
+    void tasks_finishBeforeTheStoresAreClosed() {
         stores.bind("default", FolderStore.open(new SimulatedDisk().open(), FolderStoreSettings.DEFAULTS));
         List<Long> appended = new ArrayList<>();
         stores.beforeClosing(() -> {
@@ -197,7 +197,7 @@ class StoresTest {
     }
 
     @Test
-    void settingsThatAreNotAllowed_areRefusedWithTheirPlace() {
+    void invalidSettings_areRejectedWithTheirSource() {
         configure("a.folder", temporary.toString(), "a.compression", "perhaps");
         assertThatThrownBy(() -> stores.named("a"))
                 .hasMessage("reknit.store.a.compression = \"perhaps\" (set by the program): allowed: true or false");
@@ -216,7 +216,7 @@ class StoresTest {
     }
 
     @Test
-    void unknownSettings_areReportedWithTheNearest(RecordedEvents events) {
+    void unknownSettings_areReportedWithTheClosestMatch(RecordedEvents events) {
         configure("a.foldr", "here", "a.folder", temporary.resolve("a").toString());
         stores.named("a");
         assertThat(events.only(ConfigurationEvent.Unmatched.class).reason())
@@ -226,7 +226,7 @@ class StoresTest {
 
     @Test
     @Tag("integration")
-    void secondProcess_isRefusedAlsoWhereObjectsMayGoOnInMemory() throws Exception {
+    void secondProcess_isRejectedEvenIfObjectsMayContinueInMemory() throws Exception {
         Process holder = ChildJvm.java()
                 .main(LockHolder.class, temporary)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
@@ -244,7 +244,7 @@ class StoresTest {
     }
 
     @Test
-    void diskThatIsFull_failsTheCallsAndKeepsWhatWasAcknowledged(RecordedEvents events) throws Exception {
+    void fullDisk_failsCallsAndKeepsAcknowledgedChanges(RecordedEvents events) throws Exception {
         SimulatedDisk disk = new SimulatedDisk();
         stores.bind("default", FolderStore.open(disk.open(), FolderStoreSettings.DEFAULTS));
         Store store = stores.named("default");
@@ -266,7 +266,7 @@ class StoresTest {
     }
 
     @Test
-    void diskThatIsFull_leavesObjectsInMemoryWhereThatWasChosen(RecordedEvents events) throws Exception {
+    void fullDisk_letsObjectsContinueInMemoryIfConfigured(RecordedEvents events) throws Exception {
         configure("default.onFailure", "memory");
         SimulatedDisk disk = new SimulatedDisk();
         stores.bind("default", FolderStore.open(disk.open(), FolderStoreSettings.DEFAULTS));
@@ -288,7 +288,7 @@ class StoresTest {
     }
 
     @Test
-    void storeThatCannotBeMade_isRefusedOrGoesOnInMemory(RecordedEvents events) throws Exception {
+    void storeThatCannotBeCreated_isRejectedOrContinuesInMemory(RecordedEvents events) throws Exception {
         Path file = Files.createFile(temporary.resolve("file"));
         configure("a.folder", file.resolve("store").toString());
         assertThatThrownBy(() -> stores.named("a"))
@@ -305,7 +305,7 @@ class StoresTest {
     }
 
     @Test
-    void storeThatCanOnlyBeRead_isReadAndGoesOnInMemory(RecordedEvents events) throws Exception {
+    void readOnlyStore_isReadAndContinuesInMemory(RecordedEvents events) throws Exception {
         Path folder = temporary.resolve("store");
         configure("a.folder", folder.toString(), "a.onFailure", "MEMORY");
         append(stores.named("a"));
@@ -340,7 +340,7 @@ class StoresTest {
     }
 
     @Test
-    void folderThatIsDeleted_endsTheStoreBeforeAnythingIsAcknowledged() throws Exception {
+    void deletedFolder_failsTheStoreBeforeAnythingIsAcknowledged() throws Exception {
         Path folder = temporary.resolve("store");
         configure("a.folder", folder.toString());
         Store store = stores.named("a");
@@ -361,7 +361,7 @@ class StoresTest {
     }
 
     @Test
-    void eachCauseOfAFailure_isToldWithWhatToDo() {
+    void eachCauseOfFailure_isReportedWithItsRemedy() {
         Map<Exception, String> advice = Map.of(
                 new IOException("No space left on device"), "Free some space there",
                 new IOException("Disk quota exceeded"), "Free some space there",
@@ -374,7 +374,7 @@ class StoresTest {
     }
 
     @Test
-    void event_namesStorePlaceAndWhatFollows() {
+    void failureEvent_namesTheStoreItsLocationAndTheConsequence() {
         Event event = new StoreEvent.Ended("orders", "/data/orders", true, new IOException("gone"));
         List<String> fields = new ArrayList<>();
         event.fields((name, value) -> fields.add(name + "=" + value));

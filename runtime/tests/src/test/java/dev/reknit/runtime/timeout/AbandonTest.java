@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@link TimeoutMode#ABANDON} and {@link TimeoutMode#DETACH}: the caller goes on when the time is up. */
+/** {@link TimeoutMode#ABANDON} and {@link TimeoutMode#DETACH}: the caller continues when the timeout expires. */
 @ReknitTest
 @org.junit.jupiter.api.Timeout(60)
 class AbandonTest {
@@ -54,11 +54,11 @@ class AbandonTest {
         assertThat(Deadline.remaining()).isEmpty();
     }
 
-    /** Moves time past the limit; then goes on until it is released, whatever happens. */
+    /** Advances the time past the limit, then ignores interrupts until it is released. */
     private Object stubborn() throws InterruptedException {
         try {
             Slow.sleep(200);
-            // Whose thread moves time is not interrupted by that, or it would be by now.
+            // The thread that advances the time is not interrupted by that, or it would be by now.
             new CountDownLatch(1).await();
         } catch (InterruptedException expected) {
             interrupted.complete(true);
@@ -68,7 +68,7 @@ class AbandonTest {
     }
 
     @Test
-    void inTime_resultAndFailureAreTheMethodsOwn() throws Throwable {
+    void completesInTime_resultAndFailureAreUnchanged() throws Throwable {
         Guarded guarded = Play.guarded(Limited.class);
         assertThat(guarded.call(Script.giving("value"))).isEqualTo("value");
         IllegalStateException own = new IllegalStateException("own");
@@ -78,7 +78,7 @@ class AbandonTest {
     }
 
     @Test
-    void bodyIgnoresInterrupts_callerGoesOnAndTheBodyWasInterrupted(RecordedEvents events) throws Exception {
+    void bodyIgnoresInterrupts_callerContinuesAndTheBodyIsInterrupted(RecordedEvents events) throws Exception {
         Guarded guarded = Play.guarded(Limited.class);
         Throwable thrown = catchThrowable(() -> guarded.call(Script.of(this::stubborn)));
         assertThat(thrown).isInstanceOf(TimeoutException.class).hasNoSuppressedExceptions();
@@ -102,13 +102,13 @@ class AbandonTest {
     }
 
     @Test
-    void body_isInTheEnvironmentOfItsCaller(Environment environment) throws Throwable {
+    void body_runsInTheEnvironmentOfItsCaller(Environment environment) throws Throwable {
         assertThat(Play.guarded(Limited.class).call(Script.of(Environment::current)))
                 .isSameAs(environment);
     }
 
     @Test
-    void callerIsInterrupted_soIsTheBody() throws Exception {
+    void callerIsInterrupted_bodyIsInterruptedToo() throws Exception {
         Guarded guarded = Play.guarded(Limited.class);
         CountDownLatch running = new CountDownLatch(1);
         AtomicReference<Throwable> thrown = new AtomicReference<>();
@@ -129,9 +129,9 @@ class AbandonTest {
         assertThat(interrupted.get(60, TimeUnit.SECONDS)).isTrue();
     }
 
-    /** An interrupt would close the channel for all who use it. */
+    /** An interrupt would close the channel for all its users. */
     @Test
-    void detached_useOfASharedChannelGoesOn(@TempDir Path folder) throws Throwable {
+    void detachedBody_keepsASharedChannelOpen(@TempDir Path folder) throws Throwable {
         Guarded guarded = Play.guarded(Detached.class);
         Path file = Files.writeString(folder.resolve("shared"), "shared");
         try (FileChannel channel = FileChannel.open(file)) {

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a call knows of the time left to the calls around it, and what becomes of retries. */
+/** How a call sees the deadlines of enclosing calls, and how they limit retries. */
 @ReknitTest
 class DeadlinesTest {
     @Timeout(100)
@@ -58,7 +58,7 @@ class DeadlinesTest {
         throw new IllegalStateException("own");
     }
 
-    /** The mode in which attempts are made on a thread of their own does not say what becomes of ours. */
+    /** Returns whether attempts complete later or on another thread in this mode. */
     private static boolean bodyIsElsewhere(Mode mode) {
         return mode == Mode.OTHER_THREAD || mode == Mode.LATER || mode == Mode.LAMBDA_STAGE;
     }
@@ -94,7 +94,7 @@ class DeadlinesTest {
     }
 
     @Test
-    void timeOfNestedCalls_theEarliestCounts() throws Throwable {
+    void nestedCalls_useTheEarliestDeadline() throws Throwable {
         Guarded outer = Play.guarded(Limited.class);
         Guarded inner = Play.guarded(LimitedRetries.class);
         Object seen = outer.call(Script.of(() -> {
@@ -105,7 +105,7 @@ class DeadlinesTest {
     }
 
     @Test
-    void retryWouldEndAfterTheOuterDeadline_isNotBegun(VirtualTime time, RecordedEvents events) {
+    void retryWouldEndAfterTheOuterDeadline_isNotStarted(VirtualTime time, RecordedEvents events) {
         Guarded outer = Play.guarded(Limited.class);
         Guarded inner = Play.guarded(Retried.class);
         Script script = Script.of(this::failing);
@@ -117,7 +117,7 @@ class DeadlinesTest {
     }
 
     @Test
-    void retryOfAStageWouldEndAfterTheOuterDeadline_isNotBegun(VirtualTime time, RecordedEvents events) {
+    void retryOfAStageWouldEndAfterTheOuterDeadline_isNotStarted(VirtualTime time, RecordedEvents events) {
         Guarded outer = Play.guarded(Limited.class);
         Guarded inner = Play.guarded(Retried.class);
         Script script = Script.of(() -> CompletableFuture.failedFuture(new IllegalStateException("own")));
@@ -131,7 +131,7 @@ class DeadlinesTest {
     }
 
     @Test
-    void timeIsUpInTheFirstAttempt_noneFollowsEvenWithoutWait() {
+    void deadlineExpiresInTheFirstAttempt_noRetryFollowsEvenWithoutDelay() {
         Guarded outer = Play.guarded(Limited.class);
         Guarded inner = Play.guarded(Retried.class);
         Script script = Script.of(() -> {
@@ -144,7 +144,7 @@ class DeadlinesTest {
     }
 
     @Test
-    void bodyOfAStage_seesTheTimeUntilItReturns() throws Throwable {
+    void bodyOfAStage_seesTheDeadlineUntilItReturns() throws Throwable {
         Guarded guarded = Play.guarded(Limited.class);
         List<Optional<Duration>> seen = new ArrayList<>();
         CompletableFuture<Object> attempt = new CompletableFuture<>();

@@ -21,16 +21,16 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A policy that stands inside of timeouts, where the bulkhead does, and lets attempts in when a test says so. Stages
- * wait for {@link Book#door}; callers that wait do not wait here.
+ * A policy in the bulkhead's position, inside the timeout, that admits attempts when the test allows it. Stages wait
+ * for {@link Book#door}; blocking callers do not wait.
  */
 public final class Gatekeeper implements PolicyFactory<Gatekeeper.Guarded> {
-    /** Bears the policy. */
+    /** The annotation of the policy. */
     @Target(ElementType.TYPE)
     @Retention(RetentionPolicy.RUNTIME)
     @interface Guarded {}
 
-    /** What was seen in one environment. */
+    /** The observations in one environment. */
     static final class Book {
         final CompletableFuture<Object> door = new CompletableFuture<>();
         final List<String> lines = Collections.synchronizedList(new ArrayList<>());

@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
-/** What a timeout does to the policies inside of it, which hold what an attempt needs until it has really ended. */
+/** The effect of a timeout on inner policies, which hold an attempt's resources until it has actually ended. */
 @ReknitTest
 @org.junit.jupiter.api.Timeout(60)
 class InnerPoliciesTest {
@@ -47,7 +47,7 @@ class InnerPoliciesTest {
     private final CompletableFuture<Object> never = new CompletableFuture<>();
 
     @Test
-    void stageWaitsToBeLetIn_timeoutCountsThatTimeAndEndsTheWait(VirtualTime time, Environment environment)
+    void stageAwaitsAdmission_timeoutIncludesTheWaitAndEndsIt(VirtualTime time, Environment environment)
             throws Throwable {
         CompletionStage<Object> stage = Play.guarded(Limited.class).stage(Staged.returning(never));
         Gatekeeper.Book book = Gatekeeper.Book.of(environment);
@@ -58,8 +58,7 @@ class InnerPoliciesTest {
     }
 
     @Test
-    void stageIsLetInLate_onlyTheRestOfTheTimeIsLeftAndTheBodySeesIt(VirtualTime time, Environment environment)
-            throws Throwable {
+    void stageIsAdmittedLate_bodySeesOnlyTheRemainingTime(VirtualTime time, Environment environment) throws Throwable {
         List<Optional<Duration>> left = new ArrayList<>();
         CompletionStage<Object> stage = Play.guarded(Limited.class).stage(Staged.making(() -> {
             left.add(Deadline.remaining());
@@ -76,7 +75,8 @@ class InnerPoliciesTest {
     }
 
     @Test
-    void stageTimedOut_innerPolicyIsToldWhenTheAttemptEnds(VirtualTime time, Environment environment) throws Throwable {
+    void stageTimedOut_innerPolicyIsNotifiedWhenTheAttemptEnds(VirtualTime time, Environment environment)
+            throws Throwable {
         CompletableFuture<Object> uncancellable = new CompletableFuture<>() {
             @Override
             public boolean cancel(boolean mayInterruptIfRunning) {
@@ -93,7 +93,7 @@ class InnerPoliciesTest {
     }
 
     @Test
-    void stageTimedOutAndRetried_eachAttemptIsLetInAndLeftOnce(VirtualTime time, Environment environment)
+    void stageTimedOutAndRetried_eachAttemptIsAdmittedAndReleasedOnce(VirtualTime time, Environment environment)
             throws Throwable {
         CompletionStage<Object> stage =
                 Play.guarded(Retried.class).stage(Staged.returning(never, CompletableFuture.completedFuture("second")));
@@ -104,12 +104,12 @@ class InnerPoliciesTest {
     }
 
     @Test
-    void abandonedBody_innerPolicyIsToldWhenItHasEnded(Environment environment) throws Exception {
+    void abandonedBody_innerPolicyIsNotifiedWhenItEnds(Environment environment) throws Exception {
         CountDownLatch release = new CountDownLatch(1);
         Guarded guarded = Play.guarded(Abandoned.class);
         Throwable thrown = catchThrowable(() -> guarded.call(Script.of(() -> {
             Object late = Slow.stubborn(200, "late").make();
-            // The interrupt may come only now, and is ignored like the one before.
+            // The interrupt may arrive only now, and is ignored like the previous one.
             while (!released(release)) {
                 Thread.onSpinWait();
             }
@@ -127,7 +127,7 @@ class InnerPoliciesTest {
     }
 
     @Test
-    void interrupted_innerPolicyHearsOfTheFailure(Environment environment) {
+    void interrupted_innerPolicyIsNotifiedOfTheFailure(Environment environment) {
         Guarded guarded = Play.guarded(Limited.class);
         assertThat(catchThrowable(() -> guarded.call(Script.of(Slow.returning(200, "late")))))
                 .isInstanceOf(TimeoutException.class);

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The threads of timeouts and hedges: a share for each method, executors, and attempts that are left behind. */
+/** The threads of timeouts and hedges: the quota of each method, executors, and abandoned attempts. */
 @ReknitTest(manual = true)
 @org.junit.jupiter.api.Timeout(120)
 class LocalFaultsTest {

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 
-/** A stack without room, in the machine's time. */
+/** A stack overflow, in real time. */
 class OverflowTest {
     @Timeout(value = 1, unit = ChronoUnit.HOURS)
     interface Limited {}
@@ -27,7 +27,7 @@ class OverflowTest {
 
     @RepeatedTest(10)
     @Tag("integration")
-    void recursionOverflows_noCallIsLeftBehind() {
+    void recursionOverflows_leaksNoCall() {
         CompletableFuture<Boolean> left = new CompletableFuture<>();
         Runnable task = () -> {
             assertThat(catchThrowable(this::deeper)).isInstanceOf(StackOverflowError.class);

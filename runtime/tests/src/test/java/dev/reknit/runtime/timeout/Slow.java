@@ -7,16 +7,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Attempts that take their time. */
+/** Slow attempts. */
 final class Slow {
     private Slow() {}
 
-    /** Takes so long, unless it is interrupted. */
+    /** Takes the given time, unless it is interrupted. */
     static void sleep(long millis) throws InterruptedException {
         Environment.current().clock().sleep(TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
-    /** An attempt that sleeps, then gives a value. */
+    /** Returns an attempt that sleeps, and then returns a value. */
     static Script.Attempt returning(long millis, Object value) {
         return () -> {
             sleep(millis);
@@ -24,7 +24,7 @@ final class Slow {
         };
     }
 
-    /** An attempt that sleeps, and goes on sleeping when it is interrupted. */
+    /** Returns an attempt that keeps sleeping when it is interrupted. */
     static Script.Attempt stubborn(long millis, @Nullable Object value) {
         return () -> {
             long end = Environment.current().clock().nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
@@ -35,13 +35,13 @@ final class Slow {
                             .sleep(end - Environment.current().clock().nanoTime());
                     return value;
                 } catch (InterruptedException ignored) {
-                    // That is what it is about.
+                    // Ignoring the interrupt is the purpose of this attempt.
                 }
             }
         };
     }
 
-    /** The first attempt takes long in the way of a mode, the others give a value at once. */
+    /** The first attempt is slow in the manner of the mode; the others return a value immediately. */
     static Script once(Mode mode, long millis, Object value) {
         return mode.blocks()
                 ? Script.of(returning(millis, "late"), () -> value)

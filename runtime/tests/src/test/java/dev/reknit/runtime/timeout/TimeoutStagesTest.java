@@ -24,7 +24,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
-/** {@link Timeout} on a method that returns a stage. That no timer is left is checked after each test. */
+/** {@link Timeout} on a method that returns a stage. After each test, no timer may remain. */
 @ReknitTest
 class TimeoutStagesTest {
     @Timeout(100)
@@ -43,7 +43,7 @@ class TimeoutStagesTest {
     private final CompletableFuture<Object> never = new CompletableFuture<>();
 
     @Test
-    void neverCompletes_failsWhenTheTimeIsUpAndIsCancelled(VirtualTime time, RecordedEvents events) throws Throwable {
+    void neverCompletes_timesOutAndIsCancelled(VirtualTime time, RecordedEvents events) throws Throwable {
         CompletionStage<Object> stage = Play.guarded(Limited.class).stage(Staged.returning(never));
         assertThatThrownBy(() -> time.await(stage))
                 .isInstanceOf(ExecutionException.class)
@@ -55,14 +55,14 @@ class TimeoutStagesTest {
     }
 
     @Test
-    void abandonMode_isTheSame(VirtualTime time) throws Throwable {
+    void abandonMode_behavesLikeTheDefault(VirtualTime time) throws Throwable {
         CompletionStage<Object> stage = Play.guarded(Abandoning.class).stage(Staged.returning(never));
         assertThatThrownBy(() -> time.await(stage)).cause().isInstanceOf(TimeoutException.class);
         assertThat(time.now()).isEqualTo(Duration.ofMillis(100));
     }
 
     @Test
-    void detachMode_attemptIsLeftAlone(VirtualTime time) throws Throwable {
+    void detachMode_doesNotCancelTheAttempt(VirtualTime time) throws Throwable {
         CompletionStage<Object> stage = Play.guarded(Detaching.class).stage(Staged.returning(never));
         assertThatThrownBy(() -> time.await(stage)).cause().isInstanceOf(TimeoutException.class);
         assertThat(time.now()).isEqualTo(Duration.ofMillis(100));
@@ -111,7 +111,7 @@ class TimeoutStagesTest {
     }
 
     @Test
-    void stageIsCompleteWhenReturned_countsThoughLate(VirtualTime time) throws Throwable {
+    void stageIsCompleteWhenReturned_isAcceptedEvenIfLate(VirtualTime time) throws Throwable {
         CompletionStage<Object> stage = Play.guarded(Limited.class).stage(Staged.making(() -> {
             time.advance(Duration.ofMillis(170));
             return CompletableFuture.completedFuture("value");
@@ -155,7 +155,7 @@ class TimeoutStagesTest {
     }
 
     @Test
-    void futureThatIsNoStage_timesOutAndIsCancelled(VirtualTime time) throws Throwable {
+    void plainFuture_timesOutAndIsCancelled(VirtualTime time) throws Throwable {
         FutureTask<Object> task = new FutureTask<>(() -> "never run");
         Future<Object> future = Play.guarded(Limited.class).future(Script.of(() -> task));
         assertThatThrownBy(() -> time.await((CompletionStage<?>) future))

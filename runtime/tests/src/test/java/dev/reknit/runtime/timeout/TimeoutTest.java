@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** {@link Timeout} with its default mode, for callers that wait; what every mode has in common. */
+/** {@link Timeout} in its default mode for blocking callers, and the behaviour common to all modes. */
 @ReknitTest
 class TimeoutTest {
     private static final Duration LIMIT = Duration.ofMillis(100);
@@ -71,7 +71,7 @@ class TimeoutTest {
     /** Virtual time would not wait for another thread. */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "OTHER_THREAD")
-    void inTime_valueAndFailureAreTheMethodsOwn(Mode mode) {
+    void completesInTime_resultAndFailureAreUnchanged(Mode mode) {
         assertThat(Play.play(mode, Limited.class, Script.giving("value")).value())
                 .isEqualTo("value");
         IllegalStateException own = new IllegalStateException("own");
@@ -84,7 +84,7 @@ class TimeoutTest {
 
     @ParameterizedTest
     @EnumSource(names = {"BLOCKING", "DETOUR", "LATER"})
-    void firstAttemptTooLong_isRetriedWithTheWholeTime(Mode mode) {
+    void firstAttemptTimesOut_retryGetsTheFullTimeout(Mode mode) {
         Outcome outcome =
                 Play.play(mode, Retried.class, Script.of(Slow.returning(200, "late"), Slow.returning(99, "second")));
         assertThat(outcome.value()).isEqualTo("second");
@@ -95,7 +95,7 @@ class TimeoutTest {
 
     @ParameterizedTest
     @EnumSource(names = {"BLOCKING", "DETOUR", "LATER"})
-    void everyAttemptTooLong_lastTimeoutCarriesTheOthers(Mode mode) {
+    void everyAttemptTimesOut_lastExceptionCarriesTheOthers(Mode mode) {
         Outcome outcome = Play.play(mode, Retried.class, Script.of(Slow.returning(200, "late")));
         assertThat(outcome.attempts()).isEqualTo(3);
         assertThat(outcome.failure()).isInstanceOf(TimeoutException.class);
@@ -114,14 +114,14 @@ class TimeoutTest {
 
     @ParameterizedTest
     @EnumSource(names = {"BLOCKING", "DETOUR", "LATER"})
-    void fallback_isGivenTheTimeout(Mode mode) {
+    void fallback_receivesTheTimeoutException(Mode mode) {
         Script script = Script.of(Slow.returning(200, "late"));
         assertThat(Play.play(mode, Answered.class, script).value()).isEqualTo("runtime");
         assertThat(script.handed()).isInstanceOf(TimeoutException.class);
     }
 
     @Test
-    void tooLong_isInterruptedWhenTheTimeIsUp(VirtualTime time, RecordedEvents events, Environment environment) {
+    void slowBody_isInterruptedAtTheTimeout(VirtualTime time, RecordedEvents events, Environment environment) {
         Guarded guarded = Play.guarded(Limited.class);
         Throwable thrown = catchThrowable(() -> guarded.call(Script.of(Slow.returning(200, "late"))));
         assertThat(thrown)
@@ -140,7 +140,7 @@ class TimeoutTest {
     }
 
     @Test
-    void unit_isHeeded(VirtualTime time) {
+    void unit_scalesTheTimeout(VirtualTime time) {
         Guarded guarded = Play.guarded(InMicros.class);
         assertThat(catchThrowable(() -> guarded.call(Script.of(Slow.returning(200, "late")))))
                 .isInstanceOf(TimeoutException.class);
@@ -148,7 +148,7 @@ class TimeoutTest {
     }
 
     @Test
-    void justInTime_isInTime() throws Throwable {
+    void completesJustInTime_doesNotTimeOut() throws Throwable {
         assertThat(Play.guarded(Limited.class).call(Script.of(Slow.returning(99, "value"))))
                 .isEqualTo("value");
     }
@@ -162,7 +162,7 @@ class TimeoutTest {
     }
 
     @Test
-    void failsAfterTheTime_failureIsSuppressed() {
+    void failsAfterTheTimeout_failureIsSuppressed() {
         Guarded guarded = Play.guarded(Limited.class);
         IllegalStateException own = new IllegalStateException("own");
         Throwable thrown = catchThrowable(() -> guarded.call(Script.of(() -> {
@@ -173,13 +173,13 @@ class TimeoutTest {
     }
 
     @Test
-    void zero_noLimit() throws Throwable {
+    void zero_meansNoLimit() throws Throwable {
         assertThat(Play.guarded(Unlimited.class).call(Script.of(Slow.returning(1_000_000, "value"))))
                 .isEqualTo("value");
     }
 
     @Test
-    void interruptedBySomebodyInTime_thatIsPassedOn(VirtualTime time) {
+    void externalInterruptBeforeTheTimeout_isPropagated(VirtualTime time) {
         Thread caller = Thread.currentThread();
         var unused = time.schedule(Duration.ofMillis(40).toNanos(), caller::interrupt);
         Guarded guarded = Play.guarded(Limited.class);
@@ -189,7 +189,7 @@ class TimeoutTest {
     }
 
     @Test
-    void flagSetBySomebodyInTime_isStillSetAfterwards() {
+    void flagSetExternallyBeforeTheTimeout_staysSet() {
         Guarded guarded = Play.guarded(Limited.class);
         assertThat(catchThrowable(() -> guarded.call(Script.of(() -> {
                     Object late = Slow.stubborn(90, "late").make();
@@ -226,7 +226,7 @@ class TimeoutTest {
     }
 
     @Test
-    void bothAreOverTime_innerFailsFirstAndOuterInItsTurn() {
+    void bothTimeOut_innerFailsFirstAndThenTheOuter() {
         Guarded outer = Play.guarded(Limited.class);
         Guarded inner = Play.guarded(Inner.class);
         Throwable[] seen = new Throwable[1];
@@ -241,7 +241,7 @@ class TimeoutTest {
     }
 
     @Test
-    void outOfRange_isToldAndTheMethodRunsUnguarded(RecordedEvents events) throws Throwable {
+    void valueOutOfRange_isReportedAndTheMethodRunsUnguarded(RecordedEvents events) throws Throwable {
         assertThat(Play.guarded(Negative.class).call(Script.giving("value"))).isEqualTo("value");
         assertThat(events.only(Event.PlanFailed.class).failure())
                 .hasMessageContaining("Timeout.value = -1")

@@ -17,7 +17,7 @@ import java.io.IOException;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** What a program has can be read. */
+/** The read-only view of an application's policies. */
 class ProgramViewTest {
     private final VirtualTime time = VirtualTime.autoAdvancing();
     private final Environment environment = new Environment(time, time, new Random(1));
@@ -26,7 +26,7 @@ class ProgramViewTest {
     interface Retried {}
 
     @Test
-    void valueOfAPolicy_saysWhereItWasSet() throws Exception {
+    void policyValue_showsWhereItWasSet() throws Exception {
         Guarded guarded = Play.guarded(Retried.class);
         environment.configuration().set("Retry/delay", "5ms");
         environment.call(() -> call(guarded));
@@ -54,7 +54,7 @@ class ProgramViewTest {
     }
 
     @Test
-    void guardsOfOneClass_areToldApart() throws Exception {
+    void guardsOfOneClass_areDistinguished() throws Exception {
         environment.metrics().countSuccesses(true);
         Guard fetch =
                 Guard.of("fetch", policy(Retry.class), policy(Bulkhead.class).with(Bulkhead::value, 3));

@@ -9,15 +9,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Work that is interrupted by failures, in virtual time. */
+/** Simulates work that failures interrupt, in virtual time. */
 class YoungDalyTest {
     private static final double WORK = Boolean.getBoolean("reknit.slow") ? 2_000_000 : 400_000;
     private static final long SEED = 20061121;
 
     /**
-     * The time that it takes until all work is done and in a checkpoint.
+     * Returns the time until all work is done and checkpointed.
      *
-     * @param interval between checkpoints
+     * @param interval the time between checkpoints
      */
     private static double total(double interval, double cost, double restart, double mean, long seed) {
         Random random = new Random(seed);
@@ -53,7 +53,7 @@ class YoungDalyTest {
     @ParameterizedTest
     @CsvSource({"1, 5, 1000", "5, 20, 1000", "0.05, 1, 3600", "30, 10, 600", "100, 50, 400"})
     @Tag("integration")
-    void total_isWithinFivePercentOfTheBestFixedInterval(double cost, double restart, double mean) {
+    void totalTime_isWithinFivePercentOfTheBestFixedInterval(double cost, double restart, double mean) {
         double best = Double.MAX_VALUE;
         for (double each = cost / 4 + 0.5; each < 8 * mean; each *= 1.1) {
             best = Math.min(best, averageTotal(each, cost, restart, mean));
@@ -62,9 +62,9 @@ class YoungDalyTest {
         assertThat(ours / best).as("seed " + SEED).isLessThan(1.05);
     }
 
-    /** The rate is not given, but learned from the failures as they come; so is the cost, which varies. */
+    /** The failure rate and the varying checkpoint cost are both estimated during the run. */
     @Test
-    void total_withTheRateLearnedOnTheWay_isWithinFivePercentOfTheBestFixedInterval() {
+    void totalTimeWithAnEstimatedRate_isWithinFivePercentOfTheBestFixedInterval() {
         double cost = 5;
         double mean = 1000;
         double assumed = 24 * 3600;
@@ -105,17 +105,17 @@ class YoungDalyTest {
     }
 
     @Test
-    void interval_isYoungsWhereTheCostIsSmall() {
+    void smallCost_givesYoungsInterval() {
         assertThat(YoungDaly.interval(0.001, 10_000)).isCloseTo(Math.sqrt(2 * 0.001 * 10_000), within(0.01));
     }
 
     @Test
-    void interval_withACostBeyondTheTimeBetweenFailures_isThatTime() {
+    void costAboveTheTimeBetweenFailures_givesThatTimeAsTheInterval() {
         assertThat(YoungDaly.interval(300, 100)).isEqualTo(100);
     }
 
     @Test
-    void meanTimeBetweenFailures_withoutAny_risesWithTheTimeWatched() {
+    void noFailures_meanTimeBetweenFailuresGrowsWithTheObservedTime() {
         assertThat(YoungDaly.meanTimeBetweenFailures(0, 0, 3600)).isEqualTo(3600);
         assertThat(YoungDaly.meanTimeBetweenFailures(7200, 0, 3600)).isEqualTo(10_800);
         assertThat(YoungDaly.meanTimeBetweenFailures(7200, 2, 3600)).isEqualTo(3600);

@@ -11,11 +11,14 @@ class SlotsTest {
     private static final int IN_ROW = 20_000;
     private static final int ROWS = 40;
 
-    /** As in a state whose objects are replaced all the time: some are left of each year. A search that goes through a whole row takes minutes. */
+    /**
+     * A state whose objects are continually replaced retains a few from each range. A linear probe of a whole range
+     * would take minutes.
+     */
     @Timeout(20)
     @ParameterizedTest
     @ValueSource(longs = {1 << 20, 1 << 21, 1 << 24, 1_000_000, 1L << 32})
-    void numbersInRowsFarApart_areFoundAtOnce(long apart) {
+    void numbersInDistantRanges_areFoundQuickly(long apart) {
         Slots slots = new Slots();
         boolean right = true;
         for (int i = 0; i < ROWS * IN_ROW; i++) {
@@ -29,7 +32,7 @@ class SlotsTest {
     }
 
     @Test
-    void cleared_hasNone() {
+    void clear_removesAllNumbers() {
         Slots slots = new Slots();
         assertThat(slots.of(7)).isZero();
         slots.clear();

@@ -16,7 +16,7 @@ class ObjectQueueTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void objectsAndTheirNumbers_comeOutInTheirOrder(boolean keeps) {
+    void objectsAndTheirNumbers_areReturnedInOrder(boolean keeps) {
         if (keeps) {
             queue.keep();
         }
@@ -46,7 +46,7 @@ class ObjectQueueTest {
     }
 
     @Test
-    void cleared_beginsAnew() {
+    void clear_resetsTheQueue() {
         queue.add("a", 1);
         queue.add("b", 7);
         queue.clear();

@@ -11,7 +11,7 @@ class PrintsTest {
     /** The halves of -1 cancel out. */
     @ParameterizedTest
     @CsvSource({"1, 7", "63, -1", "64, 7", "1000000, -1"})
-    void print_isThereUntilItIsRemoved(long number, long print) {
+    void fingerprint_isFoundUntilItIsRemoved(long number, long print) {
         fingerprints.put(number, 3);
         fingerprints.put(number, print);
         fingerprints.put(number + 1, 3);

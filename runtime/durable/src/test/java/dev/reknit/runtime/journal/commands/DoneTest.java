@@ -27,7 +27,7 @@ class DoneTest {
     }
 
     @Test
-    void callThatDoesSomethingElse_isNotTheSame() {
+    void callsWithDifferentEffects_areNotEqual() {
         assertThat(areSame(did(7, 3), did(7, 3))).isTrue();
         assertThat(areSame(did(7, 3), did(8, 3))).isFalse();
         assertThat(areSame(did(7, 3), did(7, 4))).isFalse();
@@ -35,27 +35,27 @@ class DoneTest {
     }
 
     @Test
-    void callOfAClassThatWasWovenInAnotherWay_cannotBeCompared() {
+    void callOfADifferentlyWovenClass_cannotBeCompared() {
         assertThat(areSame(did(7, 3), did(8, COPIED))).isTrue();
         assertThat(areSame(did(7, COPIED), did(8, 3))).isTrue();
     }
 
     @Test
-    void callThatCopiedOnlyOnce_isComparedByWhatItWrote() {
+    void callThatCopiedInOnlyOneRun_isComparedByWrittenValues() {
         assertThat(areSame(done(-7, COPIED, 9L << 16 | 2), wrote(9, 2))).isTrue();
         assertThat(areSame(done(-7, COPIED, 9L << 16 | 2), wrote(5, 2))).isFalse();
         assertThat(areSame(done(-8, COPIED, 9L << 16 | 2), wrote(5, 2))).isTrue();
     }
 
     @Test
-    void writtenValues_areComparedIfAsManyWereTold() {
+    void writtenValues_areComparedOnlyIfTheirCountsMatch() {
         assertThat(areSame(wrote(0xffffff, 2), wrote(0xffffff, 2))).isTrue();
         assertThat(areSame(wrote(0xffffff, 2), wrote(0x7fffff, 2))).isFalse();
         assertThat(areSame(wrote(0xffffff, 2), wrote(0x7fffff, 3))).isTrue();
     }
 
     @Test
-    void entryOfAnEarlierVersion_isComparedByWhatItReplaced() {
+    void entryOfAnEarlierVersion_isComparedByReplacedValues() {
         assertThat(areSame(did(-7, 3), wrote(5, 2))).isTrue();
         assertThat(areSame(did(-8, 3), wrote(5, 2))).isFalse();
     }

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The log tells of each change of a collection that it was this collection, or which of its keys. */
+/** The undo log attributes each change to its collection, or to the changed keys. */
 class ChangedObjectsTest {
-    /** What is told. */
+    /** Records the reported changes. */
     private static final class Told implements ChangedObjects {
         final List<Object> objects = new ArrayList<>();
         final Set<@Nullable Object> keys = new HashSet<>();
@@ -167,7 +167,7 @@ class ChangedObjectsTest {
 
     @ParameterizedTest
     @MethodSource("cases")
-    <C> void change_isToldWithItsCollection(Case<C> tested) {
+    <C> void change_isReportedWithItsCollection(Case<C> tested) {
         C collection = tested.make.get();
         for (int i = 0; i < tested.steps.size(); i++) {
             Step<C> step = tested.steps.get(i);
@@ -188,7 +188,7 @@ class ChangedObjectsTest {
         }
     }
 
-    /** Without the keys that were told, what was there is what is there. */
+    /** Checks that all entries other than the reported keys are unchanged. */
     private static void checkKeys(String before, Object collection, Told told) {
         if (collection instanceof Map<?, ?> map) {
             map.forEach((key, value) -> assertThat(told.keys.contains(key) || before.contains(key + "=" + value))

@@ -14,14 +14,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Elements that do not log their changes are copied before they are handed out. */
+/** Elements that do not log their changes are copied before a collection returns them. */
 class HandedOutTest {
     /** A mutable element of a class that is not woven. */
     static final class Box {
         int value = 1;
     }
 
-    /** One way to get at the only element. */
+    /** One way to obtain the only element. */
     record Way(String name, Function<Collection<Box>, Box> get) {
         @Override
         public String toString() {
@@ -29,7 +29,7 @@ class HandedOutTest {
         }
     }
 
-    /** A way for each collection. */
+    /** Pairs each collection with the ways to obtain its element. */
     record Case(Collection<Box> collection, Way way) {
         @Override
         public String toString() {
@@ -116,7 +116,7 @@ class HandedOutTest {
 
     @ParameterizedTest
     @MethodSource("cases")
-    void elementThatWasHandedOutIsChanged_rollbackRestoresIt(Case of) {
+    void returnedElementIsChanged_rollbackRestoresIt(Case of) {
         Box box = new Box();
         of.collection().clear();
         of.collection().add(box);

@@ -19,7 +19,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What cannot tell by itself that it is changed is told to the keeper of the collection that hands it out, outside of scopes. */
+/**
+ * Outside of scopes, a collection notifies its keeper when it returns an element that cannot report its own changes.
+ */
 class HandedOutsideTest {
     private static final class Listening extends Keeper {
         private final List<@Nullable Object> met = new ArrayList<>();
@@ -77,7 +79,7 @@ class HandedOutsideTest {
 
     @ParameterizedTest
     @MethodSource({"maps", "collections"})
-    <C> void arrayTakenOut_isTold_andTextIsNot(C collection, Consumer<C> way) {
+    <C> void returnedArray_isReported_butAStringIsNot(C collection, Consumer<C> way) {
         Listening keeper = new Listening();
         keeper.keep((Marked) collection, 1);
 
@@ -90,7 +92,7 @@ class HandedOutsideTest {
 
     /** Its class is final, and removes keys without calling the map. */
     @Test
-    void setOfKeysOfAConcurrentMap_isTold() {
+    void keySetOfAConcurrentMap_isReported() {
         TrackedConcurrentHashMap<String, Integer> map = new TrackedConcurrentHashMap<>(Map.of("a", 1));
         Listening keeper = new Listening();
         keeper.keep(map, 1);

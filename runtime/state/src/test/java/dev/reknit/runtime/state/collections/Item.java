@@ -2,7 +2,7 @@ package dev.reknit.runtime.state.collections;
 
 import java.util.Random;
 
-/** An element: equal to others of its number, the same as none. */
+/** An element that equals others with the same number, but has its own identity. */
 final class Item implements Comparable<Item> {
     private static final Item[] POOL = new Item[30];
 

@@ -17,19 +17,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that can be done to a map, drawn by lot. What is done depends on the dice alone, and the
- * outcome not on the order of iteration.
+ * Random operations on a map. The choice depends only on the random generator, and the outcome does not depend on the
+ * iteration order.
  */
 final class MapOperations {
     private MapOperations() {}
 
-    /** Does one thing to a map; the same dice do the same. */
+    /** Applies one operation to a map; the same random numbers select the same operation. */
     interface Operation {
         @Nullable
         Object on(World world, Random dice);
     }
 
-    /** What a function that was handed to a map throws. */
+    /** Thrown by a function that was passed to a map. */
     static final class Thrown extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
@@ -114,7 +114,7 @@ final class MapOperations {
         add((world, dice) -> {
             BiFunction<Object, Object, Object> function = function(world, dice);
             Object value = function.apply(null, null);
-            boolean all = value == null; // A concurrent map throws at the first.
+            boolean all = value == null; // A concurrent map throws at the first one.
             world.map.replaceAll((key, old) -> all || world.keys.indexOf(key) % 2 == 0 ? value : touch(old, 12));
             return null;
         });
@@ -122,7 +122,7 @@ final class MapOperations {
         add((world, dice) -> world.map.merge(world.key(dice), world.value(dice), null));
     }
 
-    /** Gives a value, or none, or what it was given, or throws. */
+    /** Returns a new value, null or its argument, or throws. */
     private static BiFunction<Object, @Nullable Object, @Nullable Object> function(World world, Random dice) {
         int what = dice.nextInt(6);
         Object value = world.value(dice);

@@ -12,9 +12,8 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs random programs over a tracked map or set and over its JDK twin. The twin is put back from a copy
- * where the tracked map takes back; what every operation gives or throws, and what is there
- * afterwards, must be the same.
+ * Runs random programs on a tracked map or set and on its JDK counterpart. When the tracked map rolls back, the
+ * counterpart is restored from a copy. Results, exceptions and final contents must match.
  */
 final class MapTwin {
     private final World tracked;
@@ -23,7 +22,7 @@ final class MapTwin {
     private final Random random;
     private final StringBuilder program = new StringBuilder();
 
-    /** Makes one of two worlds. */
+    /** Creates one of the two fixtures that are compared. */
     interface Kind {
         World world(boolean tracked, Random random);
     }
@@ -35,7 +34,7 @@ final class MapTwin {
         this.random = random;
     }
 
-    /** Runs programs of all seeds up to a number, or ten times as many in the slow profile. */
+    /** Runs the programs of all seeds up to a limit, or ten times as many in the slow profile. */
     static void run(int seeds, List<Operation> operations, Kind kind) {
         int all = Boolean.getBoolean("reknit.slow") ? seeds * 10 : seeds;
         for (long seed = 0; seed < all; seed++) {
@@ -121,7 +120,7 @@ final class MapTwin {
         }
     }
 
-    /** A clone of a map that has one, else a copy. */
+    /** Clones a map if it supports that, and copies it otherwise. */
     @SuppressWarnings("unchecked")
     static Map<Object, Object> cloned(Map<Object, Object> map) {
         try {
@@ -133,7 +132,7 @@ final class MapTwin {
         }
     }
 
-    /** Keys with equal ones and some of one hash; if wanted, null, and some that can be changed. */
+    /** Returns keys that include equal ones and hash collisions, and optionally null and mutable keys. */
     static List<@Nullable Object> keys(boolean things, boolean boxes, boolean nulls) {
         List<@Nullable Object> keys = new ArrayList<>();
         for (String each : new String[] {"Aa", "BB", "AaAa", "BBBB", "AaBB", "x", "y"}) {

@@ -13,10 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** That the twin finds what is wrong. */
+/** The comparison with the JDK's map detects defects. */
 class MapTwinTest {
     @Test
-    void mapThatLogsNothing_isFound() {
+    void mapThatLogsNothing_isDetected() {
         assertThatThrownBy(() -> run(new HashMap<>())).isInstanceOf(AssertionError.class);
     }
 
@@ -36,7 +36,7 @@ class MapTwinTest {
                 "merge",
                 "get"
             })
-    void methodThatDoesNotLog_isFound(String method) {
+    void methodThatDoesNotLog_isDetected(String method) {
         Map<Object, Object> map = new TrackedHashMap<>();
         assertThatThrownBy(() -> run(without(method, map)))
                 .isInstanceOf(AssertionError.class)
@@ -50,7 +50,7 @@ class MapTwinTest {
         });
     }
 
-    /** A map with a method that runs on another thread, and so in no scope. */
+    /** A map with a method that runs on another thread, and therefore outside of any scope. */
     @SuppressWarnings("unchecked")
     private static Map<Object, Object> without(String name, Map<Object, Object> map) {
         return (Map<Object, Object>) Proxy.newProxyInstance(

@@ -23,7 +23,7 @@ class NewCollectionsTest {
 
     @ParameterizedTest
     @MethodSource("factories")
-    void expectedNumber_givesAnEmptyTrackedOne_andANegativeIsRefused(IntFunction<Object> factory) {
+    void expectedSize_givesAnEmptyTrackedCollection_andIsRejectedIfNegative(IntFunction<Object> factory) {
         for (int expected : new int[] {0, 1, 12, 13, 100_000}) {
             Object created = factory.apply(expected);
             assertThat(created).isInstanceOf(TrackedCollection.class);
@@ -37,7 +37,7 @@ class NewCollectionsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void fittingMap_hasTheContentsAndTheOrder_andIsTakenBack(boolean byAccess) {
+    void fittingMap_keepsContentsAndOrder_andIsRolledBack(boolean byAccess) {
         TrackedLinkedHashMap<String, Integer> created = new TrackedLinkedHashMap<>(16, 0.75f, byAccess);
         created.put("a", 1);
         created.put("b", 2);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What ordered collections do besides being changed. */
+/** Copies, untracked elements, comparators and edge cases of the ordered collections. */
 class OrderedCollectionsTest {
     private static final List<String> WORDS = List.of("b", "a", "d", "c");
 
@@ -69,7 +69,7 @@ class OrderedCollectionsTest {
 
     @ParameterizedTest
     @MethodSource("forStreams")
-    void writtenToStream_isTheJdkType(Object tracked, Object plain) throws Exception {
+    void serializedCollection_isReadAsTheJdkType(Object tracked, Object plain) throws Exception {
         Object read = throughStream(tracked);
 
         assertThat(read).hasSameClassAs(plain).isEqualTo(plain).hasToString(plain.toString());
@@ -77,7 +77,7 @@ class OrderedCollectionsTest {
     }
 
     @Test
-    void viewWrittenToStream_isReadWithoutTracking() throws Exception {
+    void serializedView_isReadWithoutTracking() throws Exception {
         TrackedTreeMap<String, Object> map = words(new TrackedTreeMap<>());
 
         NavigableMap<String, Object> head = throughStream(map.headMap("c", true));
@@ -90,7 +90,7 @@ class OrderedCollectionsTest {
     }
 
     @Test
-    void orderOfAccess_isKeptInStreamsAndClones() throws Exception {
+    void accessOrder_survivesSerializationAndCloning() throws Exception {
         TrackedLinkedHashMap<String, Object> map = words(new TrackedLinkedHashMap<>(4, 0.75f, true));
 
         for (Object copy : List.of(throughStream(map), map.clone())) {
@@ -102,7 +102,7 @@ class OrderedCollectionsTest {
     }
 
     @Test
-    void jdkTypesMadeOfTracked_haveTheSame() {
+    void copyConstructors_keepContentsAndOrder() {
         TrackedTreeMap<String, Object> sorted = words(new TrackedTreeMap<>(Comparator.reverseOrder()));
         TrackedTreeSet<String> set = words(new TrackedTreeSet<>(Comparator.reverseOrder()));
         TrackedLinkedHashMap<String, Object> linked = words(new TrackedLinkedHashMap<>());
@@ -151,21 +151,21 @@ class OrderedCollectionsTest {
     }
 
     @Test
-    void impossibleCapacity_refusedAsTheJdkDoes() {
+    void invalidCapacity_isRejectedAsInTheJdk() {
         assertThatThrownBy(() -> new TrackedLinkedHashMap<>(-1)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new TrackedLinkedHashSet<>(1, -1f)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new TrackedTreeMap<>((Map<String, String>) null))
                 .isInstanceOf(NullPointerException.class);
     }
 
-    // ---- what cannot log its changes
+    // ---- untracked elements
 
     /** A value that is not tracked. */
     static final class Cell {
         int content = 1;
     }
 
-    /** A way to a value, for each method that gives one. */
+    /** One way to obtain a value for each method that exposes one. */
     static Stream<Function<Map<String, Cell>, Cell>> waysToValues() {
         return Stream.of(
                 map -> map.get("a"),
@@ -201,7 +201,7 @@ class OrderedCollectionsTest {
                 map -> sorted(map, sorted -> sorted.pollLastEntry().getValue()));
     }
 
-    /** What a function was given. */
+    /** Returns the argument that a function received. */
     private static final class Give {
         private Cell given;
 
@@ -227,7 +227,7 @@ class OrderedCollectionsTest {
 
     @ParameterizedTest
     @MethodSource("waysToValues")
-    void valueThatIsNotTracked_copiedBeforeItIsHandedOut(Function<Map<String, Cell>, Cell> way) {
+    void untrackedValue_isCopiedBeforeItIsReturned(Function<Map<String, Cell>, Cell> way) {
         for (int part = 0; part < 5; part++) {
             Cell cell = new Cell();
             Map<String, Cell> base = part == 0
@@ -276,7 +276,7 @@ class OrderedCollectionsTest {
 
     @ParameterizedTest
     @MethodSource("waysToElements")
-    void elementWhoseHashAndOrderChange_foundAgainAfterwards(
+    void elementWhoseHashAndOrderChange_isFoundAfterRollback(
             Function<Set<OrderedKeys.Changing>, OrderedKeys.Changing> way) {
         for (Set<OrderedKeys.Changing> set :
                 List.<Set<OrderedKeys.Changing>>of(new TrackedTreeSet<>(), new TrackedLinkedHashSet<>())) {
@@ -299,12 +299,12 @@ class OrderedCollectionsTest {
         }
     }
 
-    // ---- orders that refuse
+    // ---- comparators that throw or have state
 
     private static boolean refusing;
 
     @Test
-    void orderThatThrows_nothingChangedAndTakenBack() {
+    void comparatorThrows_changesNothingAndRollsBack() {
         Comparator<String> order = (one, other) -> {
             if (refusing) {
                 throw new IllegalStateException("no");
@@ -335,7 +335,7 @@ class OrderedCollectionsTest {
     }
 
     @Test
-    void keyRefusedByEmptyTree_nothingToTakeBack() {
+    void keyRejectedByAnEmptyTree_leavesNothingToRollBack() {
         TrackedTreeMap<Object, Object> map = new TrackedTreeMap<>();
         TrackedTreeSet<Object> set = new TrackedTreeSet<>();
 
@@ -350,7 +350,7 @@ class OrderedCollectionsTest {
     }
 
     @Test
-    void orderWithState_copiedAsAWhole() {
+    void statefulComparator_causesAFullCopy() {
         final class Turning implements Comparator<String> {
             private int sign = 1;
 
@@ -370,10 +370,10 @@ class OrderedCollectionsTest {
         assertThat(set).containsExactly("a", "b", "c", "d");
     }
 
-    // ---- corners
+    // ---- edge cases
 
     @Test
-    void entriesOfTreesThatWereRemoved_setWithoutHarm() {
+    void setValueOnRemovedTreeEntries_doesNotBreakRollback() {
         long seed = Long.getLong("reknit.seed", new Random().nextLong());
         Random chance = new Random(seed);
         for (int round = 0; round < 500; round++) {
@@ -406,7 +406,7 @@ class OrderedCollectionsTest {
     }
 
     @Test
-    void iteratorFromBeforeTheScope_logsToo() {
+    void iteratorCreatedBeforeTheScope_logsItsChanges() {
         for (Set<String> set : List.<Set<String>>of(
                 words(new TrackedLinkedHashSet<>()),
                 words(new TrackedTreeSet<>()),
@@ -422,7 +422,7 @@ class OrderedCollectionsTest {
     }
 
     @Test
-    void noRoomOnTheStack_takenBackAllTheSame() {
+    void stackOverflow_isStillRolledBack() {
         TrackedLinkedHashMap<Integer, Object> linked = new TrackedLinkedHashMap<>(16, 0.75f, true);
         TrackedTreeMap<Integer, Object> sorted = new TrackedTreeMap<>();
         for (int i = 0; i < 100; i++) {

@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** Keys and values of random programs. There are two objects of each key, so that identity is seen. */
+/** Keys and values for random programs. Each key has two equal instances, so that tests can check identity. */
 final class OrderedKeys {
     static final Comparator<Object> BY_TEXT = Comparator.nullsFirst(Comparator.comparing(Object::toString));
     static final Comparator<Object> BACKWARDS = BY_TEXT.reversed();
@@ -25,7 +25,7 @@ final class OrderedKeys {
 
     private OrderedKeys() {}
 
-    /** A key whose hash and order might change, so that collections are copied for it. */
+    /** A key whose hash and order could change, which forces collections to be copied. */
     static final class Changing implements Comparable<Object> {
         String name;
 
@@ -54,7 +54,7 @@ final class OrderedKeys {
         }
     }
 
-    /** An order of keys; null for the natural one. */
+    /** Returns a comparator of keys, or null for the natural order. */
     static @Nullable Comparator<Object> order(int variant) {
         return switch (variant % 3) {
             case 0 -> BY_TEXT;

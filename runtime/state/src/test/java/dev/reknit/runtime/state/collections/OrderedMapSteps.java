@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
-/** What random programs do with maps. */
+/** The operations that random programs apply to maps. */
 final class OrderedMapSteps {
     private static final List<BiFunction<Map<Object, Object>, Random, Object>> MAP = List.of(
             (map, chance) -> map.put(key(chance), value(chance)),
@@ -30,7 +30,7 @@ final class OrderedMapSteps {
             (map, chance) -> map.replace(key(chance), value(chance)),
             (map, chance) -> map.replace(key(chance), value(chance), value(chance)),
             (map, chance) -> {
-                // What a tree sets if the function removes the key depends on the tree's shape.
+                // If the function removes the key, the entry that a tree updates depends on the tree's shape.
                 map.replaceAll((key, old) -> map instanceof NavigableMap ? value(chance) : computed(map, key, chance));
                 return map;
             },
@@ -170,8 +170,8 @@ final class OrderedMapSteps {
     }
 
     /**
-     * Sets the value of an entry that may have been removed, or been put in anew. Whose entry one of a tree is then
-     * depends on the shape of the tree.
+     * Sets the value of an entry that may have been removed or reinserted. In a tree, the key to which such an entry
+     * then belongs depends on the tree's shape.
      */
     private static Object staleEntry(Map<Object, Object> map, Random chance) {
         Iterator<Map.Entry<Object, Object>> all = map.entrySet().iterator();

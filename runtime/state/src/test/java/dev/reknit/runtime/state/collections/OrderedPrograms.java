@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.function.BiFunction;
 
 /**
- * Runs random programs over a tracked collection and the JDK's, in nested scopes that are kept or
- * taken back, and compares every result and, by identity and in order, what is held.
+ * Runs random programs on a tracked collection and on its JDK counterpart, in nested scopes that commit or roll back.
+ * Compares every result, and the contents by identity and order.
  *
  * @param <T> the JDK's type
  */
@@ -24,25 +24,25 @@ final class OrderedPrograms<T> {
     private static final int MAX_STEPS = 12;
     private static final int DEEPEST = 3;
 
-    /** Of an argument with several faults, the JDK and we may find another one first. */
+    /** If an argument has several faults, the two implementations may detect different ones first. */
     private static final Set<Object> COMPLAINTS =
             Set.of(ClassCastException.class, IllegalArgumentException.class, NullPointerException.class);
 
-    /** A kind of collection, and what can be done with it. */
+    /** A kind of collection and its operations. */
     interface Kind<T> {
-        /** An empty collection; the variant chooses its order. */
+        /** Creates an empty collection; the variant selects its order. */
         T tracked(int variant);
 
-        /** The same of the JDK's type itself. */
+        /** Creates the JDK counterpart. */
         T plain(int variant);
 
-        /** Adds what {@link #contents} gave. */
+        /** Adds the elements that {@link #contents} returned. */
         void fill(T collection, List<Object> contents);
 
-        /** All that is held, in order. */
+        /** Returns the contents, in order. */
         List<Object> contents(T collection);
 
-        /** Does something by chance, and gives what came of it. */
+        /** Applies a random operation, and returns its outcome. */
         Object step(T collection, int variant, Random chance);
     }
 
@@ -62,7 +62,7 @@ final class OrderedPrograms<T> {
 
     static <T> void run(Kind<T> kind) {
         long first = Long.getLong("reknit.seed", new Random().nextLong());
-        // With nobody listening: else each rollback is logged.
+        // Without listeners, or each rollback would be logged.
         try (Environment.Binding quiet = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null).bind()) {
             for (int i = 0; i < PROGRAMS; i++) {
                 run(kind, first + i);
@@ -154,7 +154,7 @@ final class OrderedPrograms<T> {
         }
     }
 
-    /** Views are shown at once, in their order. */
+    /** Views are rendered immediately, in their order. */
     private static Object shown(Object result) {
         if (result instanceof Collection<?> collection) {
             return new ArrayList<>(collection).toString();
@@ -186,7 +186,7 @@ final class OrderedPrograms<T> {
         }
     }
 
-    /** Takes a scope back. */
+    /** Thrown to roll a scope back. */
     static final class Stop extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -195,7 +195,7 @@ final class OrderedPrograms<T> {
         }
     }
 
-    /** A choice of steps, the more often named the more often taken. */
+    /** A random choice of steps; a step that is listed more often is chosen more often. */
     static <C> Object oneOf(List<BiFunction<C, Random, Object>> steps, C collection, Random chance) {
         return steps.get(chance.nextInt(steps.size())).apply(collection, chance);
     }

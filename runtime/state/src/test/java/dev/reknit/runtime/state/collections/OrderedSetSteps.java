@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
-/** What random programs do with sets and with the views of maps. */
+/** The operations that random programs apply to sets and to map views. */
 final class OrderedSetSteps {
     private static final List<BiFunction<Collection<Object>, Random, Object>> COLLECTION = List.of(
             (set, chance) -> set.add(key(chance)),
@@ -81,7 +81,7 @@ final class OrderedSetSteps {
             (set, chance) -> inView((NavigableSet<Object>) set.tailSet(key(chance)), chance),
             (set, chance) -> inView((NavigableSet<Object>) set.subSet(key(chance), key(chance)), chance));
 
-    /** The type of what can be reversed; none on Java 17. */
+    /** The interface of reversible collections, which Java 17 lacks. */
     private static final Class<?> SEQUENCED = sequenced();
 
     private OrderedSetSteps() {}

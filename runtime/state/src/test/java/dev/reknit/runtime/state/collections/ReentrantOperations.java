@@ -6,7 +6,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** {@link MapOperations}, and more for maps that may be changed by functions that they are given. */
+/** Extends {@link MapOperations} for maps that callbacks may modify. */
 final class ReentrantOperations {
     static final List<Operation> ALL = new ArrayList<>(MapOperations.ALL);
 

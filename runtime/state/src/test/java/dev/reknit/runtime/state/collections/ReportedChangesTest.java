@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What collections report outside of scopes. The random programs of each collection check that no change is missed. */
+/** The changes that collections report outside of scopes. The random programs check that none is missed. */
 class ReportedChangesTest {
     private enum Letter {
         A,
@@ -81,7 +81,7 @@ class ReportedChangesTest {
 
     @ParameterizedTest
     @MethodSource("reading")
-    <C> void reading_isNoChange(C collection, Consumer<C> step) {
+    <C> void read_isNotReportedAsAChange(C collection, Consumer<C> step) {
         assertThat(ToldChanges.isTold((Marked) collection, () -> step.accept(collection)))
                 .isFalse();
     }

@@ -8,16 +8,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** What Java 17 does not have. */
+/** Reflective access to the collection methods that Java 17 lacks. */
 final class Sequenced {
     private Sequenced() {}
 
-    /** The tracked type that woven code has on this Java. */
+    /** The tracked type that woven code uses on this Java version. */
     static Map<Object, Object> map(boolean byAccess) {
         return make("SequencedLinkedHashMap", () -> new TrackedLinkedHashMap<>(4, 0.75f, byAccess), 4, 0.75f, byAccess);
     }
 
-    /** The tracked type that woven code has on this Java. */
+    /** The tracked type that woven code uses on this Java version. */
     static Set<Object> set() {
         return make("SequencedLinkedHashSet", TrackedLinkedHashSet::new);
     }
@@ -41,9 +41,9 @@ final class Sequenced {
     }
 
     /**
-     * Calls a method of an interface or class of the JDK; where it has none of that name, nothing is called.
+     * Calls a method of a JDK interface or class, or does nothing if it has no method of that name.
      *
-     * @param type where the method is to be looked for
+     * @param type the type that declares the method
      */
     static Object call(Object target, Class<?> type, String name, Object... arguments) {
         Method method = Arrays.stream(type.getMethods())

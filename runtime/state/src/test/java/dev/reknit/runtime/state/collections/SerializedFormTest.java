@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A stream, and a reader of it, knows nothing of tracking. */
+/** Tracking is invisible in the serialized form. */
 class SerializedFormTest {
     private static final List<String> CONTENTS = List.of("b", "a", "d", "c");
 
@@ -34,14 +34,14 @@ class SerializedFormTest {
 
     @ParameterizedTest
     @MethodSource("collections")
-    void trackedCollection_isReadAsTheTypeOfTheJdk(Collection<String> tracked) throws Exception {
+    void trackedCollection_isReadAsTheJdkType(Collection<String> tracked) throws Exception {
         Collection<?> read = (Collection<?>) copy(tracked);
         assertThat(read.getClass()).isSameAs(tracked.getClass().getSuperclass());
         assertThat(read.toArray()).containsExactly(tracked.toArray());
     }
 
     @Test
-    void priorityQueueInItsOwnOrder_keepsTheOrder() throws Exception {
+    void priorityQueueWithAComparator_keepsItsOrder() throws Exception {
         TrackedPriorityQueue<String> tracked = new TrackedPriorityQueue<>(reversed());
         tracked.addAll(CONTENTS);
         assertThat(((PriorityQueue<?>) copy(tracked)).poll()).isEqualTo("d");

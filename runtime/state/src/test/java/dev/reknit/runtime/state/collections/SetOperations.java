@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** All that can be done to a set, drawn by lot; see {@link MapOperations}. */
+/** Random operations on a set; see {@link MapOperations}. */
 final class SetOperations {
     static final List<Operation> ALL = new ArrayList<>();
 

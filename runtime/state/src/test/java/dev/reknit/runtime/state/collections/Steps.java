@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** What can be done to collections. */
+/** The operations that random programs apply to collections. */
 final class Steps {
     private static final List<Step<List<Item>>> VIEWED = ofLists(true);
 
@@ -47,7 +47,7 @@ final class Steps {
         };
     }
 
-    /** The result of what may throw. */
+    /** Returns the outcome of an operation that may throw. */
     static Object tried(Supplier<Object> what) {
         try {
             return what.get();
@@ -99,7 +99,7 @@ final class Steps {
                 (c, r) -> split(spliterator(c))));
     }
 
-    /** What is told of changes on the way, by collections that do. */
+    /** Steps that provoke fail-fast collections to detect concurrent modification. */
     static <C extends Collection<Item>> List<Step<C>> ofFailFast() {
         return List.of(
                 (c, r) -> {
@@ -135,7 +135,7 @@ final class Steps {
         return new Object[] {rest.characteristics(), seen.toArray()};
     }
 
-    /** Walks with an iterator and removes some. */
+    /** Iterates, and removes some elements. */
     static Object iterated(Iterator<Item> each, Random r) {
         List<Object> seen = new ArrayList<>();
         for (int i = r.nextInt(12); i > 0; i--) {
@@ -200,7 +200,7 @@ final class Steps {
         return steps;
     }
 
-    /** Of lists that tell of changes on the way. */
+    /** Steps for fail-fast lists. */
     static List<Step<List<Item>>> ofLists() {
         List<Step<List<Item>>> steps = new ArrayList<>(VIEWED);
         steps.addAll(ofFailFast());
@@ -214,7 +214,7 @@ final class Steps {
         return steps;
     }
 
-    /** Of lists; with views, which come to lists again. */
+    /** Steps for lists, including their views, which are lists too. */
     static <C extends List<Item>> List<Step<C>> ofLists(boolean views) {
         List<Step<C>> steps = ofCollections();
         steps.addAll(List.of(
@@ -279,7 +279,7 @@ final class Steps {
         };
     }
 
-    /** Some steps on a part, or a part of a part. */
+    /** Applies some steps to a sublist, or to a sublist of a sublist. */
     private static Object part(List<Item> c, Random r, List<Step<List<Item>>> steps) {
         int from = r.nextInt(c.size() + 1);
         List<Item> part = c.subList(from, from + r.nextInt(c.size() + 1 - from));
@@ -328,7 +328,7 @@ final class Steps {
 
     private static Object sequenced(List<Item> c, Random r) {
         String name = any(List.of("getFirst", "getLast", "removeFirst", "removeLast", "addFirst", "addLast"), r);
-        // A part that is out of date says so; that of a CopyOnWriteArrayList has other exceptions if it was empty.
+        // A stale sublist throws here; an empty one of a CopyOnWriteArrayList would throw other exceptions below.
         c.size();
         return name.startsWith("add") ? invoke(List.class, name, c, Item.any(r)) : invoke(List.class, name, c);
     }

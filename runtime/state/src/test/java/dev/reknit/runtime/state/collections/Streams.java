@@ -10,7 +10,7 @@ import java.io.ObjectOutputStream;
 final class Streams {
     private Streams() {}
 
-    /** What is read where an object was written. */
+    /** Serializes and deserializes an object. */
     static Object written(Object object) throws IOException, ClassNotFoundException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {

@@ -6,7 +6,7 @@ import dev.reknit.runtime.state.Scope;
 import java.lang.invoke.MethodHandles;
 import java.util.Arrays;
 
-/** Calls of a checkpointed method, without weaving: a body in a scope. Scopes nest. */
+/** Imitates calls of a checkpointed method without weaving, by running a body in a scope. Scopes can be nested. */
 final class TestScope {
     private static final CheckpointGate GATE = CheckpointGate.of(MethodHandles.lookup(), "call", "()V");
 
@@ -16,8 +16,7 @@ final class TestScope {
     void call() {}
 
     /**
-     * Runs a body and takes back what it did, whether it throws or not. What it throws is thrown on;
-     * if something could not be taken back, an error.
+     * Runs a body and always rolls it back. Rethrows its exception, and throws an error if the rollback is incomplete.
      */
     static void rolledBack(Runnable body) {
         Scope scope = GATE.open(new TestScope(), null);
@@ -33,7 +32,7 @@ final class TestScope {
         check(rejection);
     }
 
-    /** Runs a body and keeps what it did; if it throws, takes that back, and throws it on. */
+    /** Runs a body and commits it. If the body throws, rolls it back and rethrows. */
     static void committed(Runnable body) {
         Scope scope = GATE.open(new TestScope(), null);
         try {

@@ -17,14 +17,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a tracked collection while something is done with it, and finds what was changed without a word. Each time that it is told of a change, it looks at
- * the collection, as a checkpoint does that is taken in the same moment: what comes later has to be told later.
+ * Watches a tracked collection during an operation, and detects unreported changes. It reads the collection at each
+ * notification, as an immediate checkpoint would, so any later change needs a later notification.
  */
 final class ToldChanges extends Keeper {
     private final List<@Nullable Object> keys = new ArrayList<>();
     private boolean whole;
 
-    /** What the collection had when the last change was told. */
+    /** The contents at the last notification. */
     private List<Object[]> seen = List.of();
 
     private ToldChanges() {}
@@ -43,7 +43,10 @@ final class ToldChanges extends Keeper {
         return true;
     }
 
-    /** Does something with a collection, or with a view of one, which is not looked at. In a scope, nothing may be told. */
+    /**
+     * Applies an operation to a collection, or to a view, which is not checked. A change in a scope must not be
+     * reported.
+     */
     static <R> R during(Object collection, Supplier<R> step) {
         if (!(collection instanceof Marked marked)) {
             return step.get();
@@ -64,7 +67,7 @@ final class ToldChanges extends Keeper {
         }
     }
 
-    /** Whether a change is told of a collection that is kept, while something is done with it. */
+    /** Returns whether a watched collection reports a change during an operation. */
     static boolean isTold(Marked collection, Runnable step) {
         ToldChanges told = new ToldChanges();
         told.keep(collection, 1);
@@ -77,7 +80,9 @@ final class ToldChanges extends Keeper {
         return whole || !keys.isEmpty();
     }
 
-    /** What the set of keys of a concurrent map removes is not told; the map says that it has handed the set out. */
+    /**
+     * Removals through the key set of a concurrent map are not reported; the map reports that it has exposed the set.
+     */
     private void compare(List<Object[]> before, List<Object[]> after, boolean concurrent) {
         if (concurrent && after.size() < before.size()) {
             return;
@@ -121,7 +126,7 @@ final class ToldChanges extends Keeper {
         return Arrays.deepToString(contents.toArray());
     }
 
-    /** Keys with values, or elements; those of lists with their places. */
+    /** Returns the entries or elements; list elements include their index. */
     private static List<Object[]> contents(Object collection) {
         List<Object[]> contents = new ArrayList<>();
         if (collection instanceof Map<?, ?> map) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class TrackedArrayDequeTest {
     @Test
     @Tag("integration")
-    void randomPrograms_resultsAndContentsAreThoseOfAnArrayDeque() {
+    void randomPrograms_matchArrayDeque() {
         Twin<Deque<Item>> twin =
                 new Twin<>(TrackedArrayDeque::new, ArrayDeque::new, Collection::toArray, Steps.ofDeques());
         twin.run(random -> new ArrayDeque<>(Steps.items(random, 12)));

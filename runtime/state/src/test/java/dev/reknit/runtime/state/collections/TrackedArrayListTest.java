@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class TrackedArrayListTest {
     @Test
     @Tag("integration")
-    void randomPrograms_resultsAndContentsAreThoseOfAnArrayList() {
+    void randomPrograms_matchArrayList() {
         Twin<List<Item>> twin = new Twin<>(TrackedArrayList::new, ArrayList::new, Collection::toArray, Steps.ofLists());
         twin.run(random -> Steps.items(random, 12));
     }

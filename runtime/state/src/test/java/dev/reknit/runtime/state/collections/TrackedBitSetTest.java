@@ -46,7 +46,7 @@ class TrackedBitSetTest {
 
     @Test
     @Tag("integration")
-    void randomPrograms_resultsAndBitsAreThoseOfABitSet() {
+    void randomPrograms_matchBitSet() {
         Twin<BitSet> twin = new Twin<>(
                 plain -> copy(new TrackedBitSet(), plain),
                 plain -> copy(new BitSet(), plain),

@@ -24,10 +24,10 @@ class TrackedConcurrentHashMapTest {
 
     @Test
     @Tag("integration")
-    void randomPrograms_giveAndLeaveWhatConcurrentHashMapDoes() {
+    void randomPrograms_matchConcurrentHashMap() {
         MapTwin.run(1_000, MapOperations.ALL, (tracked, random) -> {
             Map<Object, Object> map = tracked ? new TrackedConcurrentHashMap<>() : new ConcurrentHashMap<>();
-            // Where things are keys, the order differs, and so does what was done before null is refused.
+            // With mutable keys the iteration order differs, and so does the work done before a null is rejected.
             boolean things = random.nextBoolean();
             List<Object> keys = MapTwin.keys(things, random.nextInt(4) == 0, !things && random.nextBoolean());
             return new World(map, keys, random.nextBoolean(), !things);
@@ -35,7 +35,7 @@ class TrackedConcurrentHashMapTest {
     }
 
     @Test
-    void keyRemoved_isTheSameObjectAfterRollback() {
+    void removedKey_isTheSameObjectAfterRollback() {
         String key = new String("key");
         map.put(key, 1);
         rolledBack(() -> {
@@ -48,7 +48,7 @@ class TrackedConcurrentHashMapTest {
     }
 
     @Test
-    void otherThreadWritesMeanwhile_staysAsItWrote() {
+    void concurrentWriteOfAnotherThread_survivesRollback() {
         rolledBack(() -> {
             map.put("a", 10);
             map.remove("b");
@@ -66,7 +66,7 @@ class TrackedConcurrentHashMapTest {
     }
 
     @Test
-    void removedThroughTheSetOfKeys_isTakenBack() {
+    void removalThroughTheKeySet_isRolledBack() {
         rolledBack(() -> {
             map.keySet().removeIf("a"::equals);
             map.put("b", 20);
@@ -79,7 +79,7 @@ class TrackedConcurrentHashMapTest {
     }
 
     @Test
-    void addedThroughASetOfKeysWithAValue_isTakenBack() {
+    void additionThroughAKeySetWithADefaultValue_isRolledBack() {
         rolledBack(() -> {
             map.keySet("new").add("d");
             map.keySet("new").remove("a");
@@ -117,7 +117,7 @@ class TrackedConcurrentHashMapTest {
 
     @ParameterizedTest
     @MethodSource("bulk")
-    void valuesGivenToABulkOperation_areCopiedBefore(Consumer<ConcurrentHashMap<String, Box>> operation) {
+    void valuesPassedToABulkOperation_areCopiedFirst(Consumer<ConcurrentHashMap<String, Box>> operation) {
         TrackedConcurrentHashMap<String, Box> boxes = new TrackedConcurrentHashMap<>();
         for (int i = 0; i < 3; i++) {
             boxes.put("box " + i, new Box(i));
@@ -145,7 +145,7 @@ class TrackedConcurrentHashMapTest {
 
     @ParameterizedTest
     @MethodSource("bulkOfKeys")
-    void keysGivenToABulkOperation_areCopiedBefore(Consumer<ConcurrentHashMap<Box, String>> operation) {
+    void keysPassedToABulkOperation_areCopiedFirst(Consumer<ConcurrentHashMap<Box, String>> operation) {
         TrackedConcurrentHashMap<Box, String> boxes = new TrackedConcurrentHashMap<>();
         Box box = new Box(1);
         boxes.put(box, "one");
@@ -157,20 +157,20 @@ class TrackedConcurrentHashMapTest {
     }
 
     @Test
-    void entriesAdded_areTakenBack() {
+    void addedEntries_areRolledBack() {
         rolledBack(() -> assertThat(map.entrySet().add(Map.entry("d", 4))).isTrue());
         assertThat(map).isEqualTo(before);
     }
 
     @Test
-    void serialized_isAConcurrentHashMap() throws Exception {
+    void serializedForm_isAConcurrentHashMap() throws Exception {
         assertThat(Streams.written(map))
                 .isExactlyInstanceOf(ConcurrentHashMap.class)
                 .isEqualTo(map);
     }
 
     @Test
-    void constructors_takeAndRefuseWhatThoseOfConcurrentHashMapDo() {
+    void constructors_acceptTheSameArgumentsAsConcurrentHashMap() {
         assertThat(new TrackedConcurrentHashMap<>(10)).isEmpty();
         assertThat(new TrackedConcurrentHashMap<>(10, 0.5f)).isEmpty();
         assertThat(new TrackedConcurrentHashMap<>(10, 0.5f, 4)).isEmpty();

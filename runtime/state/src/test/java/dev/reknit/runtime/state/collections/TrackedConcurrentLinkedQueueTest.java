@@ -11,14 +11,14 @@ import org.junit.jupiter.api.Test;
 class TrackedConcurrentLinkedQueueTest {
     @Test
     @Tag("integration")
-    void randomPrograms_resultsAndContentsAreThoseOfAConcurrentLinkedQueue() {
+    void randomPrograms_matchConcurrentLinkedQueue() {
         Twin<ConcurrentLinkedQueue<Item>> twin = new Twin<>(
                 TrackedConcurrentLinkedQueue::new, ConcurrentLinkedQueue::new, Collection::toArray, Steps.ofQueues());
         twin.run(random -> new ConcurrentLinkedQueue<>(Steps.items(random, 12)));
     }
 
     @Test
-    void anotherThreadOffersAndPollsMeanwhile_onlyWhatThisThreadDidIsTakenBack() {
+    void anotherThreadOffersAndPolls_onlyOwnChangesAreRolledBack() {
         TrackedConcurrentLinkedQueue<String> queue = new TrackedConcurrentLinkedQueue<>(List.of("a", "b", "c"));
         TestScope.rolledBack(() -> {
             queue.offer("mine, polled by the other");

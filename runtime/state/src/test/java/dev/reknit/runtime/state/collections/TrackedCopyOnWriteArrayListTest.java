@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class TrackedCopyOnWriteArrayListTest {
     @Test
     @Tag("integration")
-    void randomPrograms_resultsAndContentsAreThoseOfACopyOnWriteArrayList() {
+    void randomPrograms_matchCopyOnWriteArrayList() {
         List<Twin.Step<CopyOnWriteArrayList<Item>>> steps = new ArrayList<>();
         Steps.ofLists().forEach(step -> steps.add(step::on));
         steps.add((list, random) -> list.addIfAbsent(Item.any(random)));
@@ -27,7 +27,7 @@ class TrackedCopyOnWriteArrayListTest {
 
     @Test
     @Tag("integration")
-    void randomProgramsOfSets_resultsAndContentsAreThoseOfACopyOnWriteArraySet() {
+    void randomSetPrograms_matchCopyOnWriteArraySet() {
         List<Twin.Step<CopyOnWriteArraySet<Item>>> steps = Steps.ofCollections();
         steps.add((set, random) -> {
             CopyOnWriteArraySet<Item> other = new CopyOnWriteArraySet<>(set);
@@ -39,7 +39,7 @@ class TrackedCopyOnWriteArrayListTest {
     }
 
     @Test
-    void anotherThreadAddedMeanwhile_itsElementsStay() throws Exception {
+    void elementsAddedByAnotherThread_surviveRollback() throws Exception {
         List<Consumer<CopyOnWriteArrayList<String>>> changes = List.of(
                 list -> list.add("mine"),
                 list -> list.add(1, "mine"),

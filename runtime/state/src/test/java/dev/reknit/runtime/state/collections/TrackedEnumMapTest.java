@@ -26,7 +26,7 @@ class TrackedEnumMapTest {
         E,
         F,
         G {
-            // Of a class of its own.
+            // This constant has its own class.
         },
         H
     }
@@ -34,7 +34,7 @@ class TrackedEnumMapTest {
     @Test
     @SuppressWarnings({"unchecked", "rawtypes"}) // Keys of wrong types are tried as well.
     @Tag("integration")
-    void randomPrograms_giveAndLeaveWhatEnumMapDoes() {
+    void randomPrograms_matchEnumMap() {
         List<Object> keys = new ArrayList<>(Arrays.asList(Sort.values()));
         keys.add(null);
         keys.add("A");
@@ -45,7 +45,7 @@ class TrackedEnumMapTest {
     }
 
     @Test
-    void order_isThatOfTheEnumAfterRollback() {
+    void rollback_restoresTheEnumOrder() {
         rolledBack(() -> {
             map.remove(TimeUnit.HOURS);
             map.put(TimeUnit.SECONDS, "second");
@@ -55,7 +55,7 @@ class TrackedEnumMapTest {
     }
 
     @Test
-    void entryOfARemovedKey_isSet_theMapIsAsBefore() {
+    void setValueOnARemovedEntry_leavesTheMapUnchangedAfterRollback() {
         Map.Entry<TimeUnit, Object> hours = map.entrySet().iterator().next();
         map.remove(TimeUnit.HOURS);
         rolledBack(() -> hours.setValue("other"));
@@ -64,7 +64,7 @@ class TrackedEnumMapTest {
     }
 
     @Test
-    void copyMadeInAScope_copiesValuesWhenTheyAreHandedOut() {
+    void copyCreatedInAScope_copiesValuesWhenItReturnsThem() {
         Box box = new Box(1);
         map.put(TimeUnit.DAYS, box);
         rolledBack(() -> {
@@ -76,12 +76,12 @@ class TrackedEnumMapTest {
     }
 
     @Test
-    void serialized_isAnEnumMap() throws Exception {
+    void serializedForm_isAnEnumMap() throws Exception {
         assertThat(Streams.written(map)).isExactlyInstanceOf(EnumMap.class).isEqualTo(map);
     }
 
     @Test
-    void constructors_takeAndRefuseWhatThoseOfEnumMapDo() {
+    void constructors_acceptTheSameArgumentsAsEnumMap() {
         EnumMap<TimeUnit, Object> plain = new EnumMap<>(map);
         assertThat(plain).isEqualTo(map).hasSameHashCodeAs(map).hasToString(map.toString());
         assertThat(map).isEqualTo(plain);

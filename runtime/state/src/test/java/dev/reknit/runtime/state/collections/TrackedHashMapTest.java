@@ -21,7 +21,7 @@ class TrackedHashMapTest {
 
     @Test
     @Tag("integration")
-    void randomPrograms_giveAndLeaveWhatHashMapDoes() {
+    void randomPrograms_matchHashMap() {
         MapTwin.run(2_000, ReentrantOperations.ALL, (tracked, random) -> {
             boolean nulls = random.nextBoolean();
             Map<Object, Object> map = tracked ? new TrackedHashMap<>() : new HashMap<>();
@@ -31,7 +31,7 @@ class TrackedHashMapTest {
 
     @Test
     @Tag("integration")
-    void randomProgramsWithKeysThatMayChange_giveAndLeaveWhatHashMapDoes() {
+    void randomProgramsWithMutableKeys_matchHashMap() {
         MapTwin.run(1_000, ReentrantOperations.ALL, (tracked, random) -> {
             boolean nulls = random.nextBoolean();
             Map<Object, Object> map = tracked ? new TrackedHashMap<>() : new HashMap<>();
@@ -54,7 +54,7 @@ class TrackedHashMapTest {
     }
 
     @Test
-    void entryOfARemovedKey_isSet_onlyTheEntryChanges() {
+    void setValueOnARemovedEntry_isRolledBackWithoutReinsertingIt() {
         Map.Entry<String, Object> entry = map.entrySet().iterator().next();
         String key = entry.getKey();
         Object value = entry.getValue();
@@ -65,14 +65,14 @@ class TrackedHashMapTest {
     }
 
     @Test
-    void entryFromBeforeTheScope_isSetInIt_isTakenBack() {
+    void setValueOnAnEntryFromBeforeTheScope_isRolledBack() {
         Map.Entry<String, Object> entry = map.entrySet().iterator().next();
         rolledBack(() -> entry.setValue("other"));
         assertThat(map).isEqualTo(before);
     }
 
     @Test
-    void iteratorFromBeforeTheScope_removesInIt_isTakenBack() {
+    void removalByAnIteratorFromBeforeTheScope_isRolledBack() {
         Iterator<Object> values = map.values().iterator();
         values.next();
         rolledBack(values::remove);
@@ -80,7 +80,7 @@ class TrackedHashMapTest {
     }
 
     @Test
-    void removalByAnIteratorThatFails_isNotTakenBackIntoTheMap() {
+    void failedIteratorRemoval_doesNotReinsertTheKeyOnRollback() {
         Iterator<String> keys = map.keySet().iterator();
         String key = keys.next();
         map.remove(key);
@@ -89,7 +89,7 @@ class TrackedHashMapTest {
     }
 
     @Test
-    void functionThatThrows_leavesNothingToTakeBack() {
+    void functionThrows_leavesNothingToRollBack() {
         BiFunction<String, Object, Object> throwing = (key, value) -> {
             throw new IllegalStateException();
         };
@@ -102,7 +102,7 @@ class TrackedHashMapTest {
     }
 
     @Test
-    void valueThatCannotLog_isCopiedWhenItIsHandedOut() {
+    void untrackedValue_isCopiedWhenItIsReturned() {
         Box box = new Box(1);
         map.put("box", box);
         rolledBack(() -> ((Box) map.get("box")).contents = 2);
@@ -110,7 +110,7 @@ class TrackedHashMapTest {
     }
 
     @Test
-    void valueCopiedByAnInnerScopeThatIsTakenBack_isCopiedAgainForTheOuter() {
+    void valueCopiedByARolledBackInnerScope_isCopiedAgainForTheOuter() {
         Box box = new Box(1);
         map.put("box", box);
         rolledBack(() -> {
@@ -121,7 +121,7 @@ class TrackedHashMapTest {
     }
 
     @Test
-    void keyThatCannotLogButHasTheHashOfItsIdentity_isCopiedWhenItIsHandedOut() {
+    void untrackedKeyWithAnIdentityHash_isCopiedWhenItIsReturned() {
         TrackedHashMap<Thing, String> things = new TrackedHashMap<>();
         Thing key = new Thing();
         things.put(key, "one");
@@ -134,7 +134,7 @@ class TrackedHashMapTest {
     }
 
     @Test
-    void innerScopeCommitted_outerTakesItsChangesBack() {
+    void committedInnerScope_isRolledBackWithTheOuter() {
         rolledBack(() -> {
             committed(map::clear);
             map.put("d", 4);
@@ -156,12 +156,12 @@ class TrackedHashMapTest {
     }
 
     @Test
-    void serialized_isAHashMap() throws Exception {
+    void serializedForm_isAHashMap() throws Exception {
         assertThat(Streams.written(map)).isExactlyInstanceOf(HashMap.class).isEqualTo(map);
     }
 
     @Test
-    void constructors_takeAndRefuseWhatThoseOfHashMapDo() {
+    void constructors_acceptTheSameArgumentsAsHashMap() {
         assertThat(new TrackedHashMap<>(10)).isEmpty();
         assertThat(new TrackedHashMap<>(10, 0.5f)).isEmpty();
         assertThatThrownBy(() -> new TrackedHashMap<>(-1)).isInstanceOf(IllegalArgumentException.class);

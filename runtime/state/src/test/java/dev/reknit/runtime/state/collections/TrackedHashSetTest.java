@@ -15,7 +15,7 @@ class TrackedHashSetTest {
 
     @Test
     @Tag("integration")
-    void randomPrograms_giveAndLeaveWhatHashSetDoes() {
+    void randomPrograms_matchHashSet() {
         MapTwin.run(2_500, SetOperations.ALL, (tracked, random) -> {
             Set<Object> set = tracked ? new TrackedHashSet<>() : new HashSet<>();
             return new World(set, MapTwin.keys(random.nextBoolean(), random.nextInt(4) == 0, random.nextBoolean()));
@@ -47,12 +47,12 @@ class TrackedHashSetTest {
     }
 
     @Test
-    void serialized_isAHashSet() throws Exception {
+    void serializedForm_isAHashSet() throws Exception {
         assertThat(Streams.written(set)).isExactlyInstanceOf(HashSet.class).isEqualTo(set);
     }
 
     @Test
-    void constructors_takeAndRefuseWhatThoseOfHashSetDo() {
+    void constructors_acceptTheSameArgumentsAsHashSet() {
         assertThat(new TrackedHashSet<>()).isEmpty();
         assertThat(new TrackedHashSet<>(10)).isEmpty();
         assertThat(new TrackedHashSet<>(10, 0.5f)).isEmpty();

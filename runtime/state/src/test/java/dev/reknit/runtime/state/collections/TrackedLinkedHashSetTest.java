@@ -38,7 +38,7 @@ class TrackedLinkedHashSetTest {
 
     @Test
     @Tag("integration")
-    void programs_asTheJdkAndTakenBackExactly() {
+    void randomPrograms_matchTheJdkAndRollBackExactly() {
         OrderedPrograms.run(new Twin());
     }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class TrackedLinkedListTest {
     @Test
     @Tag("integration")
-    void randomPrograms_resultsAndContentsAreThoseOfALinkedList() {
+    void randomPrograms_matchLinkedList() {
         List<Twin.Step<LinkedList<Item>>> steps = Steps.ofDeques();
         Steps.ofLists().forEach(step -> steps.add(step::on));
         Twin<LinkedList<Item>> twin = new Twin<>(TrackedLinkedList::new, LinkedList::new, Collection::toArray, steps);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TrackedPriorityQueueTest {
-    /** Throws after so many comparisons. */
+    /** Throws after a given number of comparisons. */
     private static final class Failing implements Comparator<Item> {
         private int left = Integer.MAX_VALUE;
 
@@ -28,16 +28,16 @@ class TrackedPriorityQueueTest {
 
     @Test
     @Tag("integration")
-    void randomPrograms_resultsAndHeapAreThoseOfAPriorityQueue() {
+    void randomPrograms_matchTheResultsAndHeapOfPriorityQueue() {
         List<Twin.Step<PriorityQueue<Item>>> steps = Steps.ofQueues();
-        // Changes within an action are seen or not, as the capacity will have it.
+        // Whether changes made inside an action are visible depends on the capacity.
         steps.addAll(Steps.<PriorityQueue<Item>>ofFailFast().subList(0, 3));
         twin(steps).run(random -> filled(new PriorityQueue<>(), random));
     }
 
     @Test
     @Tag("integration")
-    void randomProgramsWithComparisonsThatThrow_heapIsAsBroken() {
+    void randomProgramsWithAThrowingComparator_leaveTheSameHeapAsPriorityQueue() {
         Failing order = new Failing();
         List<Twin.Step<PriorityQueue<Item>>> steps = new ArrayList<>();
         for (Twin.Step<PriorityQueue<Item>> each : Steps.<PriorityQueue<Item>>ofQueues()) {
@@ -63,7 +63,7 @@ class TrackedPriorityQueueTest {
     }
 
     @Test
-    void constructors_orderIsThatOfTheSource() {
+    void constructors_keepTheOrderOfTheSource() {
         PriorityQueue<String> reversed = new PriorityQueue<>(Comparator.reverseOrder());
         reversed.addAll(List.of("a", "b", "c"));
         assertThat(new TrackedPriorityQueue<>(reversed).poll()).isEqualTo("c");

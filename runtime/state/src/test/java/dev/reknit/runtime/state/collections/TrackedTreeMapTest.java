@@ -37,7 +37,7 @@ class TrackedTreeMapTest {
 
     @Test
     @Tag("integration")
-    void programs_asTheJdkAndTakenBackExactly() {
+    void randomPrograms_matchTheJdkAndRollBackExactly() {
         OrderedPrograms.run(new Twin());
     }
 }

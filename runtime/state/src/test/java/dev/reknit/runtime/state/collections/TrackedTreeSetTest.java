@@ -38,7 +38,7 @@ class TrackedTreeSetTest {
 
     @Test
     @Tag("integration")
-    void programs_asTheJdkAndTakenBackExactly() {
+    void randomPrograms_matchTheJdkAndRollBackExactly() {
         OrderedPrograms.run(new Twin());
     }
 }

@@ -8,29 +8,29 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * Random programs run on a tracked collection and on its JDK type: each step has to come to the same
- * result on both, each rollback to put the tracked one back to a copy of the other that was made
- * before. Elements are compared by identity, in order.
+ * Runs random programs on a tracked collection and on its JDK counterpart. Each step must have the same result on both,
+ * and each rollback must restore the tracked collection to an earlier copy of the counterpart. Elements are compared by
+ * identity and order.
  *
- * @param tracked makes a tracked collection of some contents
- * @param copy makes a plain one of some contents
- * @param contents the contents in order
- * @param steps what programs are made of
+ * @param tracked creates a tracked collection with the given contents
+ * @param copy creates a JDK collection with the given contents
+ * @param contents returns the contents in order
+ * @param steps the operations of the programs
  */
 record Twin<C>(UnaryOperator<C> tracked, UnaryOperator<C> copy, Function<C, Object[]> contents, List<Step<C>> steps) {
     private static final int PROGRAMS = Boolean.getBoolean("reknit.slow") ? 200_000 : 2_000;
 
-    /** Does something, the same for the same random numbers; gives what it came to, elements in arrays. */
+    /** An operation that depends only on the random numbers. It returns its outcome, with elements in arrays. */
     interface Step<C> {
         Object on(C collection, Random random);
     }
 
-    /** What a step throws, or what its caller does. */
+    /** Thrown by a step or by its caller. */
     static final class Boom extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 
-    /** Runs many programs, beginning with the contents of what is given. */
+    /** Runs many programs, each starting from the supplied contents. */
     void run(Function<Random, C> first) {
         long start = Long.getLong("reknit.seed", new Random().nextLong());
         for (int i = 0; i < PROGRAMS; i++) {
@@ -91,7 +91,7 @@ record Twin<C>(UnaryOperator<C> tracked, UnaryOperator<C> copy, Function<C, Obje
                     TestScope.rolledBack(body);
                 }
             } catch (Boom expected) {
-                // The scope failed, as it was to.
+                // The scope failed, as intended.
             }
             if (!keep || fail) {
                 plain = before;

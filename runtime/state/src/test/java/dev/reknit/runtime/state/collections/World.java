@@ -13,9 +13,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map, and the keys and values that programs put into it. Two worlds of the same kind have keys
- * and values of the same numbers but nothing in common that can be changed, and are compared by
- * what they {@linkplain #told tell}.
+ * A map, and the keys and values that programs put into it. Two fixtures of the same kind number their keys and values
+ * alike, but share nothing mutable. They are compared by their {@linkplain #told descriptions}.
  */
 final class World {
     private static final int VALUES = 12;
@@ -26,12 +25,12 @@ final class World {
     final List<@Nullable Object> values = new ArrayList<>();
     private final Map<Object, String> names = new IdentityHashMap<>();
 
-    /** Can be changed, and cannot log it. */
+    /** A mutable object that cannot log its changes. */
     static class Thing {
         int contents;
     }
 
-    /** One that may be a key whose hash may change, for all that one can tell. */
+    /** A mutable object whose hash code, as far as the runtime can know, may change. */
     static final class Box extends Thing {
         private final int hash;
 
@@ -54,7 +53,7 @@ final class World {
         this(map, map.keySet(), keys, boxes, nulls);
     }
 
-    /** One of a set: the elements are the keys. */
+    /** Creates the fixture for a set, whose elements are the keys. */
     World(Set<Object> set, List<@Nullable Object> keys) {
         this(new SetAsMap(set), set, keys, false, false);
     }
@@ -87,7 +86,7 @@ final class World {
         return drawn(values, random);
     }
 
-    /** As woven code takes it from a field. */
+    /** Returns the map as woven code reads it from a field. */
     private static @Nullable Object drawn(List<@Nullable Object> from, Random random) {
         Object drawn = from.get(random.nextInt(from.size()));
         UndoLog log = UndoLog.current();
@@ -97,7 +96,7 @@ final class World {
         return drawn;
     }
 
-    /** Changes an object that was handed out, if it can be. */
+    /** Changes an object that the map has returned, if it is mutable. */
     static @Nullable Object touch(@Nullable Object object, int by) {
         if (object instanceof Thing thing) {
             thing.contents = thing.contents * 31 + by;
@@ -105,7 +104,7 @@ final class World {
         return object;
     }
 
-    /** Something in words that are the same in the other world. */
+    /** Describes a value by a string that is the same in both fixtures. */
     String told(@Nullable Object something) {
         if (something == null) {
             return "null";
@@ -125,14 +124,14 @@ final class World {
         return something instanceof Thing thing ? name + "(" + thing.contents + ")" : name;
     }
 
-    /** The map, and the contents of everything. */
+    /** Describes the map and the contents of all keys and values. */
     String told() {
         Map<String, String> entries = new TreeMap<>();
         map.forEach((key, value) -> entries.put(told(key), told(value)));
         return map.size() + " " + entries + " " + told(keys) + " " + told(values);
     }
 
-    /** What there is now; the result puts it back. */
+    /** Saves the current state, and returns a task that restores it. */
     Runnable copy() {
         List<Object> heldKeys = new ArrayList<>(map.keySet());
         List<Object> heldValues = new ArrayList<>(map.values());

@@ -22,7 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class HistoryTest {
-    /** The twin of a history is the list of its records, each of which is the number of the branch that wrote it. */
+    /**
+     * The model of a history is the list of its records, each represented by the number of the branch that wrote it.
+     */
     @Test
     void sharedPosition_isTheCommonPrefixOfTheRecords() {
         long seed = Long.getLong("reknit.seed", System.nanoTime());

@@ -54,7 +54,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Stores that are backed up while they are in use, and put back as they were at any moment. */
+/** Backs up stores while they are in use, and restores them to any moment. */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 @Tag("integration")
 class StoreBackupsTest {
@@ -64,7 +64,7 @@ class StoreBackupsTest {
     private final SimulatedDisk disk = new SimulatedDisk();
     private final BackupRepository backups = BackupRepository.open(new SimulatedDisk().open(), null);
 
-    /** What the object was at each of these backups. */
+    /** The state of the object at each of these backups. */
     private final Map<Backup, String> expected = new HashMap<>();
 
     private Function<String, Stock> constructor = Stock::new;
@@ -91,7 +91,7 @@ class StoreBackupsTest {
         return BackupRepository.open(new ReadOnlyFolder(folder), null);
     }
 
-    /** What the object is in each backup that a schedule has made, by their numbers. */
+    /** The state of the object in each scheduled backup, by backup number. */
     private Map<Long, String> restored(Path folder, Set<Long> but) throws IOException {
         Map<Long, String> states = new TreeMap<>();
         try (BackupRepository scheduled = look(folder)) {
@@ -116,7 +116,7 @@ class StoreBackupsTest {
         return Stores.of(world.environment()).named(Stores.DEFAULT);
     }
 
-    /** What an object is in a store that was put back. */
+    /** Returns the state of an object in a restored store. */
     private String restored(SimulatedDisk from) {
         try (World world = new World(from)) {
             return constructor.apply("north").toString();
@@ -136,7 +136,7 @@ class StoreBackupsTest {
     }
 
     @Test
-    void storeInUse_comesBackAsItWasAtEachBackupPositionAndTime() throws Exception {
+    void storeInUse_isRestoredToEachBackupPositionAndTime() throws Exception {
         List<String> states = new ArrayList<>();
         List<Instant> times = new ArrayList<>();
         List<Long> positions = new ArrayList<>();
@@ -172,7 +172,7 @@ class StoreBackupsTest {
     }
 
     @Test
-    void schedule_backsUpInTimeAndAtTheEndAndHasAllOfTheLog(@TempDir Path folder) throws Exception {
+    void schedule_backsUpOnTimeAndAtShutdown_andCoversTheWholeLog(@TempDir Path folder) throws Exception {
         NavigableMap<Long, String> states = new TreeMap<>();
         Set<Long> checked = new HashSet<>();
         try (World world = new World(World.open(disk.open()), VirtualTime.manual())) {
@@ -210,7 +210,7 @@ class StoreBackupsTest {
     }
 
     @Test
-    void shortProgramWhoseStoreWasLost_keepsTheBackupOfTheFormerOne(@TempDir Path folder) throws Exception {
+    void shortRunAfterTheStoreWasLost_keepsTheBackupOfTheLostStore(@TempDir Path folder) throws Exception {
         for (int calls : new int[] {9, 1}) {
             try (World world = new World(World.open(new SimulatedDisk().open()), VirtualTime.manual())) {
                 schedule(world, Map.of("to", folder.toString(), "every", "1h", "keep", "1 daily"));
@@ -230,7 +230,7 @@ class StoreBackupsTest {
     }
 
     @Test
-    void wrongSchedule_isRefusedEachTime() {
+    void invalidSchedule_isRejectedEachTime() {
         System.setProperty("reknit.store.default.backup.to", "backups");
         System.setProperty("reknit.store.default.backup.keep", "7 days");
         try (World world = new World(disk)) {
@@ -254,7 +254,7 @@ class StoreBackupsTest {
     }
 
     @Test
-    void targetThatVanishes_isToldAndCountedAndTheLogWaitsForIt(@TempDir Path above) throws Exception {
+    void vanishedTarget_isReportedAndCounted_andTheLogIsRetainedForIt(@TempDir Path above) throws Exception {
         Path mount = above.resolve("mount");
         VirtualTime time = VirtualTime.manual();
         try (World world = new World(World.open(disk.open()), time)) {
@@ -295,7 +295,7 @@ class StoreBackupsTest {
     }
 
     @Test
-    void deletionOfOneObject_leavesTheMomentsOfTheOthers() throws Exception {
+    void deletionOfOneObject_keepsTheRestorePointsOfTheOthers() throws Exception {
         Backup first;
         Instant time;
         String then;
@@ -319,7 +319,7 @@ class StoreBackupsTest {
     }
 
     @Test
-    void storeThatWasRestoredToABackup_hasTheMomentsOfItsSecondHistory() throws Exception {
+    void storeRestoredToABackup_hasTheRestorePointsOfItsSecondHistory() throws Exception {
         Map<Instant, String> states = new HashMap<>();
         for (int run = 0; run < 3; run++) {
             try (World world = new World(disk)) {
@@ -342,7 +342,7 @@ class StoreBackupsTest {
     }
 
     @Test
-    void checkpointThatNoBackupHas_isToldOrRefused() throws Exception {
+    void checkpointInNoBackup_isReportedOrRejected() throws Exception {
         Backup first;
         long afterCall;
         long afterUnit;

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Whether a call diverges that writes fields which log nothing, so that their objects are copied: public ones are of that kind with each way of weaving. */
+/**
+ * Divergence of calls that write untracked fields, whose objects are therefore copied. Public fields are untracked in
+ * every weaving mode.
+ */
 class CopiedFieldsTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
     private static final ThreadLocal<Integer> READING = new ThreadLocal<>();
@@ -88,7 +91,10 @@ class CopiedFieldsTest {
         }
     }
 
-    /** Its list is copied with all elements, but comes back as one that has only those copied which it hands out. */
+    /**
+     * Its list is copied with all elements at first. After recovery it is tracked, and copies only the elements that it
+     * returns.
+     */
     @Checkpointed(name = "annex", journal = JournalMode.CALLS)
     static final class Annex {
         private final Wing wing = new Wing();
@@ -110,7 +116,7 @@ class CopiedFieldsTest {
 
     @ParameterizedTest
     @EnumSource
-    void otherValue_diverges(Written what) {
+    void differentValue_diverges(Written what) {
         crashAfter(hall -> hall.write(what));
 
         assertThat(divergedAt(100)).isEmpty();
@@ -118,14 +124,14 @@ class CopiedFieldsTest {
     }
 
     @Test
-    void valueThatWasTheSameAndIsOnlyEqualNow_doesNotDiverge() {
+    void valueThatWasIdenticalAndIsNowOnlyEqual_doesNotDiverge() {
         crashAfter(Hall::giveBack);
 
         assertThat(divergedAt(100)).isEmpty();
     }
 
     @Test
-    void volatileField_doesNotCount() {
+    void volatileField_isNotCompared() {
         crashAfter(Hall::countVisitors);
 
         assertThat(divergedAt(101)).isEmpty();

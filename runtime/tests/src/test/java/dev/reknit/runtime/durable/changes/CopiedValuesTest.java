@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A journaled call writes a value from outside into an object that cannot log its changes. */
+/** A journaled call writes an external value into an object that cannot log its changes. */
 class CopiedValuesTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
     private static final ThreadLocal<Integer> STAMP = new ThreadLocal<>();
@@ -33,7 +33,7 @@ class CopiedValuesTest {
     }
 
     @Checkpointed(name = "minutes", journal = JournalMode.CALLS)
-    @SuppressWarnings({"JavaUtilDate", "JdkObsolete"}) // the point of it
+    @SuppressWarnings({"JavaUtilDate", "JdkObsolete"}) // The subject of the test.
     static final class Minutes {
         private final StringBuilder text = new StringBuilder("at ");
         private final Map<String, StringBuilder> topics = new HashMap<>(Map.of("a", new StringBuilder()));
@@ -64,7 +64,7 @@ class CopiedValuesTest {
 
     @ParameterizedTest
     @EnumSource
-    void anotherValue_isTold(Place place) {
+    void differentValue_isReportedAsDivergence(Place place) {
         World world = new World(disk);
         STAMP.set(100);
         new Minutes().write(place);
@@ -75,7 +75,7 @@ class CopiedValuesTest {
     }
 
     @Test
-    void buildersThatCallsMakeAndOthersChange_areNoDifferenceInAnyProcess() {
+    void buildersCreatedByOneCallAndChangedByAnother_neverDiverge() {
         for (int process = 0; process < 4; process++) {
             World world = new World(disk);
             Minutes minutes = new Minutes();

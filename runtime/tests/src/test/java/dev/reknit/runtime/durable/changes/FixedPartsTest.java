@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A final field of a durable object refers to something that cannot be changed, which holds something that can. */
+/** A final field of a durable object refers to an immutable container with mutable contents. */
 class FixedPartsTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
@@ -94,7 +94,7 @@ class FixedPartsTest {
             this.part = part.get();
         }
 
-        /** Adds another amount to each number that it holds; gives them all. */
+        /** Adds a different amount to each of its numbers, and returns them all. */
         @Journaled
         List<Long> add(long more) {
             List<Long> all = new ArrayList<>();
@@ -144,10 +144,10 @@ class FixedPartsTest {
         }
     }
 
-    /** From a full checkpoint, from increments, and from the journal. */
+    /** Recovers from a full checkpoint, from increments, and from the journal. */
     @ParameterizedTest
     @EnumSource
-    void whatItHolds_comesBack(Form form) {
+    void mutableContents_areRecovered(Form form) {
         long sum = 0;
         for (int run = 1; run <= 4; run++) {
             World world = new World(disk);
@@ -180,9 +180,9 @@ class FixedPartsTest {
         }
     }
 
-    /** The first call saves the state and its argument, by the accessors of the records; the one that is run again does not. */
+    /** The original call invokes the record accessors to save the state and its argument; the replay does not. */
     @Test
-    void accessorsThatAreCalledForSaving_areNoPartOfWhatTheCallDid() {
+    void accessorsCalledForSaving_doNotCountAsEffectsOfTheCall() {
         for (int run = 1; run <= 2; run++) {
             World world = new World(disk);
             assertThat(new Samples().add(new Sample(new long[] {2}))).isEqualTo(3L * run);
@@ -206,32 +206,32 @@ class FixedPartsTest {
     }
 
     @Test
-    void listOfAnotherLength_isRefused() {
+    void listOfAnotherLength_isRejected() {
         save(() -> List.of(new Counter(), new Counter()));
         assertRefused(() -> List.of(new Counter()));
         assertRefused(() -> List.of(new Counter(), new Counter(), new Counter()));
     }
 
     @Test
-    void mapWithoutTheKey_isRefused() {
+    void mapWithoutTheKey_isRejected() {
         save(() -> Map.of("a", new Counter(), "b", new Counter()));
         assertRefused(() -> Map.of("a", new Counter(), "c", new Counter()));
     }
 
     @Test
-    void setOfSeveralThatAreAlike_isRefused() {
+    void setOfIndistinguishableElements_isRejected() {
         save(() -> Set.of(new Counter(), new Counter()));
         assertRefused(() -> Set.of(new Counter(), new Counter()));
     }
 
     @Test
-    void setWithoutTheElement_isRefused() {
+    void setWithoutTheElement_isRejected() {
         save(() -> Set.of(new Named("a"), new Named("b")));
         assertRefused(() -> Set.of(new Named("a"), new Named("c")));
     }
 
     @Test
-    void setOfSeveral_isFilledByClassesAndFinalValues() {
+    void setElements_areMatchedByClassAndFinalValues() {
         for (long run = 1; run <= 3; run++) {
             Named a = new Named("a");
             Named b = new Named("b");
@@ -251,7 +251,7 @@ class FixedPartsTest {
     }
 
     @Test
-    void whatHoldsNothingThatChanges_isWhatTheConstructorHasMade() {
+    void deeplyImmutableValue_keepsWhatTheConstructorAssigned() {
         save(() -> List.of(new Rule(), Set.of(new Rule(), new Rule())));
         try (World world = new World(disk)) {
             assertThat(new Holder(() -> List.of("new")).part).isEqualTo(List.of("new"));
@@ -298,7 +298,7 @@ class FixedPartsTest {
     }
 
     @Test
-    void asListOfAnotherLength_isTheNewOneAndTold() {
+    void asListOfAnotherLength_keepsTheNewListAndIsReported() {
         save(() -> Arrays.asList("red"));
         try (World world = new World(disk)) {
             assertThat(new Holder(() -> Arrays.asList("red", "green")).part).isEqualTo(List.of("red", "green"));

@@ -39,13 +39,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a journaled call has given out is changed outside of calls. The next journaled call makes that safe. */
+/**
+ * A part that a journaled call has exposed is changed outside of calls. The next journaled call makes the change
+ * durable.
+ */
 class HandedOutTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     private final SimulatedDisk disk = new SimulatedDisk();
 
-    /** Its collections are made by the platform, so they bear no marks. */
+    /** The JDK creates its collections, so they have no dirty flags. */
     static final class Order {
         private final Set<DayOfWeek> days = EnumSet.noneOf(DayOfWeek.class);
         private final List<String> lines = Stream.of("tea").collect(Collectors.toList());
@@ -140,14 +143,14 @@ class HandedOutTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3})
-    void collectionOfThePlatform_thatNoCheckpointHas(int which) {
+    void untrackedCollectionInNoCheckpoint_hasItsChangeSaved(int which) {
         assertIsSafe(Shop::create, order -> order.change(which));
     }
 
     /** There are too many to compare all before each call. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3})
-    void collectionOfThePlatform_amongManyOfACheckpoint(int which) {
+    void untrackedCollectionAmongManyInACheckpoint_hasItsChangeSaved(int which) {
         assertIsSafe(
                 shop -> {
                     IntStream.range(0, 30).forEach(any -> shop.create());
@@ -222,7 +225,7 @@ class HandedOutTest {
 
     /** Other threads can obtain and change parts while a checkpoint compares them. */
     @Test
-    void partThatIsHandedOutDuringTheComparison_isNotReportedAsLate() {
+    void partReturnedDuringTheComparison_isNotReportedAsLate() {
         try (World world = new World(disk)) {
             Shop shop = new Shop();
             IntStream.range(0, 100).forEach(any -> shop.keep(new String[] {"a"}));
@@ -251,10 +254,12 @@ class HandedOutTest {
                 row -> row[0] = "changed");
     }
 
-    /** The checkpoint has the change without knowing of it, and the process ends before it is written. */
+    /**
+     * The checkpoint contains the change without having detected it, and the process ends before the file is complete.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void changeThatOnlyAnUnfinishedCheckpointHas(boolean ofNewPart) {
+    void changeOnlyInAnUnfinishedCheckpoint_isRecovered(boolean ofNewPart) {
         AtomicBoolean holding = new AtomicBoolean();
         CompletableFuture<Boolean> held = new CompletableFuture<>();
         CompletableFuture<Boolean> over = new CompletableFuture<>();
@@ -300,7 +305,7 @@ class HandedOutTest {
     }
 
     @Test
-    void changeThatAFailedCallOnAnotherObjectHasTakenBack_isGoneThoughACheckpointHasIt() {
+    void changeRolledBackByACallOnAnotherObject_isNotRecoveredFromACheckpoint() {
         World before = new World(disk);
         Shop shop = new Shop();
         Order order = shop.create();
@@ -316,13 +321,13 @@ class HandedOutTest {
     }
 
     @Test
-    void arrayThatIsReturned() {
+    void returnedArray_hasItsChangeSaved() {
         assertIsSafe(shop -> shop.split("a,b"), row -> row[0] = "z");
     }
 
-    /** A checkpoint takes out more than are remembered. */
+    /** A checkpoint reads more arrays than the watch list holds. */
     @Test
-    void arrayThatIsReturned_andKeptOverACheckpoint() {
+    void returnedArrayHeldAcrossACheckpoint_hasItsChangeSaved() {
         assertIsSafe(
                 shop -> {
                     String[] row = shop.split("a,b");
@@ -335,7 +340,7 @@ class HandedOutTest {
     }
 
     @Test
-    void arrayThatIsTakenOutAgain_isAmongTheLast() {
+    void arrayReadAgain_returnsToTheWatchList() {
         assertIsSafe(
                 shop -> {
                     IntStream.range(0, 100).forEach(any -> shop.keep(new String[] {"b"}));
@@ -348,10 +353,10 @@ class HandedOutTest {
                 row -> row[0] = "z");
     }
 
-    /** Other calls come between, with arrays of their own. */
+    /** Other calls intervene, with their own arrays. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 7})
-    void arrayThatWasGiven(int callsBetween) {
+    void arrayArgument_hasItsLaterChangeSaved(int callsBetween) {
         assertIsSafe(
                 shop -> {
                     String[] row = {"a"};
@@ -363,7 +368,7 @@ class HandedOutTest {
     }
 
     @Test
-    void arrayThatWasGiven_andIsChangedOnlyByCalls_hasNothingButThoseLogged() {
+    void arrayArgumentChangedOnlyByCalls_logsOnlyThoseCalls() {
         try (World ignored = new World(disk)) {
             Shop shop = new Shop();
             shop.keep(new String[] {"a"});
@@ -375,7 +380,7 @@ class HandedOutTest {
 
     @ParameterizedTest
     @CsvSource({"0, 0", "100, 1"})
-    void arrayThatWasGiven_isToldOfIfOnlyACheckpointFindsItChanged(int callsBetween, int warnings) {
+    void arrayArgumentChangeFoundOnlyByACheckpoint_isReported(int callsBetween, int warnings) {
         try (World world = new World(disk)) {
             Shop shop = new Shop();
             IntStream.range(0, 100).forEach(any -> shop.keep(new String[] {"b"}));
@@ -393,7 +398,7 @@ class HandedOutTest {
     }
 
     @Test
-    void partsThatCallsChange_orThatWereJustTakenOut_orAreGone_areNotToldOf() {
+    void partsChangedByCallsOrRecentlyReadOrRemoved_areNotReported() {
         try (World world = new World(disk)) {
             Shop shop = new Shop();
             Order gone = shop.create();
@@ -410,7 +415,7 @@ class HandedOutTest {
         }
     }
 
-    /** What one checkpoint has written, the next looks at once more in any case. */
+    /** Each checkpoint verifies again what the previous one has written. */
     private static void checkpointAndLookAgain(Shop shop) {
         Checkpoints.checkpoint(shop);
         Checkpoints.checkpoint(shop);
@@ -423,13 +428,13 @@ class HandedOutTest {
     }
 
     @Test
-    void draftThatWasChangedBeforeItWasPlaced() {
+    void draftChangedBeforeItIsAdded_hasItsLaterChangeSaved() {
         assertIsSafe(shop -> changedAndPlaced(shop, shop.draft()), order -> order.state("paid"));
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void partThatWasTakenOutChangedAndPutBack(boolean saved) {
+    void partRemovedChangedAndAddedAgain_hasItsLaterChangeSaved(boolean saved) {
         assertIsSafe(
                 shop -> {
                     shop.create();

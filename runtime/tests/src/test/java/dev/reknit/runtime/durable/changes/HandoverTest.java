@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** An object takes the identity of one whose checkpoint is still written, merged or pruned. */
+/** An object takes over the identity of another whose checkpoint is still being written, merged or pruned. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("integration")
 class HandoverTest {
@@ -87,7 +87,7 @@ class HandoverTest {
                 .flatMap(way -> IntStream.rangeClosed(1, FILE_OPERATIONS).mapToObj(at -> Arguments.of(way, at)));
     }
 
-    /** With a heap full of the garbage of other tests, no collection would be asked for. */
+    /** The garbage of other tests could fill the heap so that no collection is requested. */
     @BeforeEach
     void emptyTheHeap() {
         System.gc();
@@ -95,7 +95,7 @@ class HandoverTest {
 
     @ParameterizedTest
     @MethodSource("handovers")
-    void nextObject_waitsForTheCheckpoint_andGoesOnFromIt(Way way, int operation) {
+    void nextObject_waitsForTheCheckpoint_andContinuesFromIt(Way way, int operation) {
         begin(way);
         Stalling store = new Stalling(World.open(disk.open()));
         World world = new World(store);
@@ -155,7 +155,7 @@ class HandoverTest {
     }
 
     @Test
-    void objectsThatSeveralThreadsDelete_whileOthersAreSaved_areGone() {
+    void objectsDeletedConcurrentlyWithOtherSaves_stayDeleted() {
         try (World world = new World(disk)) {
             CompletableFuture.allOf(IntStream.range(0, 4)
                             .mapToObj(each -> CompletableFuture.runAsync(
@@ -185,7 +185,7 @@ class HandoverTest {
     }
 
     @Test
-    void checkpointOfAnObjectWhoseConstructionIsTakenBack_isNotWritten() {
+    void checkpointOfAnObjectWhoseConstructionIsRolledBack_isNotWritten() {
         try (World world = new World(disk)) {
             CompletableFuture<CompletableFuture<?>> written = new CompletableFuture<>();
             assertThatThrownBy(() -> atomically(() -> {
@@ -205,7 +205,7 @@ class HandoverTest {
         }
     }
 
-    /** Keeps the thread that writes checkpoints before an operation on files, until that of the test waits for something with a limit. */
+    /** Blocks the checkpoint thread before a file operation, until the test thread enters a timed wait. */
     private static final class Stalling extends ForwardingStore {
         private final Thread test = Thread.currentThread();
         private final AtomicInteger left = new AtomicInteger();

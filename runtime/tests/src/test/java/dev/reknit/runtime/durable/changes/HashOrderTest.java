@@ -29,7 +29,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Calls that depend on the iteration order of a hash table meet the same order when they are made again; where they do not, that is told. */
+/**
+ * A replayed call sees the same iteration order of a hash table as the original; otherwise a divergence is reported.
+ */
 class HashOrderTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
     private static final int HISTORIES = Boolean.getBoolean("reknit.slow") ? 200 : 20;
@@ -86,7 +88,7 @@ class HashOrderTest {
     }
 
     @Test
-    void tablesThatGrewShrankAndWereRolledBack_haveTheirOrderAgain() {
+    void tablesThatGrewShrankAndRolledBack_recoverTheirOrder() {
         for (int seed = 0; seed < HISTORIES; seed++) {
             Random random = new Random(seed);
             SimulatedDisk disk = new SimulatedDisk();
@@ -162,7 +164,7 @@ class HashOrderTest {
         }
     }
 
-    /** A call that goes through the entries of a concurrent map is not run again. */
+    /** A call that iterates over a concurrent map is not replayed. */
     static Stream<Arguments> kindsAndWays() {
         return IntStream.range(0, 4)
                 .boxed()
@@ -173,7 +175,7 @@ class HashOrderTest {
 
     @ParameterizedTest
     @MethodSource("kindsAndWays")
-    void sameValuesForOtherKeys_areTold(int kind, String way) {
+    void sameValuesForOtherKeys_areReportedAsDivergence(int kind, String way) {
         SimulatedDisk disk = new SimulatedDisk();
         BACKWARDS.set(false);
         World world = new World(disk);

@@ -1,6 +1,6 @@
 package dev.reknit.runtime.durable.changes;
 
-/** An entity in a file of its own, whose fields anybody can write. */
+/** An entity in its own file, whose fields any class can write. */
 class OpenItem {
     public long count;
     public final StringBuilder notes = new StringBuilder();

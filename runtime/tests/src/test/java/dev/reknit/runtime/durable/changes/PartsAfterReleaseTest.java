@@ -19,7 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A part is changed when the object that had it was released. */
+/** A part is changed after its owner has been released. */
 class PartsAfterReleaseTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
@@ -136,7 +136,7 @@ class PartsAfterReleaseTest {
 
     @Test
     @Tag("integration")
-    void partThatHasStayed_isWarnedOf_alsoAfterItsOwnerIsCollected() {
+    void partThatHasStayed_causesAWarning_alsoAfterItsOwnerIsCollected() {
         // The warning appears once for a class, but in each environment.
         for (int run = 1; run <= 2; run++) {
             try (World world = new World(new SimulatedDisk())) {
@@ -155,7 +155,7 @@ class PartsAfterReleaseTest {
 
     @Test
     @Tag("integration")
-    void partThatHasMovedAndStayed_isWarnedOf_afterBothOwnersAreCollected() {
+    void partThatHasMovedAndStayed_causesAWarning_afterBothOwnersAreCollected() {
         try (World world = new World(disk)) {
             Cart cart = new Cart();
             Orders orders = new Orders();
@@ -201,7 +201,7 @@ class PartsAfterReleaseTest {
     }
 
     @Test
-    void partThatHasStayed_isWarnedOf() {
+    void partThatHasStayed_causesAWarning() {
         try (World world = new World(disk)) {
             Cart cart = new Cart();
             Line line = cart.add();

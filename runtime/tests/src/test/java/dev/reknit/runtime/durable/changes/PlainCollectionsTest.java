@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A journaled call puts a value from outside into a collection that a stream has made, and that cannot log its changes. */
+/** A journaled call puts an external value into an untracked collection that a stream has created. */
 class PlainCollectionsTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
     private static final ThreadLocal<Integer> ID = new ThreadLocal<>();
@@ -42,7 +42,7 @@ class PlainCollectionsTest {
         NEW_OBJECT
     }
 
-    /** Where recovery takes the collections from: from a checkpoint, they are such as log their changes. */
+    /** The source of the recovered collections. Those from a checkpoint are tracked. */
     enum Origin {
         CONSTRUCTOR,
         CALL,
@@ -104,7 +104,7 @@ class PlainCollectionsTest {
             }
         }
 
-        /** Some changes of all kinds, the same for a seed. */
+        /** Makes changes of all kinds, determined by a seed. */
         @Journaled
         void stir(long seed) {
             Random dice = new Random(seed);
@@ -150,7 +150,7 @@ class PlainCollectionsTest {
 
     @ParameterizedTest
     @MethodSource("writes")
-    void anotherValue_isTold(Origin origin, Place place) {
+    void differentValue_isReportedAsDivergence(Origin origin, Place place) {
         World world = new World(disk);
         ID.set(100);
         desk(origin).write(place);
@@ -162,7 +162,7 @@ class PlainCollectionsTest {
     }
 
     @Test
-    void sameCalls_areNoDifference_whicheverProcessHasCollectionsThatLog() {
+    void sameCalls_doNotDiverge_whicheverProcessHasTrackedCollections() {
         Random dice = new Random(1);
         int processes = Boolean.getBoolean("reknit.slow") ? 150 : 15;
         for (int process = 0; process < processes; process++) {

@@ -34,7 +34,7 @@ class ReflectedWritesTest {
     private static final int SMALL = 1_000;
     private static final int LARGE = 25_000;
 
-    /** More than an audit of these states has. */
+    /** More than one audit of these states covers. */
     private static final int PIECES = 200;
 
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -61,7 +61,7 @@ class ReflectedWritesTest {
             return lines.get(lines.size() - 1);
         }
 
-        /** The next journaled call has a checkpoint written to the log. */
+        /** The next journaled call writes a checkpoint to the journal. */
         void visit() {
             visits++;
         }
@@ -93,7 +93,7 @@ class ReflectedWritesTest {
 
     @ParameterizedTest
     @CsvSource({TINY + ",true", TINY + ",false", LARGE + ",true", LARGE + ",false"})
-    void seenByTheWeaver_isInEachCheckpoint(int size, boolean inFile) throws ReflectiveOperationException {
+    void writeVisibleToTheWeaver_isInEachCheckpoint(int size, boolean inFile) throws ReflectiveOperationException {
         ReflectingLines seen = saved(new ReflectingLines(), size);
         seen.add(5);
         checkpoint(seen, inFile);
@@ -106,7 +106,7 @@ class ReflectedWritesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {TINY, LARGE})
-    void seenInAnAtomicMethod_isSafeWhenThatReturns(int size) throws ReflectiveOperationException {
+    void visibleWriteInAnAtomicMethod_isDurableOnReturn(int size) throws ReflectiveOperationException {
         ReflectingLines seen = saved(new ReflectingLines(), size);
         seen.addInUnit(2);
         seen.addInUnit(3);
@@ -116,7 +116,7 @@ class ReflectedWritesTest {
 
     @ParameterizedTest
     @CsvSource({TINY + ",true", TINY + ",false", SMALL + ",true"})
-    void unseenWhereComparingIsCheap_isInEachCheckpoint(int size, boolean inFile) throws ReflectiveOperationException {
+    void hiddenWriteInASmallState_isInEachCheckpoint(int size, boolean inFile) throws ReflectiveOperationException {
         Unseen unseen = saved(new Unseen(), size);
         unseen.add(5);
         checkpoint(unseen, inFile);
@@ -126,7 +126,7 @@ class ReflectedWritesTest {
 
     @ParameterizedTest
     @CsvSource({SMALL + ",false", LARGE + ",false", LARGE + ",true"})
-    void unseenElsewhere_isFoundAfterTwoSecondsAndByEachCheckpointFromThenOn(int size, boolean inFile)
+    void hiddenWriteInALargeState_isFoundAfterTwoSeconds_andThenByEachCheckpoint(int size, boolean inFile)
             throws ReflectiveOperationException {
         Unseen unseen = saved(new Unseen(), size);
         unseen.add(5);
@@ -144,7 +144,7 @@ class ReflectedWritesTest {
 
     @ParameterizedTest
     @CsvSource({TINY + ",true,0", TINY + ",false,0", SMALL + ",true,0", SMALL + ",false,1", LARGE + ",true,1"})
-    void checkpointThatDoesNotCompare_isToldOfOnce(int size, boolean inFile, int told) {
+    void checkpointWithoutComparison_isReportedOnce(int size, boolean inFile, int told) {
         Unseen unseen = saved(new Unseen(), size);
         for (int i = 0; i < 2; i++) {
             unseen.grow(1);
@@ -155,7 +155,7 @@ class ReflectedWritesTest {
     }
 
     @Test
-    void foundInOneObject_isLookedForInAllOfItsClass() throws ReflectiveOperationException {
+    void hiddenWriteInOneObject_enablesComparisonForItsClass() throws ReflectiveOperationException {
         Unseen first = saved(new Unseen(), TINY);
         first.add(2);
         Checkpoints.checkpoint(first);
@@ -168,7 +168,7 @@ class ReflectedWritesTest {
     }
 
     @Test
-    void foundLater_isSavedAtOnce() throws ReflectiveOperationException {
+    void hiddenWriteFoundLater_isSavedImmediately() throws ReflectiveOperationException {
         Unseen unseen = saved(new Unseen(), LARGE);
         unseen.add(5);
         Checkpoints.checkpoint(unseen);
@@ -179,7 +179,7 @@ class ReflectedWritesTest {
 
     @ParameterizedTest
     @CsvSource({"true,true", "true,false", "false,true", "false,false"})
-    void unseenInALargeStateThatCameBack_isSavedAtTheEnd(boolean byCall, boolean isReleased)
+    void hiddenWriteInALargeRecoveredState_isSavedAtShutdown(boolean byCall, boolean isReleased)
             throws ReflectiveOperationException {
         saved(new Unseen(), LARGE);
         Unseen unseen = afterCrash(Unseen::new);
@@ -200,7 +200,7 @@ class ReflectedWritesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void wovenWrites_areNotTakenForReflection_andAuditsBecomeRare(boolean inFile) {
+    void wovenWrites_areNotMistakenForReflection_andAuditsBecomeRare(boolean inFile) {
         Unseen unseen = saved(new Unseen(), LARGE);
         for (int seconds = 2; seconds <= 16; seconds *= 2) {
             unseen.grow(1);

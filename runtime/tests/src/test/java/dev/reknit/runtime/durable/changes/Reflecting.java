@@ -4,9 +4,9 @@ import java.lang.ref.WeakReference;
 import java.lang.reflect.Field;
 import java.util.Objects;
 
-/** Writes as a library does: the classes that it writes to know nothing of it. */
+/** Writes fields by reflection, as a library does, without the knowledge of their classes. */
 final class Reflecting {
-    /** Hands an object over without passing it. */
+    /** Passes an object without using an argument. */
     static final ThreadLocal<Object> TARGET = new ThreadLocal<>();
 
     private Reflecting() {}
@@ -21,7 +21,7 @@ final class Reflecting {
         field.setInt(object, field.getInt(object) + amount);
     }
 
-    /** The same, of which the weaver sees nothing. */
+    /** The same, but invisible to the weaver. */
     static void addUnseen(Object object, int amount) throws ReflectiveOperationException {
         Field field = total(object);
         Field.class.getMethod("setInt", Object.class, int.class).invoke(field, object, field.getInt(object) + amount);
@@ -33,7 +33,7 @@ final class Reflecting {
         return field;
     }
 
-    /** No barrier looks into a weak reference. */
+    /** No barrier follows a weak reference. */
     static void addBehind(WeakReference<?> target, int amount) throws ReflectiveOperationException {
         addUnseen(Objects.requireNonNull(target.get()), amount);
     }

@@ -4,7 +4,7 @@ import dev.reknit.Atomic;
 import dev.reknit.Journaled;
 import java.lang.reflect.Field;
 
-/** Writes to a class of another nest, in plain sight of the weaver. */
+/** Writes to a class of another nest in a way that the weaver can see. */
 final class ReflectingLines extends ReflectedWritesTest.Lines {
     @Journaled
     void add(int amount) throws ReflectiveOperationException {

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** An entity that is copied, not tracked, is found by an index that is no part of the state, so that no barrier sees it taken out. */
+/** A copied, untracked entity is reached through an index outside the state, so no barrier sees the access. */
 class TransientIndexTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
@@ -95,7 +95,7 @@ class TransientIndexTest {
 
     @ParameterizedTest
     @MethodSource("cases")
-    void callsThatFail_leaveItAsItWas(Edit how, Past past) {
+    void failedCalls_leaveTheEntityUnchanged(Edit how, Past past) {
         assertThat(afterACrash(past, stock -> {
                     assertThatThrownBy(() -> stock.guarded(how, true)).hasMessage("as it was meant");
                     assertThatThrownBy(() -> stock.atomic(how, true)).hasMessage("as it was meant");
@@ -106,13 +106,13 @@ class TransientIndexTest {
 
     @ParameterizedTest
     @MethodSource("cases")
-    void atomicCall_isSafe(Edit how, Past past) {
+    void atomicCall_isDurable(Edit how, Past past) {
         assertThat(afterACrash(past, stock -> stock.atomic(how, false))).isEqualTo("1 x");
     }
 
     @ParameterizedTest
     @MethodSource("cases")
-    void guardedCall_isSafeWithTheNextJournaledOne(Edit how, Past past) {
+    void guardedCall_isDurableAfterTheNextJournaledCall(Edit how, Past past) {
         assertThat(afterACrash(past, stock -> {
                     stock.guarded(how, false);
                     stock.sync();
@@ -122,7 +122,7 @@ class TransientIndexTest {
 
     @ParameterizedTest
     @MethodSource("cases")
-    void changesOutsideOfCalls_areSafeWithTheNextJournaledOne(Edit how, Past past) {
+    void changesOutsideOfCalls_areDurableAfterTheNextJournaledCall(Edit how, Past past) {
         assertThat(afterACrash(past, stock -> {
                     for (int i = 0; i < 2; i++) {
                         Stock.edit(stock.index.get(0), how);
@@ -132,7 +132,7 @@ class TransientIndexTest {
                 .isEqualTo("2 xx");
     }
 
-    /** What comes back of the first item. */
+    /** Returns the recovered state of the first item. */
     private String afterACrash(Past past, Consumer<Stock> use) {
         World world = new World(disk);
         Stock stock = new Stock();
@@ -147,7 +147,7 @@ class TransientIndexTest {
             world = new World(disk);
             stock = new Stock();
         }
-        stock.sync(); // Calls forget who has read all of them.
+        stock.sync(); // Each call clears the record of who has read all items.
         stock.sync();
         use.accept(stock);
         world.crash(disk, NOTHING_UNSAFE_KEPT);

@@ -14,13 +14,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A journaled call changes its object in a way of which the undo log of its thread knows nothing. */
+/** A journaled call changes its object in a way that its thread's undo log does not record. */
 class UnloggedWritesTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     private final SimulatedDisk disk = new SimulatedDisk();
 
-    /** Nobody knows that they were changed, so nobody else holds them. */
+    /** Their changes are undetected, so nothing else retains them. */
     private final List<Sums> kept = new ArrayList<>();
 
     enum Way {
@@ -60,7 +60,7 @@ class UnloggedWritesTest {
 
     @ParameterizedTest
     @EnumSource
-    void change_isInTheCheckpointThatTakesThePlaceOfItsCall(Way way) throws ReflectiveOperationException {
+    void unloggedChange_isInTheCheckpointThatReplacesItsCall(Way way) throws ReflectiveOperationException {
         World world = new World(disk);
         Sums sums = settled();
         for (int i = 1; i <= 4; i++) {
@@ -77,7 +77,7 @@ class UnloggedWritesTest {
 
     @ParameterizedTest
     @EnumSource
-    void changeOfACallThatWasRunAgain_isInTheNextCheckpoint(Way way) throws ReflectiveOperationException {
+    void unloggedChangeOfAReplayedCall_isInTheNextCheckpoint(Way way) throws ReflectiveOperationException {
         World world = new World(disk);
         Sums sums = settled();
         sums.add(way, 5);
@@ -93,7 +93,7 @@ class UnloggedWritesTest {
 
     @ParameterizedTest
     @CsvSource({"true,true", "true,false", "false,true", "false,false"})
-    void reflectionAloneOutsideOfCalls_isSavedAtTheEnd(boolean isNew, boolean isReleased)
+    void reflectiveWriteOutsideOfCalls_isSavedAtShutdown(boolean isNew, boolean isReleased)
             throws ReflectiveOperationException {
         try (World world = new World(disk)) {
             Sums sums = isNew ? new Sums() : settled();
@@ -109,7 +109,7 @@ class UnloggedWritesTest {
         }
     }
 
-    /** No checkpoint looks at its parts again. */
+    /** No checkpoint verifies its parts. */
     private static Sums settled() {
         Sums sums = new Sums();
         for (int i = 0; i < 3; i++) {

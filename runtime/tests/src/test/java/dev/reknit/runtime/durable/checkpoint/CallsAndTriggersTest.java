@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Rare courses of events about calls and triggers that were wrong once; each test says what was. */
+/** Regression tests for calls and triggers. Each comment describes the defect that its test guards against. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class CallsAndTriggersTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
@@ -55,9 +55,12 @@ class CallsAndTriggersTest {
         }
     }
 
-    /** Policies are asked again when calls are run again: what a rate limit (breaker, bulkhead) refuses then is left out without a word. */
+    /**
+     * Defect: replay consults the policies again, and silently drops the calls that a rate limit, breaker or bulkhead
+     * rejects.
+     */
     @Test
-    void callsUnderARateLimit_areAllRunAgain() throws Throwable {
+    void rateLimitedCalls_areAllReplayed() throws Throwable {
         World before = world();
         Limited shelf = new Limited("s");
         for (int i = 0; i < 5; i++) {
@@ -83,7 +86,7 @@ class CallsAndTriggersTest {
         }
     }
 
-    /** A store that has something else done while it writes its first snapshot. */
+    /** A store that runs a task while it writes its first snapshot. */
     private static final class SlowSnapshots extends PassedOn {
         private final Runnable meanwhile;
         private boolean done;
@@ -104,9 +107,12 @@ class CallsAndTriggersTest {
         }
     }
 
-    /** An interval that ends while a checkpoint is still being written is forgotten: what was changed meanwhile is never saved if nothing more changes. */
+    /**
+     * Defect: an interval that expires while a checkpoint is being written is lost, so changes made meanwhile are saved
+     * only if another change follows.
+     */
     @Test
-    void intervalThatEndsWhileACheckpointIsWritten_bringsAnotherOne() {
+    void intervalExpiresDuringACheckpoint_triggersAnotherOne() {
         Environment environment = new Environment(time, time, null);
         CompletableFuture<Timed> object = new CompletableFuture<>();
         Stores.of(environment).bind("default", new SlowSnapshots(World.open(disk.open()), () -> {
@@ -130,9 +136,9 @@ class CallsAndTriggersTest {
         Stores.of(environment).close();
     }
 
-    /** An object of a subclass that is not woven was not durable, and answered journaled calls: what was acknowledged was gone. */
+    /** Defect: an object of an unwoven subclass is not durable but accepts journaled calls, which are then lost. */
     @Test
-    void objectOfASubclassThatIsNotWoven_isNotChangedAndThatIsTold() {
+    void objectOfAnUnwovenSubclass_staysUnchangedAndIsReported() {
         try (World world = world()) {
             Shelf unwoven = new UnwovenShelf("s");
             assertThatThrownBy(() -> unwoven.put("a", "b"))
@@ -147,7 +153,8 @@ class CallsAndTriggersTest {
     }
 
     /**
-     * What a trigger throws, as when no thread can be started, breaks off the end of the call: its lock is never given up, and the thread's log never ends.
+     * Defect: an exception from a trigger, as when no thread can be started, aborts the end of the call. The lock is
+     * never released, and the thread's undo log stays open.
      */
     @Test
     void triggerThatFails_leavesTheObjectUsable() throws Exception {
@@ -174,9 +181,12 @@ class CallsAndTriggersTest {
         }
     }
 
-    /** A key that is not well-formed UTF-16, as a char may be, is another one in the store: the object comes back empty, or as another one. */
+    /**
+     * Defect: a key that is not well-formed UTF-16, such as a single surrogate, is altered in the store. The object is
+     * then recovered empty, or with the state of another one.
+     */
     @Test
-    void keyWithAnUnpairedSurrogate_isFoundAgainOrRefused() {
+    void keyWithAnUnpairedSurrogate_isRecoveredOrRejected() {
         World before = world();
         String key = "\ud800";
         Shelf shelf;
@@ -199,16 +209,19 @@ class CallsAndTriggersTest {
             super(name);
         }
 
-        /** Not journaled, but what it calls is. */
+        /** Not journaled, but calls a journaled method. */
         @Override
         public void put(Object key, @Nullable Object value) {
             super.put(key, (Long) Objects.requireNonNull(value) + 1);
         }
     }
 
-    /** A journaled method that a subclass overrides without journaling it is run again by way of the subclass's, which has been at work on the arguments already. */
+    /**
+     * Defect: a journaled method is replayed through its unjournaled override, which has already transformed the
+     * arguments.
+     */
     @Test
-    void journaledMethodThatIsOverriddenByAnother_isRunAgainItself() {
+    void overriddenJournaledMethod_isReplayedWithoutItsOverride() {
         World before = world();
         WithFee shelf = new WithFee("s");
         shelf.put("a", 10L);

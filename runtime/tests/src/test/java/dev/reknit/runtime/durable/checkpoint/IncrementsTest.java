@@ -25,14 +25,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rare courses of events that were wrong once; each test says what was. */
+/** Regression tests for incremental checkpoints. A comment on a test describes the defect that it guards against. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class IncrementsTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     private final SimulatedDisk disk = new SimulatedDisk();
 
-    /** So much that an increment is small beside it, and not merged with it at once. */
+    /** Large enough that an increment is comparatively small, and is not merged immediately. */
     private static void fill(Shelf shelf) {
         for (int i = 0; i < 100; i++) {
             shelf.put("filler " + i, "something that is quite long, so that the full checkpoint is long, too");
@@ -40,11 +40,11 @@ class IncrementsTest {
     }
 
     /**
-     * Merging leaves out an object that nothing leads to any more, but the table of live objects still has its number: when the object comes back, increments
-     * refer to what is not there, and the object can never be recovered again.
+     * Defect: a merge drops an unreachable object, but the table of live objects keeps its number. When the object is
+     * added again, increments refer to missing data, and recovery fails permanently.
      */
     @Test
-    void objectThatLeftBeforeAMergeAndCameBack_isRecovered() {
+    void objectRemovedBeforeAMergeAndAddedAgain_isRecovered() {
         World before = new World(disk);
         Shelf shelf = new Shelf("s");
         Box box = new Box(1);
@@ -65,10 +65,11 @@ class IncrementsTest {
     }
 
     /**
-     * The argument of an acknowledged call is lost by the checkpoint after it if the object is known there: the increment has a reference to what the object was.
+     * Defect: if an earlier checkpoint contains the argument of an acknowledged call, the next increment refers to the
+     * argument's old state and loses the new one.
      */
     @Test
-    void argumentThatAnEarlierCheckpointKnows_isSavedAsItWasGiven() {
+    void argumentInAnEarlierCheckpoint_isSavedAsItWasPassed() {
         World before = new World(disk);
         Shelf shelf = new Shelf("s");
         fill(shelf);
@@ -85,10 +86,11 @@ class IncrementsTest {
     }
 
     /**
-     * What a call on another object takes back after a checkpoint of this one is in no increment: a call that did not happen is there.
+     * Defect: no increment records a rollback that a call on another object makes after a checkpoint of this one, so
+     * the rolled-back call is recovered.
      */
     @Test
-    void callThatAnOuterCallOnAnotherObjectTakesBack_isNotThereAfterTheNextCheckpoint() {
+    void callRolledBackByAnOuterCallOnAnotherObject_isAbsentAfterTheNextCheckpoint() {
         World before = new World(disk);
         Shelf shelf = new Shelf("s");
         Shelf other = new Shelf("other");
@@ -110,11 +112,11 @@ class IncrementsTest {
     }
 
     /**
-     * Merging goes by the bytes of keys, and those of keys that are equal to their map can differ (BigDecimal by its order, records with an {@code equals} of
-     * their own): what was removed is there again.
+     * Defect: a merge compares keys by their bytes, which can differ for keys that the map considers equal (BigDecimal
+     * in a sorted map, records with a custom {@code equals}). The removed entry then reappears.
      */
     @Test
-    void keyThatWasRemovedByAnEqualOneWithOtherBytes_staysRemovedWhenMerged() {
+    void keyRemovedByAnEqualKeyWithOtherBytes_staysRemovedAfterAMerge() {
         World before = new World(disk);
         Shelf shelf = new Shelf("s", new TreeMap<>());
         shelf.put(new BigDecimal("1.0"), "level");
@@ -132,7 +134,10 @@ class IncrementsTest {
         }
     }
 
-    /** A clone has the lock of the original, and by it its journal: what is called on the clone is done to the original when it is recovered. */
+    /**
+     * Defect: a clone shares the lock, and thus the journal, of the original, so recovery applies its calls to the
+     * original.
+     */
     @Test
     void callOnAClone_isNotJournaledForTheOriginal() {
         try (World world = new World(disk)) {
@@ -157,11 +162,11 @@ class IncrementsTest {
     }
 
     /**
-     * A call that an outer call on another object takes back after somebody else called the object: the hash of the other call's entry has that of the one
-     * that did not happen, and the object can never be recovered again.
+     * Defect: an outer call on another object rolls a call back after a second caller has used the object. The hash of
+     * the second entry includes the rolled-back call, and recovery fails permanently.
      */
     @Test
-    void callBesideOneThatIsTakenBackLater_canBeRunAgain() {
+    void callAfterOneThatIsRolledBackLater_canBeReplayed() {
         World before = new World(disk);
         Shelf shelf = new Shelf("s");
         Shelf other = new Shelf("other");
@@ -180,11 +185,11 @@ class IncrementsTest {
     }
 
     /**
-     * Checkpoints that are written within a call on another object which then fails are no good, but the ones before are deleted for them, and the log is
-     * pruned: the object can never be recovered again.
+     * Defect: checkpoints written inside a failing call on another object are invalid, but they cause older ones to be
+     * deleted and the journal to be pruned. Recovery then fails permanently.
      */
     @Test
-    void checkpointWithinACallOnAnotherObjectThatFails_leavesWhatRecoveryNeeds() {
+    void checkpointInsideAFailingCallOnAnotherObject_keepsWhatRecoveryNeeds() {
         World before = new World(disk);
         Shelf shelf = new Shelf("s");
         Shelf other = new Shelf("other");
@@ -207,9 +212,12 @@ class IncrementsTest {
         }
     }
 
-    /** When a checkpointed call has thrown, the marks of the journaled calls that were taken back with it are not safe yet: after a crash they have happened. */
+    /**
+     * Defect: when a checkpointed call throws, the rollback records of its journaled calls are not yet durable, so
+     * those calls reappear after a crash.
+     */
     @Test
-    void callsThatAnOuterCallTookBack_areNotThereAfterACrash() {
+    void callsRolledBackByAnOuterCall_areAbsentAfterACrash() {
         World before = new World(disk);
         Shelf shelf = new Shelf("s");
         assertThatThrownBy(() -> shelf.within(() -> {
@@ -223,7 +231,9 @@ class IncrementsTest {
         }
     }
 
-    /** The changed keys of one map are one record, however long: beyond 64 MiB no checkpoint can be written any more. */
+    /**
+     * Defect: all changed keys of a map go into one record, so no checkpoint can be written once they exceed 64 MiB.
+     */
     @Test
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void manyChangedKeysWithLongValues_canBeSaved(@TempDir Path folder) {
@@ -242,9 +252,9 @@ class IncrementsTest {
         }
     }
 
-    /** A map is handed out and filled by another thread, and a checkpoint reads it in the same moment: it fails, or misses what was put meanwhile. */
+    /** Defect: a checkpoint that reads a map while another thread fills it fails, or misses the concurrent entries. */
     @Test
-    void whatAnotherThreadPutsWhileCheckpointsAreTaken_isThereAtTheEnd() {
+    void entriesAddedConcurrentlyWithCheckpoints_areAllSaved() {
         Map<Object, Object> then;
         try (World world = new World(disk)) {
             Shelf shelf = new Shelf("s");
@@ -269,9 +279,12 @@ class IncrementsTest {
         }
     }
 
-    /** Changes outside of calls, single entries and objects, are in the log before the next journaled call, whatever checkpoints were written between. */
+    /**
+     * Changes to entries and objects outside of calls reach the journal before the next journaled call, regardless of
+     * intervening checkpoints.
+     */
     @Test
-    void whatWasChangedOutsideOfCalls_isThereAfterACrash_ifAJournaledCallCameAfterIt() {
+    void changesOutsideOfCalls_surviveACrashAfterTheNextJournaledCall() {
         World before = new World(disk);
         Shelf shelf = new Shelf("s");
         fill(shelf);
@@ -294,7 +307,7 @@ class IncrementsTest {
     }
 
     @Test
-    void checkpointOfOneChange_afterARestart_hasThatChangeAlone() {
+    void checkpointOfOneChangeAfterARestart_containsOnlyThatChange() {
         try (World before = new World(disk)) {
             Shelf shelf = new Shelf("s");
             fill(shelf);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Ten times as much takes hardly more than ten times as long, and as much memory. */
+/** Time and memory grow about linearly with the size of the state. */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
 @Tag("integration")
@@ -27,11 +27,11 @@ class LargeObjectTest {
     @TempDir
     Path folder;
 
-    /** What a process had used up when it had done something. */
+    /** The resources that a process had used at the end of a phase. */
     private record Used(long millis, long megabytes) {}
 
     @Test
-    void tenMillionEntries_areSavedAndRecoveredAsAMillionAre() throws Exception {
+    void tenMillionEntries_areSavedAndRecoveredAtLinearCost() throws Exception {
         for (boolean there : new boolean[] {false, true}) {
             Map<String, Used> few = run(MILLION, there);
             Map<String, Used> many = run(10 * MILLION, there);

@@ -8,14 +8,14 @@ import dev.reknit.runtime.durable.Shelf;
 import dev.reknit.runtime.store.Stores;
 import java.lang.management.ManagementFactory;
 
-/** A process that fills one durable object and saves it, or finds it again; says what that took. */
+/** A process that fills and saves one durable object, or recovers it, and prints the cost. */
 final class LargeUser {
     private static final OperatingSystemMXBean SYSTEM =
             (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
 
     private LargeUser() {}
 
-    /** Takes how many entries there are to be, and whether they are there. */
+    /** The arguments are the number of entries, and whether they already exist. */
     public static void main(String[] arguments) {
         int entries = Integer.parseInt(arguments[0]);
         boolean there = Boolean.parseBoolean(arguments[1]);
@@ -50,7 +50,7 @@ final class LargeUser {
         }
     }
 
-    /** The time of all threads up to here, which another program on the machine does not make longer, and what is in use. */
+    /** Prints the memory in use and the CPU time of all threads, which other processes do not affect. */
     private static void tell(String what) {
         long millis = SYSTEM.getProcessCpuTime() / 1_000_000;
         System.gc();

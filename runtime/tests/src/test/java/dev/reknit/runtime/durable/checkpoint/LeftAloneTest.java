@@ -31,12 +31,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Parts that cannot tell of a change are changed outside of calls, and neither a call nor a checkpoint follows. */
+/** Untracked parts are changed outside of calls, and neither a call nor a checkpoint follows. */
 @Tag("integration")
 class LeftAloneTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
-    /** The call counts as a change, so the object was not left alone in the first two seconds. */
+    /** The call counts as a change, so the object is not idle during the first two seconds. */
     private static final Set<Change> BY_CALLS =
             Set.of(Change.RETURNED, Change.GIVEN, Change.OF_GUARDED_CALL, Change.OF_ATOMIC_CALL);
 
@@ -137,7 +137,7 @@ class LeftAloneTest {
             this.right = right;
         }
 
-        /** Gives the state that is right. To ask the roster for it would be a call. */
+        /** Returns the expected state. Querying the roster would be a call. */
         String on(Roster roster) {
             switch (this) {
                 case ARRAY -> roster.hours()[1] = 8;
@@ -158,7 +158,7 @@ class LeftAloneTest {
         }
     }
 
-    /** One second after the other, with all that the thread of the store has to do for it. */
+    /** Advances the time second by second, and lets the store's thread finish its work each time. */
     private void pass(int seconds, DurableStore store) {
         for (int i = 0; i < seconds; i++) {
             time.advance(Duration.ofSeconds(1));
@@ -178,7 +178,7 @@ class LeftAloneTest {
 
     @ParameterizedTest
     @EnumSource
-    void change_isSafeAfterTwoSeconds(Change change) {
+    void change_isDurableAfterTwoSeconds(Change change) {
         World world = world();
         Roster roster = new Roster();
         Checkpoints.checkpoint(roster);
@@ -192,7 +192,7 @@ class LeftAloneTest {
     }
 
     @Test
-    void guardedCallThatOnlyCopiesParts_isAnsweredAfterTheRelease() {
+    void guardedCallThatOnlyCopiesParts_succeedsAfterTheRelease() {
         try (World ignored = world()) {
             Roster roster = new Roster();
             roster.addRow();
@@ -206,7 +206,7 @@ class LeftAloneTest {
 
     @ParameterizedTest
     @EnumSource
-    void change_beginsTheInterval(Change change) {
+    void change_startsTheInterval(Change change) {
         World world = world();
         Roster roster = new Timed();
         String right = change.on(roster);
@@ -219,7 +219,7 @@ class LeftAloneTest {
 
     @ParameterizedTest
     @EnumSource
-    void changedObjectThatNobodyRefersTo_isSavedAtTheEnd(Change change) {
+    void unreferencedChangedObject_isSavedAtShutdown(Change change) {
         String right;
         try (World ignored = world()) {
             right = change.on(new Roster());
@@ -232,8 +232,8 @@ class LeftAloneTest {
 
     @ParameterizedTest
     @EnumSource
-    void nextObjectWithItsKey_hasTheChange(Change change) {
-        System.gc(); // With a heap full of the garbage of other tests, no collection would be asked for.
+    void nextObjectWithTheSameKey_hasTheChange(Change change) {
+        System.gc(); // The garbage of other tests could fill the heap so that no collection is requested.
         try (World ignored = world()) {
             String right = change.on(new Roster());
             assertThat(new Roster().state()).isEqualTo(right);
@@ -241,7 +241,7 @@ class LeftAloneTest {
     }
 
     @Test
-    void changeRightAfterTheFirstLook_isFoundByTheSecond() {
+    void changeRightAfterTheFirstComparison_isFoundByTheSecond() {
         World world = world();
         Roster roster = new Roster();
         int[] hours = roster.hours();
@@ -255,7 +255,7 @@ class LeftAloneTest {
     }
 
     @Test
-    void manyPartsThatAreChangedLater_areAllSafeWithTheNextCall() {
+    void manyPartsChangedLater_areAllDurableAfterTheNextCall() {
         World world = world();
         Roster roster = new Roster();
         for (int i = 0; i < 200; i++) {
@@ -273,9 +273,9 @@ class LeftAloneTest {
         }
     }
 
-    /** To write or compare a list is to take its elements out. */
+    /** Encoding or comparing a list reads its elements, which could trigger another comparison. */
     @Test
-    void looks_comeToAnEnd() {
+    void comparisons_eventuallyStop() {
         try (World world = world()) {
             Roster roster = new Roster();
             roster.addRow()[0] = 1;
@@ -301,7 +301,7 @@ class LeftAloneTest {
     }
 
     @Test
-    void partThatIsChangedWhenItsObjectIsGone_isTold() {
+    void partChangedAfterItsOwnerIsGone_isReported() {
         try (World world = world()) {
             Plant plant = new Plant();
             Leaf leaf = plant.grow();
@@ -318,7 +318,7 @@ class LeftAloneTest {
     }
 
     @Test
-    void partThatIsChangedWhileItsObjectIsReferenced_isSaved() {
+    void partChangedWhileItsOwnerIsReferenced_isSaved() {
         try (World world = world()) {
             Plant plant = new Plant();
             Leaf leaf = plant.grow();
@@ -333,7 +333,7 @@ class LeftAloneTest {
     }
 
     @Test
-    void objectThatIsOnlyRead_isNotSavedAndIsLetGo() {
+    void objectThatIsOnlyRead_isReleasedWithoutBeingSaved() {
         try (World world = world()) {
             Roster read = new Roster();
             assertThat(read.hours()).containsExactly(0, 0);

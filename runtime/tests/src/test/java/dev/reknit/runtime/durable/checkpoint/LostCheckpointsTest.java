@@ -29,7 +29,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checkpoints that are damaged or missing: their objects never look like new ones, never get a state that they did not have, and others are not harmed. */
+/**
+ * An object with a damaged or missing checkpoint never appears new and never gets a state that it did not have. Other
+ * objects are unaffected.
+ */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("integration")
 public class LostCheckpointsTest {
@@ -39,7 +42,7 @@ public class LostCheckpointsTest {
 
     private final SimulatedDisk disk = new SimulatedDisk();
 
-    /** What befalls a file. */
+    /** The kind of damage to a file. */
     public enum Loss {
         HEADER_DAMAGED {
             @Override
@@ -87,7 +90,7 @@ public class LostCheckpointsTest {
                 .toList();
     }
 
-    /** The log goes on until it has nothing left from before. */
+    /** Extends the journal until all its earlier records are pruned. */
     private void workElsewhere() {
         Stock busy = new Stock("busy");
         for (int i = 0; i < 100; i++) {
@@ -115,7 +118,7 @@ public class LostCheckpointsTest {
 
     @ParameterizedTest
     @EnumSource
-    void onlyCheckpoint_ofAnObjectWithoutJournal_isNotTakenForNone(Loss loss) {
+    void lostOnlyCheckpointWithoutAJournal_isNotMistakenForANewObject(Loss loss) {
         try (World world = new World(disk)) {
             Stock stock = new Stock("main");
             stock.count(42);
@@ -127,7 +130,7 @@ public class LostCheckpointsTest {
 
     @ParameterizedTest
     @EnumSource
-    void onlyCheckpoint_whoseLogIsPruned_isNotTakenForNone(Loss loss) {
+    void lostOnlyCheckpointWithAPrunedJournal_isNotMistakenForANewObject(Loss loss) {
         try (World world = new World(disk)) {
             Stock stock = new Stock("main");
             stock.add("nut", 3);
@@ -140,7 +143,7 @@ public class LostCheckpointsTest {
 
     @ParameterizedTest
     @EnumSource
-    void journalThatGoesOnBehindALostCheckpoint_isNotRunWithoutIt(Loss loss) {
+    void journalAfterALostCheckpoint_isNotReplayedWithoutIt(Loss loss) {
         World before = new World(disk);
         Stock stock = new Stock("main");
         stock.count(42);
@@ -161,7 +164,7 @@ public class LostCheckpointsTest {
 
     @ParameterizedTest
     @EnumSource
-    void lostObject_thatIsGivenUp_beginsAnewAndTheOthersGoOn(Loss loss) throws IOException {
+    void abandonedLostObject_startsEmpty_andOthersAreUnaffected(Loss loss) throws IOException {
         String then;
         try (World world = new World(disk)) {
             Stock whole = new Stock("whole");
@@ -204,7 +207,7 @@ public class LostCheckpointsTest {
 
     @ParameterizedTest
     @EnumSource
-    void onlyCheckpoint_whoseLogIsThere_isNotNeeded(Loss loss) {
+    void lostOnlyCheckpointWithACompleteJournal_isNotNeeded(Loss loss) {
         World before = new World(disk);
         Stock stock = new Stock("main");
         stock.add("nut", 3);
@@ -220,7 +223,7 @@ public class LostCheckpointsTest {
 
     @ParameterizedTest
     @EnumSource
-    void olderIncrementInAChain_isPassedOverWithAllThatBuildOnIt(Loss loss) {
+    void lostOlderIncrement_isSkippedWithAllItsSuccessors(Loss loss) {
         String then = fillAChain();
         loss.befall(disk, checkpoints().get(2));
         try (World world = new World(disk)) {
@@ -228,7 +231,7 @@ public class LostCheckpointsTest {
         }
     }
 
-    /** A full checkpoint, four increments, and a call; returns the state. */
+    /** Writes a full checkpoint, four increments and a call; returns the state. */
     private String fillAChain() {
         World before = new World(disk);
         Stock stock = new Stock("main");
@@ -249,7 +252,7 @@ public class LostCheckpointsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
-    void checkpointInAChain_thatIsGivenUp_isMissedNoMore(int lost) {
+    void abandonedCheckpointInAChain_isNoLongerReportedMissing(int lost) {
         String then = fillAChain();
         Loss.FILE_MISSING.befall(disk, checkpoints().get(lost));
         try (FolderStore store = World.open(disk.open())) {
@@ -288,10 +291,10 @@ public class LostCheckpointsTest {
         return disk;
     }
 
-    /** Whichever of its files is gone: a full checkpoint, an increment, the newest, or one that is kept beside that. */
+    /** The missing file may be a full checkpoint, an increment, the newest one, or an older retained one. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void eachCheckpointFile_ifMissing_isMissed(boolean killed) {
+    void anyMissingCheckpointFile_isDetected(boolean killed) {
         World before = new World(disk);
         Stock stock = new Stock("main");
         for (int i = 0; i < 200; i++) {
@@ -383,7 +386,7 @@ public class LostCheckpointsTest {
     }
 
     @Test
-    void missingCheckpoints_areMissedUntilTheNextOneOrUntilTheyAreGivenUp() {
+    void missingCheckpoints_areReportedUntilTheNextOneOrUntilAbandoned() {
         try (World world = new World(disk)) {
             for (String each : List.of("one", "two")) {
                 Stock stock = new Stock(each);
@@ -410,7 +413,7 @@ public class LostCheckpointsTest {
     }
 
     @Test
-    void anyByteOfAnyCheckpoint_changed_isFoundOrHarmless() {
+    void anyChangedByteOfACheckpoint_isDetectedOrHarmless() {
         World before = new World(disk);
         Stock journaled = new Stock("journaled");
         journaled.add("nut", 1);

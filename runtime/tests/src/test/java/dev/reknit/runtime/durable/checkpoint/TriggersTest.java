@@ -22,13 +22,13 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** When checkpoints are written that nobody asked for. */
+/** When automatic checkpoints are written. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 public class TriggersTest {
     private final SimulatedDisk disk = new SimulatedDisk();
     private final VirtualTime time = VirtualTime.manual();
 
-    /** One number. */
+    /** Holds one number. */
     @Checkpointed
     public static class Counter {
         private long value;
@@ -67,7 +67,7 @@ public class TriggersTest {
     }
 
     @Test
-    void everyThirdChange_bringsACheckpoint() {
+    void everyThirdChange_triggersACheckpoint() {
         try (World world = world()) {
             EveryThird counter = new EveryThird();
             CompletableFuture<CheckpointEvent.Written> written = next(world);
@@ -80,7 +80,7 @@ public class TriggersTest {
     }
 
     @Test
-    void interval_bringsACheckpointSoLongAfterTheFirstChange_andNoneWithoutOne() {
+    void interval_countsFromTheFirstChange_andTriggersNothingWithoutOne() {
         try (World world = world()) {
             EachTenSeconds counter = new EachTenSeconds();
             assertThat(time.pending()).isEmpty();
@@ -98,7 +98,7 @@ public class TriggersTest {
     }
 
     @Test
-    void interval_keepsTheObjectUntilWhatItChangedIsSaved() {
+    void interval_retainsTheObjectUntilItsChangesAreSaved() {
         try (World world = world()) {
             CompletableFuture<CheckpointEvent.Written> written = next(world);
             new EachTenSeconds().count();
@@ -112,7 +112,7 @@ public class TriggersTest {
     }
 
     @Test
-    void automaticInterval_isShorterTheMoreRunsHaveFailed() {
+    void automaticInterval_shrinksWithTheNumberOfFailedRuns() {
         Duration first = intervalOfARunThatFails();
         for (int i = 0; i < 30; i++) {
             intervalOfARunThatFails();
@@ -132,7 +132,7 @@ public class TriggersTest {
     }
 
     @Test
-    void manualRecovery_leavesTheObjectUntilItIsAskedFor() {
+    void manualRecovery_leavesTheObjectUnchangedUntilRequested() {
         try (World world = world()) {
             AsOftenAsItPays counter = new AsOftenAsItPays();
             counter.count();
@@ -154,7 +154,7 @@ public class TriggersTest {
     }
 
     @Test
-    void event_bringsACheckpoint() {
+    void event_triggersACheckpoint() {
         try (World world = world()) {
             EachTenSeconds counter = new EachTenSeconds();
             Checkpoints.on(counter, event -> event.kind() == Kind.STORE_ENDED);
@@ -167,7 +167,7 @@ public class TriggersTest {
     }
 
     @Test
-    void keep_isHowManyCheckpointsThereAre() {
+    void keepAttribute_limitsTheNumberOfCheckpoints() {
         try (World world = world()) {
             EveryThird counter = new EveryThird();
             for (int i = 0; i < 10; i++) {

@@ -15,7 +15,7 @@ import dev.reknit.testkit.crash.SimulatedDisk;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** Calls that do something else when they are made again, since they read a static field. */
+/** Calls that diverge during replay because they read a static field. */
 class DivergenceTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
@@ -56,7 +56,7 @@ class DivergenceTest {
     }
 
     @Test
-    void divergence_isToldWithTheCallThatDiverged() {
+    void divergence_isReportedWithTheDivergingCall() {
         openThree(Tickets::new);
         LAST.get()[0] = 2;
         try (World world = new World(disk)) {
@@ -69,7 +69,7 @@ class DivergenceTest {
     }
 
     @Test
-    void eachMethodThatDiverged_isToldOnce() {
+    void eachDivergingMethod_isReportedOnce() {
         World before = new World(disk);
         Tickets tickets = new Tickets();
         LAST.get()[0] = 0;
@@ -86,9 +86,9 @@ class DivergenceTest {
         }
     }
 
-    /** Of the very last call, too. */
+    /** This includes a divergence of the last call. */
     @Test
-    void divergence_canRefuseEachStartUntilItIsMended() {
+    void divergence_canFailEachStartUntilItIsFixed() {
         openThree(Strict::new);
         for (int start = 0; start < 2; start++) {
             LAST.get()[0] = 1;

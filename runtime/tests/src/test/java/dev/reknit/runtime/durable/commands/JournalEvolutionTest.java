@@ -14,13 +14,13 @@ import dev.reknit.runtime.durable.World;
 import dev.reknit.testkit.crash.SimulatedDisk;
 import org.junit.jupiter.api.Test;
 
-/** Entries that were written by another version of the class. */
+/** Journal entries that another version of the class has written. */
 class JournalEvolutionTest {
     private final SimulatedDisk disk = new SimulatedDisk();
 
     private static final String FIRST = "dev.reknit.runtime.durable.commands.JournalEvolutionTest$First";
 
-    /** What all versions of the class have. */
+    /** The members common to all versions of the class. */
     static class Sum {
         long value;
     }
@@ -33,7 +33,7 @@ class JournalEvolutionTest {
         }
     }
 
-    /** The method has another name, a wider parameter, and one more. */
+    /** The method has a new name, a wider parameter, and an additional parameter. */
     @Checkpointed(name = "sum", journal = JournalMode.CALLS)
     @FormerNames(FIRST)
     static final class Renamed extends Sum {
@@ -53,7 +53,7 @@ class JournalEvolutionTest {
         }
     }
 
-    /** The parameter is gone, and two others have come. */
+    /** The parameter is removed, and two others are added. */
     @Checkpointed(name = "sum", journal = JournalMode.CALLS)
     @FormerNames(FIRST)
     static final class OtherParameters extends Sum {
@@ -63,7 +63,7 @@ class JournalEvolutionTest {
         }
     }
 
-    /** The method means something else, and the old one is gone. */
+    /** The old method is removed, and the new one has a different meaning. */
     @Checkpointed(name = "sum", journal = JournalMode.CALLS)
     @FormerNames(FIRST)
     static final class Changed extends Sum {
@@ -81,9 +81,9 @@ class JournalEvolutionTest {
         return world;
     }
 
-    /** Its own class stands in each checkpoint, whatever list the weaver has written of those that the state is made of. */
+    /** Each checkpoint contains the object's own class, regardless of the weaver's list of state classes. */
     @Test
-    void objectOfAClassThatNamesNoOthers_comesBackFromItsCheckpoint() {
+    void objectWithoutListedStateClasses_isRecoveredFromItsCheckpoint() {
         World before = new World(disk);
         WovenBefore first = new WovenBefore();
         first.add(3);
@@ -94,9 +94,9 @@ class JournalEvolutionTest {
         }
     }
 
-    /** What a call has changed of an object without a mark is made again by the call, and needs no checkpoint before the next. */
+    /** Replay repeats a call's changes to an untracked object, so no checkpoint is needed before the next call. */
     @Test
-    void callThatChangesWhatBearsNoMark_takesOneRecord() {
+    void callThatChangesAnUntrackedObject_writesOneRecord() {
         try (World world = new World(disk)) {
             WovenBefore first = new WovenBefore();
             first.add(3);
@@ -108,7 +108,7 @@ class JournalEvolutionTest {
     }
 
     @Test
-    void renamedMethodWithOtherParameters_runsOldEntries() {
+    void renamedMethodWithOtherParameters_replaysOldEntries() {
         afterTwoCalls().crash(disk, 0);
         try (World world = new World(disk)) {
             Renamed renamed = new Renamed();
@@ -121,7 +121,7 @@ class JournalEvolutionTest {
     }
 
     @Test
-    void renamedParameter_isFoundByItsPlace() {
+    void renamedParameter_isMatchedByPosition() {
         afterTwoCalls().crash(disk, 0);
         try (World world = new World(disk)) {
             assertThat(new OtherName().value).isEqualTo(7);
@@ -129,7 +129,7 @@ class JournalEvolutionTest {
     }
 
     @Test
-    void parameterThatIsGone_isNamedAndNothingIsLost() {
+    void removedParameter_isReportedAndNothingIsLost() {
         afterTwoCalls().crash(disk, 0);
         try (World world = new World(disk)) {
             assertThatThrownBy(OtherParameters::new)
@@ -143,7 +143,7 @@ class JournalEvolutionTest {
     }
 
     @Test
-    void methodThatIsGone_isNamedAndTheObjectIsNotDurable() {
+    void removedMethod_failsRecoveryWithItsName() {
         afterTwoCalls().crash(disk, 0);
         try (World world = new World(disk)) {
             assertThatThrownBy(Changed::new)

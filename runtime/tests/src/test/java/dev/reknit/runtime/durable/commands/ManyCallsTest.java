@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What journaled calls spare themselves when there are many does not change what they promise. */
+/** The optimizations for frequent journaled calls preserve their guarantees. */
 class ManyCallsTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
     private static final int MANY = 10_000;
@@ -79,7 +79,7 @@ class ManyCallsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 7})
-    void changeOutsideOfCalls_afterMany_isSafeWithTheNextCall(int at) {
+    void changeOutsideOfCallsAfterManyCalls_isDurableAfterTheNextCall(int at) {
         World world = world();
         Sheet sheet = new Sheet();
         IntStream.range(0, MANY).forEach(each -> sheet.enter(each % 100));
@@ -91,7 +91,7 @@ class ManyCallsTest {
     }
 
     @Test
-    void callsOfSeveralThreads_ofWhichSomeFail_areEachTheirOwn() {
+    void concurrentCallsWithSomeFailures_doNotAffectEachOther() {
         World world = world();
         Sheet sheet = new Sheet();
         Runnable calls = () -> {
@@ -100,7 +100,7 @@ class ManyCallsTest {
                 try {
                     long unused = sheet.total(i % 3 == 0);
                 } catch (IllegalStateException meant) {
-                    // It has not happened.
+                    // The call was rolled back.
                 }
             }
         };
@@ -143,7 +143,7 @@ class ManyCallsTest {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         try (World ignored = world()) {
             Tally tally = new Tally();
-            long least = Long.MAX_VALUE; // The buffers of the log grow now and then.
+            long least = Long.MAX_VALUE; // The journal's buffers grow occasionally.
             for (int round = 0; round < 20; round++) {
                 long before = threads.getCurrentThreadAllocatedBytes();
                 for (int i = 0; i < 100; i++) {

@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Calls in the journal whose parameters have other type arguments today. */
+/** Journaled calls whose parameters now have different type arguments. */
 class ParameterTypesTest {
     private static final String FIRST = "dev.reknit.runtime.durable.commands.ParameterTypesTest$ByInteger";
 
@@ -104,7 +104,7 @@ class ParameterTypesTest {
     }
 
     @Test
-    void otherElements_areRefused_andTheOldVersionStillStarts() {
+    void incompatibleElements_areRejected_andTheOldVersionStillStarts() {
         crashAfter(stock -> {
             stock.removeAll(List.of(7));
             stock.add(1);
@@ -116,8 +116,8 @@ class ParameterTypesTest {
     }
 
     @Test
-    @SuppressWarnings("unchecked") // As what a parser of JSON gives.
-    void uncheckedCast_ofAMethodThatIsTheSame_isNeitherConvertedNorRefused() {
+    @SuppressWarnings("unchecked") // Like the output of a JSON parser.
+    void uncheckedCastForAnUnchangedMethod_isNeitherConvertedNorRejected() {
         crashAfter(stock -> {
             stock.add(1);
             stock.removeAll((List<Integer>) (List<?>) List.of("one", (short) 1));
@@ -128,7 +128,7 @@ class ParameterTypesTest {
     }
 
     @Test
-    void logThatNamesNoTypeArguments_isWidenedAndNotRefused() throws NoSuchMethodException {
+    void journalWithoutTypeArguments_isWidenedAndNotRejected() throws NoSuchMethodException {
         Object[] arguments = {Map.of("a", List.of("one")), Optional.of(5)};
         ParameterTypes.of(ByLong.class.getDeclaredMethod("addAll", Map.class, Optional.class), ByLong.class)
                 .since("")
@@ -137,13 +137,13 @@ class ParameterTypesTest {
     }
 
     @Test
-    void view_isRefused() {
+    void viewWithOtherElementTypes_isRejected() {
         crashAfter(stock -> stock.removeAll(Arrays.asList(7, 8)));
         assertRefused(ByLong::new, "an immutable container");
     }
 
     @Test
-    void genericClassOfTheApplication_isRefused() {
+    void genericApplicationClass_isRejected() {
         crashAfter(stock -> stock.unpack(new Box<>(7)));
         assertRefused(ByLong::new, "which requires a java.lang.Long now");
     }

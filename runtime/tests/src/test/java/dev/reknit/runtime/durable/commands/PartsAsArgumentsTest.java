@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A call is given a part of the state that cannot log its changes, and changes it without having read it there. */
+/** A call receives an untracked part of the state as an argument, and changes it without reading it from the state. */
 @Tag("integration")
 class PartsAsArgumentsTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
@@ -67,7 +67,7 @@ class PartsAsArgumentsTest {
         LIST_OF_A_STREAM(() -> Stream.of("a").collect(Collectors.toList())),
         ARRAY(() -> new int[1]);
 
-        @SuppressWarnings("ImmutableEnumChecker") // It keeps nothing.
+        @SuppressWarnings("ImmutableEnumChecker") // It stores nothing.
         private final Supplier<Object> maker;
 
         Part(Supplier<Object> maker) {
@@ -222,7 +222,7 @@ class PartsAsArgumentsTest {
 
     @ParameterizedTest
     @MethodSource("cases")
-    void callThatFails_leavesItAsItWas(Part part, Call call, boolean saved) {
+    void failedCall_leavesThePartUnchanged(Part part, Call call, boolean saved) {
         World world = new World(disk);
         Shelf shelf = shelfWith(part, saved);
         String before = shelf.toString();
@@ -234,7 +234,7 @@ class PartsAsArgumentsTest {
 
     @ParameterizedTest
     @MethodSource("cases")
-    void callThatReturns_isThereAfterACrash(Part part, Call call, boolean saved) {
+    void successfulCall_survivesACrash(Part part, Call call, boolean saved) {
         World world = new World(disk);
         Shelf shelf = shelfWith(part, saved);
         String before = shelf.toString();
@@ -255,7 +255,7 @@ class PartsAsArgumentsTest {
 
     @ParameterizedTest
     @MethodSource("sizes")
-    void partThatAnAtomicCallReachesUnseen_isSavedWithIt(Part part, int more, boolean saved) {
+    void partThatAnAtomicCallReachesWithoutABarrier_isSavedWithIt(Part part, int more, boolean saved) {
         World world = new World(disk);
         Shelf shelf = shelfWith(part, false);
         IntStream.range(0, more).forEach(any -> shelf.add(part));
@@ -271,7 +271,7 @@ class PartsAsArgumentsTest {
     }
 
     @Test
-    void argumentThatHoldsItself_isLookedThroughOnce() {
+    void cyclicArgument_isTraversedOnce() {
         try (World ignored = new World(disk)) {
             Shelf shelf = shelfWith(Part.TEXT, true);
             Object[] ring = {null, shelf.first()};
@@ -283,7 +283,7 @@ class PartsAsArgumentsTest {
     }
 
     @Test
-    void argumentThatIsNoPart_staysAsTheCallLeftIt() {
+    void argumentOutsideTheState_isNotRolledBack() {
         try (World ignored = new World(disk)) {
             Shelf shelf = shelfWith(Part.TEXT, true);
             StringBuilder report = new StringBuilder();

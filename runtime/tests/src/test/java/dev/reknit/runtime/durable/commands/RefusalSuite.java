@@ -1,8 +1,8 @@
 package dev.reknit.runtime.durable.commands;
 
-/** That a call which returned and cannot be made again refuses the start, to be run on code with a defect. */
+/** Checks that startup fails if a call that returned cannot be replayed. It runs on code with a seeded defect. */
 public final class RefusalSuite implements Runnable {
-    /** For whoever loads it anew. */
+    /** Public for the class loader that reloads this class. */
     public RefusalSuite() {}
 
     @Override

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Calls that are made again where the time zone and the language are others. */
+/** Calls that are replayed with a different time zone and locale. */
 @Isolated
 class RegionTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
@@ -58,7 +58,7 @@ class RegionTest {
     }
 
     @Test
-    void callsMadeAgainElsewhere_doWhatTheyDidWhereTheyWereMade() {
+    void callsReplayedInAnotherRegion_behaveAsInTheOriginalOne() {
         World before = new World(disk);
         Diary diary = new Diary();
         goTo("tr-TR", "Asia/Tokyo");

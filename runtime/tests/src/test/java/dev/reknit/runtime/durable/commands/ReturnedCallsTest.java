@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Recovery does not guess: a call that returned is there, or the start is refused and nothing is lost. */
+/** Recovery does not guess: it replays each call that returned, or startup fails and nothing is lost. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class ReturnedCallsTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
@@ -37,7 +37,7 @@ class ReturnedCallsTest {
 
     private final SimulatedDisk disk = new SimulatedDisk();
 
-    /** Writes calls as stores of the first version have them: when they begin, as far as the log can tell. */
+    /** Writes calls in the format of the first version, which logged them when they began. */
     private static final class Earlier extends PassedOn {
         Earlier(Store store) {
             super(store);
@@ -52,10 +52,10 @@ class ReturnedCallsTest {
             data.writeTo(record);
             byte[] bytes = new byte[record.flip().remaining()];
             record.get(bytes);
-            // The secret stays, since the state has UUIDs that were derived from it.
+            // Keep the secret, because the state has UUIDs that were derived from it.
             int secretAt = HASH_AFTER_AT + Long.BYTES + Integer.BYTES;
             int secret = (record.getInt(Long.BYTES) & RecordType.SECRET_FLAG) == 0 ? 0 : RecordType.SECRET_BYTES;
-            int rest = secretAt + secret + Integer.BYTES; // No argument is an object of the state.
+            int rest = secretAt + secret + Integer.BYTES; // No argument is a part of the state.
             return store.append(
                     RecordType.CALL,
                     to -> to.put(bytes, 0, HASH_AFTER_AT)
@@ -70,7 +70,10 @@ class ReturnedCallsTest {
         Stock.OUTSIDE.remove();
     }
 
-    /** A process in which some calls have returned, the last so many of them after one that depends on the outside. */
+    /**
+     * Runs a process with several successful calls. A given number of them follow a call that depends on external
+     * state.
+     */
     private String afterCalls(int behind) {
         World before = new World(disk);
         String then = makeCalls(behind);
@@ -136,7 +139,7 @@ class ReturnedCallsTest {
     }
 
     @Test
-    void lastCallOfAnEarlierVersion_isTheUsersChoice() {
+    void lastCallOfAnEarlierVersion_needsTheUsersDecision() {
         String then = afterCallsOfTheFirstVersion(0);
         Throwable refused = refused();
         assertThat(refused).hasMessageContaining("Whether the original call did so is not known");
@@ -146,7 +149,7 @@ class ReturnedCallsTest {
     }
 
     @Test
-    void lastCallOfAnEarlierVersionThatTheUserGivesUp_isGoneForGood() {
+    void lastCallOfAnEarlierVersionSkippedByTheUser_isDroppedPermanently() {
         String unused = afterCallsOfTheFirstVersion(0);
         skip("skipEntries", positionIn(refused()));
         try (World world = new World(disk)) {
@@ -155,7 +158,7 @@ class ReturnedCallsTest {
     }
 
     @Test
-    void callOfAnEarlierVersionWithOthersBehindIt_didReturn() {
+    void callOfAnEarlierVersionWithSuccessors_countsAsReturned() {
         String then = afterCallsOfTheFirstVersion(2);
         assertThat(refused()).hasMessageContaining("unlike the original call");
         try (World world = new World(disk)) {
@@ -164,7 +167,7 @@ class ReturnedCallsTest {
     }
 
     @Test
-    void lastCallOfAnEarlierVersionBeforeAnOrderlyEnd_didReturn() {
+    void lastCallOfAnEarlierVersionBeforeACleanShutdown_countsAsReturned() {
         String then = afterCallsOfTheFirstVersion(0);
         try (Store store = World.open(disk.open())) {
             long unused = store.append(
@@ -190,7 +193,7 @@ class ReturnedCallsTest {
     }
 
     @Test
-    void callThatTheUserGivesUp_isGoneForGoodAndThoseBehindItAreThere() {
+    void callSkippedByTheUser_isDroppedPermanently_andLaterCallsAreRecovered() {
         String unused = afterCalls(2);
         skip("giveUp", positionIn(refused()));
         try (World world = new World(disk)) {
@@ -198,9 +201,9 @@ class ReturnedCallsTest {
         }
     }
 
-    /** The store ends while the body runs, so there is nowhere to write the call. */
+    /** The store fails while the body runs, so the call cannot be written. */
     @Test
-    void callThatCannotBeWritten_isTakenBackAndSaysSo() {
+    void callThatCannotBeWritten_isRolledBackAndFailsWithTheReason() {
         World world = new World(disk);
         Stock stock = new CommandStock("main");
         stock.add("nut", 3);
@@ -224,7 +227,7 @@ class ReturnedCallsTest {
     }
 
     @Test
-    void callWhoseArgumentsDoNotFit_isRefusedBeforeItsBody() {
+    void callWithOversizedArguments_isRejectedBeforeItsBody() {
         try (World world = new World(disk)) {
             Stock stock = new CommandStock("main");
             assertThatThrownBy(() -> stock.add("n".repeat(5_000), 1))

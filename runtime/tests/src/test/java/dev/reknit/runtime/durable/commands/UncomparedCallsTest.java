@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A journaled call writes a value from outside where the hash of its entry does not reach. */
+/** A journaled call writes an external value to a place that the hash of its entry does not cover. */
 class UncomparedCallsTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
     private static final ThreadLocal<Integer> READING = new ThreadLocal<>();
@@ -95,8 +95,8 @@ class UncomparedCallsTest {
         }
     }
 
-    /** Apart, since a call copies what its object itself refers to. */
-    @SuppressWarnings("JdkObsolete") // the point of it
+    /** A separate object, because a call copies whatever its own object refers to directly. */
+    @SuppressWarnings("JdkObsolete") // The subject of the test.
     static final class Copied {
         private final Vector<Integer> vector = new Vector<>();
         private final Hashtable<String, Integer> table = new Hashtable<>();
@@ -192,7 +192,7 @@ class UncomparedCallsTest {
 
     @ParameterizedTest
     @EnumSource
-    void valueThatIsNotCompared_isTold(Hidden place) {
+    void uncomparedValue_isReported(Hidden place) {
         crashAfter(gauge -> {
             gauge.renew();
             gauge.open();
@@ -205,7 +205,7 @@ class UncomparedCallsTest {
 
     @ParameterizedTest
     @EnumSource
-    void callThatIsComparedWhole_isNotNamed(Seen place) {
+    void fullyComparedCall_isNotReported(Seen place) {
         crashAfter(gauge -> gauge.write(place));
 
         assertThat(uncomparedAt(100)).isEmpty();
@@ -213,7 +213,7 @@ class UncomparedCallsTest {
     }
 
     @Test
-    void method_isNamedOnceForAllCallsAndObjects() {
+    void method_isReportedOnceForAllCallsAndObjects() {
         crashAfter(gauge -> {
             gauge.hide(Hidden.VECTOR);
             gauge.hide(Hidden.BIT_SET);

@@ -37,7 +37,9 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A call that goes through a hash table whose order may be another in the next process is saved as values, and not run again. */
+/**
+ * A call that iterates over a hash table whose order may differ in the next process is saved as values, not replayed.
+ */
 @Tag("integration")
 class UnsteadyOrderTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
@@ -95,7 +97,7 @@ class UnsteadyOrderTest {
 
     record Shift(int number, DayOfWeek day) {}
 
-    /** All are equal until they are called, so no hash of values tells which has got which seat. */
+    /** All guests are equal before the call, so no hash of values shows which one got which seat. */
     static final class Guest {
         private int seat;
     }
@@ -245,7 +247,7 @@ class UnsteadyOrderTest {
 
     @ParameterizedTest
     @EnumSource(names = {"LARGE", "CONCURRENT", "IMMUTABLE"})
-    void callThatOnlyLooksUp_isRunAgain(Table table) {
+    void callThatOnlyLooksUp_isReplayed(Table table) {
         Hall hall = new Hall();
         hall.open(table);
         hall.seatAll(Way.VALUES);
@@ -257,7 +259,7 @@ class UnsteadyOrderTest {
 
     @ParameterizedTest
     @EnumSource
-    void argument_countsAsATableOfTheState(Given given) {
+    void tableAsAnArgument_isTreatedLikeATableOfTheState(Given given) {
         Hall hall = new Hall();
         List<String> names =
                 IntStream.range(0, 200).mapToObj(Integer::toHexString).toList();
@@ -280,7 +282,7 @@ class UnsteadyOrderTest {
     }
 
     @Test
-    void setThatTheCallMakes_countsToo() {
+    void setCreatedByTheCall_isTreatedLikeATableOfTheState() {
         for (int how = 0; how < 2; how++) {
             Hall hall = afterCrash();
             hall.callDays(how);
@@ -302,7 +304,7 @@ class UnsteadyOrderTest {
     }
 
     @Test
-    void callThatHasToBeRunAgain_isToldOf() {
+    void callThatMustBeReplayed_isReported() {
         Hall hall = new Hall();
         hall.open(Table.LARGE);
         new Usher().round(hall);

@@ -10,7 +10,10 @@ import dev.reknit.runtime.journal.JournalGate;
 import dev.reknit.runtime.journal.JournalGate.JournaledCall;
 import java.lang.invoke.MethodHandles;
 
-/** A durable class as an earlier release left it, by hand: without marks and tracking, and its gate names no classes. The build does not weave it. */
+/**
+ * A hand-written durable class as an earlier release wove it: without dirty flags or tracking, and with a gate that
+ * lists no classes. The build does not weave it.
+ */
 @Checkpointed(name = "sum")
 final class WovenBefore implements Saveable {
     private static final DurableGate DURABLE = DurableGate.of(MethodHandles.lookup(), "");

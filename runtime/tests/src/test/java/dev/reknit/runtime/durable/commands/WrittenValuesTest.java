@@ -45,7 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The last call before a crash writes a price from outside, which it neither returns nor a later call replaces. */
+/** The last call before a crash writes an external price, which it does not return and no later call overwrites. */
 class WrittenValuesTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
     private static final ThreadLocal<Integer> PRICE = new ThreadLocal<>();
@@ -233,13 +233,13 @@ class WrittenValuesTest {
 
     @ParameterizedTest
     @EnumSource
-    void anotherValue_isTold(Place place) {
+    void differentValue_isReportedAsDivergence(Place place) {
         assertIsTold("Bill.write(Place)", bill -> bill.write(place));
     }
 
     @ParameterizedTest
     @MethodSource("additions")
-    void anotherElement_isTold(int collection, boolean several) {
+    void differentElement_isReportedAsDivergence(int collection, boolean several) {
         assertIsTold("Bill.add(int,boolean)", bill -> {
             bill.add(collection, several);
             bill.sync();
@@ -248,32 +248,32 @@ class WrittenValuesTest {
 
     @ParameterizedTest
     @MethodSource("changes")
-    void anotherValueOfAMap_isTold(int map, Change change) {
+    void differentMapValue_isReportedAsDivergence(int map, Change change) {
         assertIsTold("Bill.change(int,Change)", bill -> bill.change(map, change));
     }
 
-    /** Its hash is also that of all objects that are no values. */
+    /** Its hash equals the one that stands for all objects that are not values. */
     @ParameterizedTest
     @MethodSource("changes")
-    void theNumberOne_isAValueAsOthersAre(int map, Change change) {
+    void numberOne_isComparedLikeAnyOtherValue(int map, Change change) {
         crashAfter(bill -> bill.change(map, change));
         assertThat(divergedAt(1)).containsExactly("Bill.change(int,Change)");
     }
 
     @Test
-    void argumentsOfAMessage_doNotCount() {
+    void messageArguments_areNotCompared() {
         crashAfter(Bill::formatThePrice);
         assertThat(divergedAt(101)).isEmpty();
     }
 
     @Test
-    void whatAnotherThreadWritesMeanwhile_doesNotCount() {
+    void concurrentWriteOfAnotherThread_isNotCompared() {
         crashAfter(Bill::referWhileAnotherThreadWrites);
         assertThat(divergedAt(101)).isEmpty();
     }
 
     @Test
-    void aListThatTellsOfItsElementsOnlyAfterRecovery_isNoDifference() {
+    void listThatIsTrackedOnlyAfterRecovery_doesNotDiverge() {
         crashAfter(bill -> {
             bill.collect();
             Checkpoints.checkpoint(bill);
@@ -282,9 +282,12 @@ class WrittenValuesTest {
         assertThat(divergedAt(100)).isEmpty();
     }
 
-    /** A checkpoint in the log before each call would cost many times what the call does, and take the place of the calls before it. */
+    /**
+     * A checkpoint in the journal before each call would cost many times the call, and would supersede the earlier
+     * calls.
+     */
     @Test
-    void objectsThatCallsConstruct_needNoCheckpoint() {
+    void objectsConstructedByCalls_needNoCheckpoint() {
         crashAfter(bill -> IntStream.range(0, 10).forEach(any -> bill.write(Place.NEW_OBJECT)));
         try (World world = new World(disk)) {
             assertThat(new Bill().any).hasFieldOrPropertyWithValue("price", 100);

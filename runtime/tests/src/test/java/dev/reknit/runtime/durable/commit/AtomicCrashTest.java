@@ -9,16 +9,16 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Atomic units, crashed at each operation on files. */
+/** Crashes transactions at each file operation. */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 @Tag("integration")
 class AtomicCrashTest {
     private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
 
-    /** Work goes on after each recovery, and is crashed now and then. */
+    /** The workload continues after each recovery, and occasionally crashes again. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void crashAtEachOperation_leavesNoHalfOfAUnit(boolean severalStores) {
+    void crashAtEachOperation_leavesNoPartialTransaction(boolean severalStores) {
         CrashSuite suite = CrashSuite.of(() -> new AtomicScenario(severalStores));
         CrashSuite.Report report = SLOW
                 ? suite.seeds(0, 12).secondCrashes(150).run()
@@ -26,7 +26,10 @@ class AtomicCrashTest {
         assertThat(report.operations()).isGreaterThan(100);
     }
 
-    /** After a crash in each operation of the work, every sixth of recovery; after the next operation, others. */
+    /**
+     * After a crash at each operation of the workload, crashes every sixth operation of recovery, with a rotating
+     * offset.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void anotherCrashDuringRecovery_leavesNothingInDoubt(boolean severalStores) {

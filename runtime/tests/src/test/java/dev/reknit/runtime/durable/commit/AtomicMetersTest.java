@@ -15,7 +15,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** What is counted and told of atomic calls. */
+/** Metrics and events of atomic calls. */
 class AtomicMetersTest {
     private static Map<String, Long> meters(World world) {
         return world.environment().metrics().meters().stream()
@@ -25,7 +25,7 @@ class AtomicMetersTest {
     }
 
     @Test
-    void callsAreCountedOnce_withTheirObjects() {
+    void atomicCalls_areCountedOnceWithTheirObjects() {
         try (World world = new World(new SimulatedDisk())) {
             world.environment().metrics().countSuccesses(true);
             Stock one = new Stock("one");
@@ -52,7 +52,7 @@ class AtomicMetersTest {
     }
 
     @Test
-    void waitInVain_isCounted() {
+    void unsuccessfulLockWait_isCounted() {
         try (World world = new World(new SimulatedDisk())) {
             Stock one = new Stock("one");
             CountDownLatch held = new CountDownLatch(1);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Parts of durable objects that no checkpoint has yet, changed by atomic units. */
+/** Transactions that change parts that are not yet in any checkpoint. */
 class AtomicPartsTest {
     private final SimulatedDisk disk = new SimulatedDisk();
 
@@ -105,7 +105,7 @@ class AtomicPartsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void partThatIsNew_isSaved(boolean checkpointBefore) {
+    void newPart_isSaved(boolean checkpointBefore) {
         World before = new World(disk);
         Room room = new Room();
         room.add();
@@ -121,10 +121,10 @@ class AtomicPartsTest {
         }
     }
 
-    /** The journal has the argument as it was then. */
+    /** The journal contains the argument in its earlier state. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void partThatAJournaledCallWasGiven_isSaved(boolean checkpointBefore) {
+    void partPassedToAJournaledCall_isSaved(boolean checkpointBefore) {
         World before = new World(disk);
         Room room = new Room();
         if (checkpointBefore) {
@@ -143,7 +143,7 @@ class AtomicPartsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void partThatJournaledCallsOfTwoObjectsWereGiven_isNotChanged(boolean checkpointBefore) {
+    void partPassedToJournaledCallsOfTwoObjects_isNotChanged(boolean checkpointBefore) {
         try (World world = new World(disk)) {
             Room one = new Room("one");
             Room other = new Room("other");
@@ -163,7 +163,7 @@ class AtomicPartsTest {
     }
 
     @Test
-    void partThatIsNew_ofAnObjectThatIsNotLocked_isRefused() {
+    void newPartOfAnUnlockedObject_isRejected() {
         try (World world = new World(disk)) {
             Room room = new Room();
             Item item = room.add();
@@ -176,7 +176,7 @@ class AtomicPartsTest {
     }
 
     @Test
-    void refusal_isNotRepeated() {
+    void rejection_isNotRetried() {
         try (World world = new World(disk)) {
             Room room = new Room();
             Item item = room.add();
@@ -188,7 +188,7 @@ class AtomicPartsTest {
     }
 
     @Test
-    void partThatWasGivenToAnotherObject_isSavedWithThat() {
+    void partMovedToAnotherObject_isSavedWithItsNewOwner() {
         World before = new World(disk);
         Room one = new Room("one");
         Room other = new Room("other");
@@ -207,7 +207,7 @@ class AtomicPartsTest {
     }
 
     @Test
-    void partOfTwoObjects_isRefusedWhereItBecomesThat() {
+    void partThatBecomesShared_isRejectedAtThatPoint() {
         try (World world = new World(disk)) {
             Room one = new Room("one");
             Room other = new Room("other");
@@ -220,7 +220,7 @@ class AtomicPartsTest {
         }
     }
 
-    /** Whichever of them the unit has locked. */
+    /** It does not matter which owner the transaction has locked. */
     @Test
     void partOfTwoObjects_isNotChanged() {
         try (World world = new World(disk)) {

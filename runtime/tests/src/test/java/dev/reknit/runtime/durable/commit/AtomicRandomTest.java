@@ -39,9 +39,9 @@ import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
 /**
- * Random atomic units on random objects of two stores, on several threads, with failures, deadlocks, journaled calls between them, and crashes. Each
- * unit moves goods between its objects, and leaves its name in each. So a plain list of what callers were told says what all objects have to hold
- * after each crash.
+ * Random transactions on objects of two stores, on several threads, with failures, deadlocks, journaled calls and
+ * crashes. Each transaction moves goods between its objects and records its name in each, so the outcomes that the
+ * callers saw determine the expected state after each crash.
  */
 @Timeout(value = 6, unit = TimeUnit.HOURS)
 @Tag("integration")
@@ -53,17 +53,17 @@ class AtomicRandomTest {
     private static final int PROCESSES = 3;
     private static final int MOST_OPERATIONS = 60;
 
-    /** Runs at a time: threads that wait for each other use no processor. */
+    /** The number of concurrent runs; threads that wait for each other use no CPU. */
     private static final int WORKERS = 6;
 
     private enum Outcome {
         KEPT,
         FAILED,
-        /** The store ended meanwhile. */
+        /** The store failed during the call. */
         UNKNOWN
     }
 
-    /** Which objects a unit was to change, each by how much, and what its caller was told. */
+    /** The intended change of each object in a transaction, and the outcome that its caller saw. */
     private record Unit(Map<Integer, Long> stocks, boolean purse, Outcome outcome) {
         boolean isIn(List<Stock> all, int stock, String name) {
             return stocks.get(stock).equals(all.get(stock).goods().get(name));
@@ -100,7 +100,7 @@ class AtomicRandomTest {
             }
         }
 
-        /** A process, whose objects hold what they have to. */
+        /** Starts a process, and verifies the state of its objects. */
         private World begin(Folder folder) throws IOException {
             World world = new World(new SharedFolder(folder, "s"));
             Stores.of(world.environment()).bind("purses", World.open(new SharedFolder(folder, "p")));
@@ -204,7 +204,10 @@ class AtomicRandomTest {
             }
         }
 
-        /** What is moved, in the order in which it is. All of it together is nothing, but for a single object, which gets something. */
+        /**
+         * Returns the amounts to move, in order. They sum to zero, unless there is only one object, which gains an
+         * amount.
+         */
         private static Map<Integer, Long> transfer(List<Integer> between, Random random) {
             Map<Integer, Long> moved = new LinkedHashMap<>();
             long sum = 0;
@@ -235,7 +238,7 @@ class AtomicRandomTest {
     }
 
     @Test
-    void randomUnits_areThereAsAWholeOrNotAtAll() throws Exception {
+    void randomTransactions_areRecoveredCompletelyOrNotAtAll() throws Exception {
         // Each crash is logged with stack traces, which takes longer than the run.
         Logger log = (Logger) LoggerFactory.getLogger("reknit");
         Level before = log.getLevel();

@@ -26,13 +26,13 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What recovery makes of atomic units whose records are there in part. */
+/** Recovery of transactions whose records are only partly written. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class AtomicRecoveryTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
     private final SimulatedDisk disk = new SimulatedDisk();
 
-    /** Has all of the second unit on the disk, but not the record that decides. */
+    /** Writes all records of the second transaction except its commit decision. */
     private static final class Undecided extends PassedOn {
         private long last;
         private int commits;
@@ -45,7 +45,7 @@ class AtomicRecoveryTest {
         @Override
         public long append(int type, RecordWriter data, Durability durability) {
             if (ended) {
-                return last; // Nor does a mark come that it was taken back.
+                return last; // No rollback record is written either.
             }
             if (type == RecordType.COMMIT && ++commits == 4) {
                 store.awaitDurable(last);
@@ -97,7 +97,7 @@ class AtomicRecoveryTest {
         return world;
     }
 
-    /** The store that decides goes on alone for so long that its log is cut off behind the decision. */
+    /** The deciding store continues alone until its journal is pruned past the decision. */
     @Test
     void storeThatWasNotTold_learnsItHoweverLateItAsks() throws IOException {
         World before = open(disk.open());

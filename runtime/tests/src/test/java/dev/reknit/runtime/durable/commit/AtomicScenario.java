@@ -16,8 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Atomic units over objects of one store and of two, with journaled calls, failures and checkpoints between them. What all objects were together is
- * noted behind each call; after a crash, they have to be together what they were behind the last call that was acknowledged, or behind a later one.
+ * Transactions on objects of one or two stores, mixed with journaled calls, failures and checkpoints. The combined
+ * state is recorded after each call. After a crash, it must equal the state after the last acknowledged call or after a
+ * later one.
  */
 final class AtomicScenario implements CrashScenario {
     private static final String BEGINNING = "one {} 0 null 0, other {} 0 null 0, main 0";
@@ -27,14 +28,17 @@ final class AtomicScenario implements CrashScenario {
     private final List<World> vanished = new ArrayList<>();
     private int acknowledged;
 
-    /** Whether the next start does no more than recover. */
+    /** Whether the next start only recovers. */
     private boolean onlyRecovers;
 
     AtomicScenario(boolean severalStores) {
         this.severalStores = severalStores;
     }
 
-    /** Has the first start after the work end when it has recovered, so that all its operations are those of recovery. */
+    /**
+     * Ends the first start after the workload as soon as it has recovered, so that all its operations belong to
+     * recovery.
+     */
     AtomicScenario recoveringFirst() {
         onlyRecovers = true;
         return this;
@@ -73,7 +77,7 @@ final class AtomicScenario implements CrashScenario {
             call(() -> Depot.move(one, other, "nut", count));
         }
 
-        /** Both stores have something to lose, and either may decide. */
+        /** Both stores have changes at stake, and either may decide. */
         void buy(Stock from, long count) {
             if (severalStores) {
                 call(() -> Depot.run(() -> {
@@ -164,7 +168,7 @@ final class AtomicScenario implements CrashScenario {
         void in(Process process);
     }
 
-    /** A process: ends in good order, or just ends. */
+    /** Runs a process that shuts down cleanly or just stops. */
     private void run(Folder folder, Work work) {
         vanished.forEach(World::bury);
         vanished.clear();

@@ -5,13 +5,13 @@ import dev.reknit.testkit.crash.CrashSuite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** The crash suites of atomic units in their shortest form, to be run on code with a defect. */
+/** The shortest forms of the crash suites of transactions, for code with a seeded defect. */
 public final class AtomicSuite {
     private AtomicSuite() {}
 
-    /** Units in one store. */
+    /** Transactions in one store. */
     public static final class OfOneStore implements Runnable {
-        /** For whoever loads it anew. */
+        /** Public for the class loader that reloads this class. */
         public OfOneStore() {}
 
         @Override
@@ -20,9 +20,9 @@ public final class AtomicSuite {
         }
     }
 
-    /** Units in two. */
+    /** Transactions across two stores. */
     public static final class OfSeveral implements Runnable {
-        /** For whoever loads it anew. */
+        /** Public for the class loader that reloads this class. */
         public OfSeveral() {}
 
         @Override
@@ -31,9 +31,9 @@ public final class AtomicSuite {
         }
     }
 
-    /** Units whose records are there in part. */
+    /** Transactions whose records are only partly written. */
     public static final class OfRecovery implements Runnable {
-        /** For whoever loads it anew. */
+        /** Public for the class loader that reloads this class. */
         public OfRecovery() {}
 
         @Override
@@ -47,11 +47,11 @@ public final class AtomicSuite {
         }
     }
 
-    /** Random units on several threads. */
+    /** Random transactions on several threads. */
     public static final class OfRandomUnits implements Runnable {
         private static final int RUNS = 200;
 
-        /** For whoever loads it anew. */
+        /** Public for the class loader that reloads this class. */
         public OfRandomUnits() {}
 
         @Override

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What atomic methods leave, in memory and after a crash. */
+/** The effects of atomic methods, in memory and after a crash. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class AtomicUnitTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
@@ -39,7 +39,7 @@ class AtomicUnitTest {
     }
 
     @Test
-    void unit_isThereAfterACrash_withWhatCameBeforeAndBehind() {
+    void transaction_survivesACrashWithEarlierAndLaterCalls() {
         World before = new World(disk);
         Stock one = new Stock("one");
         Stock other = new Stock("other");
@@ -68,7 +68,7 @@ class AtomicUnitTest {
     }
 
     @Test
-    void unitThatFails_leavesEverythingAsItWas() {
+    void failedTransaction_changesNothing() {
         World before = new World(disk);
         Stock one = new Stock("one");
         Stock other = new Stock("other");
@@ -90,7 +90,7 @@ class AtomicUnitTest {
     }
 
     @Test
-    void unitWithinAnother_isAPartOfIt() {
+    void nestedTransaction_joinsTheOuterOne() {
         World before = new World(disk);
         Stock one = new Stock("one");
         Stock other = new Stock("other");
@@ -116,7 +116,7 @@ class AtomicUnitTest {
     }
 
     @Test
-    void checkpointInAFile_isTakenOfWholeUnits() {
+    void checkpointFile_containsOnlyCompleteTransactions() {
         World before = new World(disk);
         Stock one = new Stock("one");
         Stock other = new Stock("other");
@@ -142,7 +142,7 @@ class AtomicUnitTest {
     }
 
     @Test
-    void objectsOfAUnit_areLockedToItsEnd() {
+    void objectsOfATransaction_stayLockedUntilItEnds() {
         try (World world = new World(disk)) {
             Stock one = new Stock("one");
             Stock other = new Stock("other");
@@ -181,7 +181,7 @@ class AtomicUnitTest {
         CHECKPOINT,
         RELEASE;
 
-        /** What another thread does with the object. */
+        /** Another thread's operation on the object. */
         CompletableFuture<?> of(Stock stock, World world) {
             return this == CHECKPOINT
                     ? Checkpoints.request(stock)
@@ -197,10 +197,10 @@ class AtomicUnitTest {
         }
     }
 
-    /** As an atomic method does that has others do its work. */
+    /** Like an atomic method that delegates its work to other threads. */
     @ParameterizedTest
     @EnumSource
-    void unitThatWaitsForAThreadThatNeedsItsObject_endsInAnExceptionForBoth(Need need) {
+    void transactionWaitsForAThreadThatNeedsItsObject_bothFail(Need need) {
         try (World world = new World(disk)) {
             Stock one = new Stock("one");
             assertThatThrownBy(() -> Depot.run(() -> {
@@ -216,7 +216,7 @@ class AtomicUnitTest {
     }
 
     @Test
-    void unitsInACircle_endInAnExceptionForOne_whichChangesNothing() {
+    void deadlockedTransactions_oneFailsWithoutChanges() {
         try (World world = new World(disk)) {
             Stock one = new Stock("one");
             Stock other = new Stock("other");
@@ -254,7 +254,7 @@ class AtomicUnitTest {
     }
 
     @Test
-    void unitWithinACheckpointedCall_isRefused() {
+    void transactionInsideACheckpointedCall_isRejected() {
         try (World world = new World(disk)) {
             Stock one = new Stock("one");
             Stock other = new Stock("other");
@@ -272,7 +272,7 @@ class AtomicUnitTest {
     }
 
     @Test
-    void objectThatAFailedUnitHasConstructed_isConstructedByTheNextAttempt() {
+    void objectConstructedByAFailedTransaction_isConstructedByTheNextAttempt() {
         World before = new World(disk);
         assertThatThrownBy(() -> Depot.run(() -> {
                     new Stock("new").add("nut", 1);
@@ -287,7 +287,7 @@ class AtomicUnitTest {
     }
 
     @Test
-    void objectThatWasReleased_doesNotTakePart() {
+    void releasedObject_doesNotParticipate() {
         try (World world = new World(disk)) {
             Stock one = new Stock("one");
             Stock other = new Stock("other");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The last call before a crash writes a value from outside into an atomic, which other threads may change at the same time. */
+/** The last call before a crash writes an external value to an atomic variable, which other threads may also change. */
 class AtomicValuesTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
     private static final ThreadLocal<Integer> ID = new ThreadLocal<>();
@@ -79,7 +79,7 @@ class AtomicValuesTest {
     }
 
     @Test
-    void objectThatCannotBeSaved_livesByItsJournal() {
+    void unsaveableObject_isRecoveredFromItsJournal() {
         for (int process = 0; process < 2; process++) {
             World world = new World(disk);
             Histogram histogram = new Histogram();
@@ -91,7 +91,7 @@ class AtomicValuesTest {
 
     @ParameterizedTest
     @EnumSource
-    void value_comesBackAsItWas(Place place) {
+    void value_isRecoveredUnchanged(Place place) {
         World world = new World(disk);
         Gauge gauge = new Gauge();
         for (int process = 0; process < 2; process++) {

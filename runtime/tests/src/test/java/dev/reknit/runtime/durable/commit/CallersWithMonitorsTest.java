@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Whoever waits for the store while holding a monitor that a half-done call needs is told so, and nothing is lost. */
+/**
+ * A thread that waits for the store while it holds a monitor that an unfinished call needs gets an exception, and
+ * nothing is lost.
+ */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class CallersWithMonitorsTest {
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -57,7 +60,7 @@ class CallersWithMonitorsTest {
     @ParameterizedTest
     @EnumSource
     @Tag("integration")
-    void callThatNeedsTheMonitor_isADeadlock_andTheObjectGoesOn(Wish wish) throws Exception {
+    void monitorNeededByACall_isADeadlock_andTheObjectStaysUsable(Wish wish) throws Exception {
         try (World world = new World(disk)) {
             Seats seats = new Seats();
             seats.take();
@@ -82,7 +85,7 @@ class CallersWithMonitorsTest {
 
     @ParameterizedTest
     @EnumSource
-    void monitorThatNobodyNeeds_isNoMatter(Wish wish) {
+    void monitorThatNobodyNeeds_isHarmless(Wish wish) {
         try (World world = new World(disk)) {
             Seats seats = new Seats();
             seats.take();

@@ -267,7 +267,7 @@ class CollectionEditsTest {
     }
 
     @Test
-    void restoreToAPointInTime_givesTheCollectionOfThen() {
+    void restoreToAPointInTime_givesTheContentsAtThatTime() {
         try (World world = new World(new ObservedStore(disk, true))) {
             Crate crate = new Crate();
             crate.fill(CollectionKind.LINKED_MAP, 1_000);

@@ -8,18 +8,19 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What several threads were told by counters, until their process was killed, and whether that is linearizable together with what the
- * counters were found to be afterwards.
+ * The results that several threads received from counters until their process was killed. Checks that they are
+ * linearizable together with the recovered values.
  *
- * <p>A call adds 1 to the counter of a key and returns what it is then. Keys can be looked at one by one, since linearizability is local
- * (Herlihy and Wing, "Linearizability", TOPLAS 1990, theorem 1). For one counter, with the value {@code a} at the beginning and {@code z} at the
- * end, the order of calls is told by their results, so a history is linearizable exactly if
+ * <p>A call adds 1 to the counter of a key and returns the new value. Keys can be checked separately, since
+ * linearizability is local (Herlihy and Wing, "Linearizability", TOPLAS 1990, theorem 1). For one counter, with the
+ * value {@code a} at the beginning and {@code z} at the end, the order of calls follows from their results, so a
+ * history is linearizable exactly if
  *
  * <ul>
  *   <li>the results are different numbers from {@code a + 1} to {@code z};
  *   <li>a call that ended before another began has the smaller result;
- *   <li>for each number that nobody was told, there is a call of its own that never ended, and began before all calls with greater
- *       results had ended.
+ *   <li>for each number that no caller received, there is a call of its own that never ended, and began before all
+ *       calls with greater results had ended.
  * </ul>
  */
 final class CounterHistory {
@@ -30,11 +31,11 @@ final class CounterHistory {
         long greatestEnded;
         final Set<Long> results = new HashSet<>();
 
-        /** By thread: the greatest result that any call had ended with when the thread's began. */
+        /** For each thread, the greatest result of any call that had completed when the thread's current call began. */
         final Map<Integer, Long> running = new HashMap<>();
     }
 
-    /** A counter was found to have a value before any call. */
+    /** Records the value of a counter before any call. */
     void found(String key, long value) {
         Key of = of(key);
         of.before = value;
@@ -58,12 +59,12 @@ final class CounterHistory {
         of.greatestEnded = Math.max(of.greatestEnded, result);
     }
 
-    /** How many calls have ended. */
+    /** Returns the number of completed calls. */
     long ended() {
         return keys.values().stream().mapToLong(each -> each.results.size()).sum();
     }
 
-    /** Checks it against what was found afterwards; keys that were not found are 0. */
+    /** Checks the history against the recovered values; a missing key counts as 0. */
     void check(Map<String, Long> after) {
         Set<String> all = new HashSet<>(keys.keySet());
         all.addAll(after.keySet());

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The checker tells what it has to. */
+/** The linearizability checker detects each kind of violation. */
 class CounterHistoryTest {
     private final CounterHistory history = new CounterHistory();
 
@@ -17,27 +17,27 @@ class CounterHistoryTest {
     }
 
     @Test
-    void callThatNeverEnded_mayHaveHappenedOrNot() {
+    void unfinishedCall_mayOrMayNotHaveTakenEffect() {
         history.begun(1, "k");
         assertThatCode(() -> history.check(Map.of("k", 5L))).doesNotThrowAnyException();
         assertThatCode(() -> history.check(Map.of("k", 6L))).doesNotThrowAnyException();
     }
 
     @Test
-    void moreThanWasCalled_isTold() {
+    void moreIncrementsThanCalls_areDetected() {
         history.begun(1, "k");
         assertThatThrownBy(() -> history.check(Map.of("k", 7L))).hasMessageContaining("nobody made it");
     }
 
     @Test
-    void lessThanWasAcknowledged_isTold() {
+    void fewerIncrementsThanAcknowledged_areDetected() {
         history.begun(1, "k");
         history.ended(1, "k", 6);
         assertThatThrownBy(() -> history.check(Map.of("k", 5L))).hasMessageContaining("6 was acknowledged, 5 is there");
     }
 
     @Test
-    void twoCallsOfOneResult_areTold() {
+    void twoCallsWithTheSameResult_areDetected() {
         history.begun(1, "k");
         history.begun(2, "k");
         history.ended(1, "k", 6);
@@ -45,7 +45,7 @@ class CounterHistoryTest {
     }
 
     @Test
-    void laterCallWithSmallerResult_isTold() {
+    void laterCallWithASmallerResult_isDetected() {
         history.begun(2, "k");
         history.begun(1, "k");
         history.ended(1, "k", 7);
@@ -54,7 +54,7 @@ class CounterHistoryTest {
     }
 
     @Test
-    void gapThatOnlyALaterCallCouldFill_isTold() {
+    void gapThatOnlyALaterCallCouldFill_isDetected() {
         history.begun(1, "k");
         history.ended(1, "k", 7);
         history.begun(2, "k");

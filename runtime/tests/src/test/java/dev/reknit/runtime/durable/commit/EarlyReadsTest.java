@@ -30,10 +30,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What another thread learns of an object between the end of a call and the sync of its entry. */
+/** What another thread can observe between the end of a call and the fsync of its entry. */
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class EarlyReadsTest {
-    /** Is run when a seat has been taken, within the call. Each test has a thread of its own. */
+    /** Runs inside the call, after a seat has been taken. Each test has its own thread. */
     private static final ThreadLocal<Runnable> ADDED = ThreadLocal.withInitial(() -> () -> {});
 
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -207,7 +207,7 @@ class EarlyReadsTest {
 
     @ParameterizedTest
     @MethodSource("answers")
-    void answerThatRestsOnACall_comesWhenThatIsSafe(Writer writer, Answer answer) {
+    void resultThatDependsOnACall_isReturnedOnceThatCallIsDurable(Writer writer, Answer answer) {
         try (World world = new World(store)) {
             Hall hall = warm();
             assertThat(store.isSafeAfter(() -> writer.call.accept(hall), () -> answer.call.accept(hall)))
@@ -218,7 +218,7 @@ class EarlyReadsTest {
 
     @ParameterizedTest
     @EnumSource
-    void changesThatAskForNoSync_doNotWaitForThatOfAnother(Writer writer) {
+    void changesThatNeedNoFsync_doNotWaitForThatOfAnotherCall(Writer writer) {
         try (World world = new World(store)) {
             Hall hall = warm();
             assertThat(store.isSafeAfter(() -> writer.call.accept(hall), () -> {
@@ -231,7 +231,7 @@ class EarlyReadsTest {
     }
 
     @Test
-    void callWithAsync_isWaitedForByNobody() {
+    void asyncCall_blocksNoReader() {
         try (World world = new World(store)) {
             Hall hall = warm();
             long safe = store.durable();
@@ -245,7 +245,7 @@ class EarlyReadsTest {
 
     @ParameterizedTest
     @MethodSource("readers")
-    void methodWithoutAnnotation_doesNotWait_andIsToldOnce(Writer writer, Reader reader) {
+    void unannotatedMethod_doesNotWait_andIsReportedOnce(Writer writer, Reader reader) {
         try (World world = new World(store)) {
             Hall hall = warm();
             Runnable read = () -> reader.call.accept(hall);
@@ -259,7 +259,7 @@ class EarlyReadsTest {
     }
 
     @Test
-    void readByAHelperOfACall_isToldToBeHarmless() {
+    void readByAHelperOfACall_isReportedAsHarmless() {
         try (World world = new World(store)) {
             Hall hall = warm();
             assertThat(store.isSafeAfter(
@@ -272,7 +272,7 @@ class EarlyReadsTest {
 
     @ParameterizedTest
     @EnumSource
-    void readDuringTheBodyOfACall_isToldOnce(Writer writer) {
+    void readDuringTheBodyOfACall_isReportedOnce(Writer writer) {
         try (World world = new World(store)) {
             Hall hall = warm();
             ADDED.set(() -> CompletableFuture.supplyAsync(hall::count).join());
@@ -285,7 +285,7 @@ class EarlyReadsTest {
     }
 
     @Test
-    void readDuringACallThatAsksForNoSync_orByTheCallItself_isNotTold() {
+    void readDuringACallWithoutFsync_orByTheCallItself_isNotReported() {
         try (World world = new World(store)) {
             Hall hall = warm();
             ADDED.set(hall::count);
@@ -300,7 +300,7 @@ class EarlyReadsTest {
     }
 
     @Test
-    void readWhileAnOutboxNotesADelivery_isNotTold() {
+    void readWhileAnOutboxRecordsADelivery_isNotReported() {
         try (World world = new World(store)) {
             CompletableFuture<Runnable> reader = new CompletableFuture<>();
             CompletableFuture<Integer> read = new CompletableFuture<>();
@@ -312,7 +312,7 @@ class EarlyReadsTest {
         }
     }
 
-    /** The first call has more to write than its entry. */
+    /** The first call writes more than its own entry. */
     private static Hall warm() {
         Hall hall = new Hall();
         hall.take("Z9");
@@ -325,7 +325,7 @@ class EarlyReadsTest {
                 .toList();
     }
 
-    /** Has another thread do something when a call is about to wait for its sync. */
+    /** Runs a task on another thread when a call is about to wait for its fsync. */
     private static final class Pausing extends ForwardingStore {
         private final AtomicReference<Runnable> meanwhile = new AtomicReference<>();
         private final List<Boolean> safe = new ArrayList<>();
@@ -334,7 +334,7 @@ class EarlyReadsTest {
             super(store);
         }
 
-        /** Whether the entry of a call is safe when another thread has done something before its sync. */
+        /** Returns whether a call's entry is durable once another thread has run a task before its fsync. */
         boolean isSafeAfter(Runnable call, Runnable other) {
             meanwhile.set(other);
             call.run();

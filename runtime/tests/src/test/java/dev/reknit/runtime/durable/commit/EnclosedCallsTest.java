@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Journaled calls within other calls, which change the state before, between and behind them, and may fail. */
+/** Journaled calls inside other calls, which change the state before, between and after them, and may fail. */
 @SuppressWarnings("JavaUtilDate") // It is copied.
 @ParameterizedClass
 @EnumSource(names = {"EFFECTS", "CALLS"})
@@ -81,7 +81,7 @@ class EnclosedCallsTest {
             }
         }
 
-        /** What it writes depends on all else. */
+        /** The value that it writes depends on the rest of the state. */
         @Journaled
         void book(int kind, List<String> more, boolean fails) {
             change(kind);
@@ -128,7 +128,7 @@ class EnclosedCallsTest {
     }
 
     @Test
-    void callBeforeOneWithAMutableArgument_isThere() {
+    void callBeforeOneWithAMutableArgument_isRecovered() {
         Shop shop = shop(1);
         shop.count();
         shop.within(() -> {
@@ -141,7 +141,7 @@ class EnclosedCallsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, MANY})
-    void changesOfTheCallAround_areMetAgainEachTime(int size) {
+    void changesOfTheEnclosingCall_areVisibleToEachReplay(int size) {
         for (int kind = 0; kind < KINDS; kind++) {
             Shop shop = afterCrash(size);
             int changed = kind;
@@ -158,7 +158,7 @@ class EnclosedCallsTest {
     }
 
     @Test
-    void callsAloneWithinAnother_areNotSavedAsValues() {
+    void nestedCallsWithoutOuterChanges_areNotSavedAsValues() {
         Shop shop = shop(1);
         shop.count();
         shop.within(() -> IntStream.range(0, 50).forEach(each -> shop.count()));
@@ -172,7 +172,7 @@ class EnclosedCallsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, MANY})
-    void randomCallsWithinOthers_leaveWhatWasAcknowledged(int size) {
+    void randomNestedCalls_keepAcknowledgedChanges(int size) {
         for (int seed = 0; seed < HISTORIES; seed++) {
             world.close();
             disk = new SimulatedDisk();
@@ -186,7 +186,10 @@ class EnclosedCallsTest {
         }
     }
 
-    /** Knows the states that may come back: that of the last journaled call which stands, or a later one which stands. */
+    /**
+     * Tracks the states that recovery may produce: that of the last committed journaled call, or a later committed
+     * state.
+     */
     private static final class History {
         private final Shop shop;
         private final Random random;

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process that uses a durable object, killed at random, again and again; what its threads were told is linearizable with what is found. */
+/**
+ * Repeatedly kills a process that uses a durable object. The results of its threads must be linearizable with the
+ * recovered state.
+ */
 @Timeout(value = 120, unit = TimeUnit.MINUTES)
 @Tag("integration")
 class KilledObjectTest {
@@ -42,7 +45,7 @@ class KilledObjectTest {
         assertThat(ended).as("calls acknowledged").isGreaterThan(5L * ROUNDS);
     }
 
-    /** Runs a process and kills it after some lines; the history of its calls, after that of the one before was checked. */
+    /** Runs a process, checks the previous history, kills the process after some lines, and returns its history. */
     private CounterHistory run(CounterHistory before, int lines, String where, String... arguments)
             throws IOException, InterruptedException {
         Process process = start(arguments);
@@ -63,7 +66,7 @@ class KilledObjectTest {
                     note(words, history);
                 }
                 if (ready && --left == 0) {
-                    process.toHandle().destroyForcibly(); // Unlike the process's own, leaves its output to be read.
+                    process.toHandle().destroyForcibly(); // Keeps the output readable.
                 }
             }
         } catch (AssertionError broken) {
@@ -75,7 +78,7 @@ class KilledObjectTest {
         return history;
     }
 
-    /** A line that was cut off by the kill has no end. */
+    /** A line that the kill has truncated has no terminator. */
     private static void note(String[] words, CounterHistory history) {
         if (words[0].equals("begun") && words.length == 4) {
             history.begun(Integer.parseInt(words[1]), words[2]);

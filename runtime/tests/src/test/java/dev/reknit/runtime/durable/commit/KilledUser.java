@@ -4,14 +4,17 @@ import dev.reknit.runtime.durable.Checkpoints;
 import dev.reknit.runtime.durable.Stock;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** A process that uses a durable object with several threads, tells of each call before and after it, and never ends by itself. */
+/**
+ * A process that uses a durable object on several threads, prints each call before and after it, and runs until it is
+ * killed.
+ */
 final class KilledUser {
     static final int THREADS = 4;
     static final int KEYS = 3;
 
     private KilledUser() {}
 
-    /** Takes nothing; with any argument it only tells what it has found, and ends in good order. */
+    /** With any argument, only prints the recovered state and shuts down cleanly. */
     public static void main(String[] arguments) {
         Stock stock = new Stock("main");
         stock.goods().forEach((key, value) -> System.out.println("found " + key + " " + value));
@@ -40,7 +43,7 @@ final class KilledUser {
         }
     }
 
-    /** Changes much, and leaves nothing. */
+    /** Attempts a large change, which fails and has no effect. */
     private static void failAtEnd(Stock stock, String key) {
         try {
             stock.add(key, Integer.MIN_VALUE);

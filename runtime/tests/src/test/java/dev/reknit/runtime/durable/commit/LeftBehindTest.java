@@ -21,7 +21,7 @@ import java.io.IOException;
 import java.lang.ref.WeakReference;
 import org.junit.jupiter.api.Test;
 
-/** What is over holds neither memory nor threads. */
+/** Finished work retains neither memory nor threads. */
 class LeftBehindTest {
     private record Opened(String topic, Severity severity, String message) implements ExtensionEvent {
         @Override
@@ -51,9 +51,9 @@ class LeftBehindTest {
     }
 
     @Test
-    void environmentThatNobodyRefersTo_isCollected() {
+    void unreferencedEnvironment_isCollected() {
         WeakReference<Environment> environment = used();
-        var unused = used(); // The gate of an atomic method remembers the last one that called it.
+        var unused = used(); // The gate of an atomic method caches the last environment that called it.
         Garbage.awaitCollected(environment);
     }
 

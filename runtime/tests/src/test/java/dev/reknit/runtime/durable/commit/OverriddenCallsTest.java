@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A call by {@code super} runs again as what it was, whatever overrides its method. */
+/** A {@code super} call is replayed as the same method, regardless of overrides. */
 class OverriddenCallsTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
@@ -102,7 +102,7 @@ class OverriddenCallsTest {
 
     @ParameterizedTest
     @EnumSource
-    void call_comesBackAsItWasAcknowledged(Call call) {
+    void superCall_isRecoveredAsAcknowledged(Call call) {
         SimulatedDisk disk = new SimulatedDisk();
         World before = new World(disk);
         WithTax account = new WithTax();
@@ -144,7 +144,7 @@ class OverriddenCallsTest {
     }
 
     @Test
-    void overrideWithOtherTypes_needsNoNameOfItsOwn() {
+    void overrideWithOtherTypes_needsNoSeparateName() {
         SimulatedDisk disk = new SimulatedDisk();
         World before = new World(disk);
         Names names = new Names();

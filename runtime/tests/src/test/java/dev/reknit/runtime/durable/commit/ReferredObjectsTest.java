@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A durable object that was only constructed is put into another one. It comes back with what its constructor was given. */
+/** A newly constructed durable object is stored in another one. It is recovered with its constructor's arguments. */
 class ReferredObjectsTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
@@ -74,7 +74,7 @@ class ReferredObjectsTest {
             users.add(ann());
         }
 
-        /** What it has left is saved as values, so it is not made again. */
+        /** Its effects are saved as values, so it is not replayed. */
         @Journaled
         void createAndCount() {
             users.add(ann());
@@ -148,7 +148,7 @@ class ReferredObjectsTest {
 
     @ParameterizedTest
     @EnumSource
-    void whatItsConstructorWasGiven_isSafeWithTheReference(Way way) {
+    void constructorArguments_becomeDurableWithTheReference(Way way) {
         World before = new World(disk);
         put(new Club(), way);
         before.crash(disk, NOTHING_UNSAFE_KEPT);
@@ -159,7 +159,7 @@ class ReferredObjectsTest {
     }
 
     @Test
-    void objectThatAnAtomicCallConstructs_isSavedWithIt() {
+    void objectConstructedByAnAtomicCall_isSavedWithIt() {
         World before = new World(disk);
         atomically(new Club(), any -> ann());
         before.crash(disk, NOTHING_UNSAFE_KEPT);
@@ -169,7 +169,7 @@ class ReferredObjectsTest {
     }
 
     @Test
-    void objectThatWasDeleted_leavesTheCheckpointsOfOthersAlone() {
+    void deletedObject_doesNotAffectTheCheckpointsOfOthers() {
         try (World ignored = new World(disk)) {
             Club club = new Club();
             User gone = new User("ann");
@@ -183,7 +183,7 @@ class ReferredObjectsTest {
     }
 
     @Test
-    void argumentOfACallThatFails_isNotSaved() {
+    void argumentOfAFailedCall_isNotSaved() {
         try (World ignored = new World(disk)) {
             Club club = new Club();
             assertThatThrownBy(() -> club.add(new User("ann", "", null))).hasMessage("no mail");
@@ -193,7 +193,7 @@ class ReferredObjectsTest {
     }
 
     @Test
-    void longChain_comesBackWhole() {
+    void longChain_isRecoveredCompletely() {
         try (World ignored = new World(disk)) {
             User last = new User("first");
             for (int i = 1; i < 1_000; i++) {

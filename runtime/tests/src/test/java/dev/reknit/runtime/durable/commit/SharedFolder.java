@@ -5,7 +5,7 @@ import dev.reknit.runtime.store.Folder;
 import java.io.IOException;
 import java.util.List;
 
-/** A part of a folder that several stores have at the same time: the files whose names have a beginning. */
+/** The files with a given prefix in a folder that several stores use at the same time. */
 record SharedFolder(Folder folder, String beginning) implements Folder {
     @Override
     public DataFile create(String name) throws IOException {

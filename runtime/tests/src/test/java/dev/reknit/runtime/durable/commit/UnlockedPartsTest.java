@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A call on something else changes a part of a durable object that bears no mark. */
+/** A call on another object changes an untracked part of a durable object. */
 class UnlockedPartsTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
@@ -145,7 +145,7 @@ class UnlockedPartsTest {
 
     @ParameterizedTest
     @EnumSource
-    void atomicCall_thatHasNotLockedIt_isRefusedAndTakenBack(Part part) {
+    void atomicCallWithoutTheOwnersLock_isRejectedAndRolledBack(Part part) {
         try (World ignored = new World(disk)) {
             Yard yard = new Yard();
             Stock stock = new Stock("main");
@@ -162,7 +162,7 @@ class UnlockedPartsTest {
 
     @ParameterizedTest
     @EnumSource
-    void atomicCall_thatHasLockedIt_isSafe(Part part) {
+    void atomicCallWithTheOwnersLock_isDurable(Part part) {
         World world = new World(disk);
         Yard yard = settled();
         new Service(yard).locked(yard, part);
@@ -171,7 +171,7 @@ class UnlockedPartsTest {
 
     @ParameterizedTest
     @EnumSource
-    void checkpointedCall_isSafeWithTheNextJournaledOne(Part part) {
+    void checkpointedCall_isDurableAfterTheNextJournaledCall(Part part) {
         World world = new World(disk);
         Yard yard = settled();
         new Service(yard).plain(part);
@@ -198,7 +198,7 @@ class UnlockedPartsTest {
     }
 
     @Test
-    void partThatWasTakenBeforeTheCall_isRefusedUnlessItWasRemoved() {
+    void partObtainedBeforeTheCall_isRejectedUnlessItWasRemoved() {
         try (World ignored = new World(disk)) {
             Yard yard = new Yard();
             Service service = new Service(yard);
@@ -280,7 +280,7 @@ class UnlockedPartsTest {
     }
 
     @Test
-    void atomicCall_thatOnlyReadsIt_isKept() {
+    void atomicCallThatOnlyReadsThePart_commits() {
         try (World ignored = new World(disk)) {
             Stock stock = new Stock("main");
             assertThat(new Service(new Yard()).read(stock)).isPositive();

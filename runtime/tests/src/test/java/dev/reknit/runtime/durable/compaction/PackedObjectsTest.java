@@ -151,7 +151,7 @@ class PackedObjectsTest {
     }
 
     @Test
-    void unreadablePack_isNotTakenForAnEmptyStore() {
+    void unreadablePack_isNotMistakenForAnEmptyStore() {
         fill(50);
         compact();
         String pack = snapshots().get(0);

@@ -275,7 +275,7 @@ class PackedRestoreTest {
     }
 
     @Test
-    void restorePointBeforeACompactedTransaction_isRefusedWithoutBackups() {
+    void restorePointBeforeACompactedTransaction_isRejectedWithoutBackups() {
         begin(0);
         try (World world = new World(disk)) {
             RestorePoint point = pointBeforeCompactedTransaction(() -> {});

@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A call is the first to need a class. Each test has classes of its own for that. */
+/** A call triggers the initialization of a class. Each test uses its own classes for that. */
 class ClassInitializersTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
@@ -87,7 +87,7 @@ class ClassInitializersTest {
     }
 
     @Test
-    void callThatFails_takesBackItsOwnChangesOnly() {
+    void failedCall_rollsBackOnlyItsOwnChanges() {
         try (World ignored = new World(disk)) {
             Basket basket = new Basket();
             assertThatThrownBy(basket::failAfterThePrices).hasMessage("sold out");
@@ -98,7 +98,7 @@ class ClassInitializersTest {
     }
 
     @Test
-    void initializerThatThrows_leavesTheCallItsScope() {
+    void failingInitializer_leavesTheScopeOfTheCallIntact() {
         try (World ignored = new World(disk)) {
             Basket basket = new Basket();
             assertThatThrownBy(basket::failAfterABrokenClass).hasMessage("sold out");
@@ -107,7 +107,7 @@ class ClassInitializersTest {
     }
 
     @Test
-    void callThatIsRunAgainWithoutTheInitializer_doesNotDiverge() {
+    void callReplayedWithoutTheInitializer_doesNotDiverge() {
         World before = new World(disk);
         new Basket().addByName();
         before.crash(disk, NOTHING_UNSAFE_KEPT);

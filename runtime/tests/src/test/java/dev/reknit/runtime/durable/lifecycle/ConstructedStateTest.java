@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The constructor of the next process may be given other things than that of the first. What does not come back as it was is told. */
+/** The next process may pass different constructor arguments. State that is not recovered unchanged is reported. */
 @Timeout(30)
 class ConstructedStateTest {
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -126,7 +126,7 @@ class ConstructedStateTest {
     }
 
     @Test
-    void systemClockInAField_tellsTheTimeOfTheCallAgain() {
+    void systemClockInAField_replaysTheTimeOfTheCall() {
         World world = new World(disk);
         Account account = new Account("ann", 0, "");
         account.stamp();
@@ -138,7 +138,7 @@ class ConstructedStateTest {
     }
 
     @Test
-    void clockOfATest_isLeftAlone() {
+    void testClock_isNotReplaced() {
         try (World world = new World(disk)) {
             Account account = new Account("ann", 0, "");
             account.clock = Clock.fixed(Instant.EPOCH, ZoneOffset.UTC);
@@ -148,7 +148,7 @@ class ConstructedStateTest {
     }
 
     @Test
-    void finalFieldsWithOtherValuesThanWereSaved_areTold() {
+    void finalFieldsThatDifferFromTheSavedValues_areReported() {
         World world = new World(disk);
         Ticket first = new Ticket(1, "A");
         first.punch();
@@ -166,7 +166,7 @@ class ConstructedStateTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void partOfTwoObjects_isTold_unlessItWasGivenAway(boolean shared) {
+    void partOfTwoObjects_isReported_unlessItWasMoved(boolean shared) {
         try (World world = new World(disk)) {
             Note note = new Note();
             Account ann = new Account("ann", 0, note);
@@ -195,7 +195,7 @@ class ConstructedStateTest {
     }
 
     @Test
-    void largeArrayInOtherHands_isToldOnce() {
+    void largeArrayExposedToOtherCode_isReportedOnce() {
         try (World world = new World(disk)) {
             Picture picture = new Picture();
             picture.view();

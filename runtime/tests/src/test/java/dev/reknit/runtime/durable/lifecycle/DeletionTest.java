@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Objects that are deleted for good: nothing of them is left, whatever happens meanwhile, and others lose nothing. */
+/** Permanent deletion leaves no trace of an object, whatever happens meanwhile, and other objects lose nothing. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class DeletionTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
@@ -31,7 +31,7 @@ class DeletionTest {
 
     private final SimulatedDisk disk = new SimulatedDisk();
 
-    /** The names of the files that have something of the object. */
+    /** Returns the names of the files that contain data of the object. */
     private static List<String> traces(Folder folder) throws IOException {
         List<String> found = new ArrayList<>();
         for (String name : folder.list()) {
@@ -69,7 +69,7 @@ class DeletionTest {
     }
 
     @Test
-    void deletedObject_isInNoFile_andOthersGoOn() {
+    void deletedObject_isInNoFile_andOthersAreUnaffected() {
         World world = new World(disk);
         Stock stock = new Stock(KEY);
         Stock other = new Stock("bob");
@@ -93,7 +93,7 @@ class DeletionTest {
     }
 
     @Test
-    void objectsThatAreNotAlive_canBeDeletedTogether() {
+    void objectsThatAreNotLoaded_canBeDeletedTogether() {
         try (World world = new World(disk)) {
             use(new Stock(KEY), new Stock("bob"), 30);
             use(new Stock("carl"), new Stock("dora"), 30);
@@ -111,7 +111,7 @@ class DeletionTest {
     }
 
     @Test
-    void fileThatNobodyCanRead_keepsFromDeleting() {
+    void unreadableFile_preventsDeletion() {
         try (World world = new World(disk)) {
             use(new Stock(KEY), new Stock("bob"), 10);
             disk.put("00000000000000000009.snapshot.damaged", KEY.getBytes(StandardCharsets.UTF_8));
@@ -125,7 +125,7 @@ class DeletionTest {
         }
     }
 
-    /** One object is deleted in the middle of the life of two; who was told that it is deleted finds nothing of it in any file. */
+    /** Deletes one of two objects during the workload. Once the deletion is acknowledged, no file contains its data. */
     static final class Deleting implements CrashScenario {
         private long bob;
         private long bobBegun;
@@ -165,7 +165,7 @@ class DeletionTest {
                 if (begun) {
                     long total = new Stock(KEY).total();
                     assertThat(total).isIn(0L, deleted ? 0L : 8L);
-                    deleted = total == 0; // The opening has gone on with it.
+                    deleted = total == 0; // Opening the store has completed the deletion.
                     check(folder);
                     Checkpoints.delete(Stock.class, KEY);
                     deleted = true;
@@ -203,7 +203,7 @@ class DeletionTest {
 
     @Test
     @Tag("integration")
-    void crashAtEachOperation_leavesAllOrNothingOfIt() {
+    void crashAtEachOperation_deletesCompletelyOrNotAtAll() {
         CrashSuite suite = CrashSuite.of(Deleting::new);
         CrashSuite.Report report = Boolean.getBoolean("reknit.slow")
                 ? suite.seeds(0, 6).secondCrashes(20).run()

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What an object has after its process has ended. */
+/** The state that an object recovers after its process has ended. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class DurableObjectTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
@@ -22,7 +22,7 @@ class DurableObjectTest {
     private final SimulatedDisk disk = new SimulatedDisk();
 
     @Test
-    void journaledCalls_areThereAfterACrash() {
+    void journaledCalls_surviveACrash() {
         World before = new World(disk);
         Stock stock = new Stock("main");
         assertThat(stock.add("nut", 3)).isEqualTo(3);
@@ -44,7 +44,7 @@ class DurableObjectTest {
     }
 
     @Test
-    void checkpoint_holdsAllAndIsWhatRecoveryBeginsWith() {
+    void checkpoint_containsTheWholeStateAndStartsRecovery() {
         World before = new World(disk);
         Stock stock = new Stock("main");
         stock.add("nut", 3);
@@ -62,7 +62,7 @@ class DurableObjectTest {
     }
 
     @Test
-    void callThatThrew_isNotRunAgain() {
+    void failedCall_isNotReplayed() {
         World before = new World(disk);
         Stock stock = new Stock("main");
         stock.add("nut", 3);
@@ -80,7 +80,7 @@ class DurableObjectTest {
     }
 
     @Test
-    void outerCallThatThrew_takesItsJournaledCallsBack() {
+    void failedOuterCall_rollsBackItsJournaledCalls() {
         World before = new World(disk);
         Stock stock = new Stock("main");
         stock.add("nut", 3);
@@ -100,7 +100,7 @@ class DurableObjectTest {
     }
 
     @Test
-    void objectsOfOneStore_areRecoveredEachByItself() {
+    void objectsOfOneStore_areRecoveredIndependently() {
         World before = new World(disk);
         Stock one = new Stock("one");
         Stock other = new Stock("other");
@@ -119,7 +119,7 @@ class DurableObjectTest {
     }
 
     @Test
-    void close_savesWhatIsNotJournaled() {
+    void close_savesUnjournaledChanges() {
         try (World before = new World(disk)) {
             new Stock("main").count(42);
             assertThat(before.events(CheckpointEvent.Written.class)).isEmpty();
@@ -153,7 +153,7 @@ class DurableObjectTest {
         World between = new World(disk);
         Stock again = new Stock("main");
         assertThat(again).hasToString(then);
-        Checkpoints.checkpoint(again); // A full one, since the log had more than the files.
+        Checkpoints.checkpoint(again); // A full checkpoint, because the journal was ahead of the files.
         again.take("last", 1);
         Checkpoints.checkpoint(again);
         then = again.toString();
@@ -167,7 +167,7 @@ class DurableObjectTest {
     }
 
     @Test
-    void whatWasChangedBetweenJournaledCalls_isThereWhenTheyAreRunAgain() {
+    void changesBetweenJournaledCalls_areVisibleDuringReplay() {
         World before = new World(disk);
         Stock stock = new Stock("main");
         stock.add("nut", 1);
@@ -182,12 +182,12 @@ class DurableObjectTest {
     }
 
     @Test
-    void callThatDidSomethingElseWhenRunAgain_isTold() {
+    void divergingReplay_isReported() {
         World before = new World(disk);
         Stock stock = new CommandStock("main");
         stock.add("nut", 2);
         Stock.OUTSIDE.set(() -> {
-            stock.count(5); // As a method does that reads what is nobody's state.
+            stock.count(5); // Like a method that reads data outside any durable state.
             return false;
         });
         try {
@@ -202,12 +202,12 @@ class DurableObjectTest {
             assertThat(new CommandStock("main").total()).isEqualTo(3);
             assertThat(after.events(RecoveryEvent.Diverged.class))
                     .extracting(RecoveryEvent.Diverged::method)
-                    .containsExactly("Stock.take(String,long)", "Stock.add(String,long)"); // It meets another total.
+                    .containsExactly("Stock.take(String,long)", "Stock.add(String,long)"); // Now the total differs.
         }
     }
 
     @Test
-    void objectThatWasCollected_comesAgainWithWhatWasJournaled() throws InterruptedException {
+    void collectedObject_isRecoveredWithItsJournaledCalls() throws InterruptedException {
         try (World world = new World(disk)) {
             String then = useAndDrop();
             Stock again = null;
@@ -265,7 +265,7 @@ class DurableObjectTest {
     }
 
     @Test
-    void damagedCheckpoint_isPassedOverForTheOneBefore() {
+    void damagedCheckpoint_isSkippedInFavourOfThePreviousOne() {
         World before = new World(disk);
         Stock stock = new Stock("main");
         stock.add("nut", 1);

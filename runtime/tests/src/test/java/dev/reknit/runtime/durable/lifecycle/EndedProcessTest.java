@@ -15,7 +15,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process that is asked to end while it is idle, with changes that are in no checkpoint: one is written before it goes. */
+/** An idle process with unsaved changes writes a checkpoint when it is asked to exit. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("integration")
 class EndedProcessTest {
@@ -24,27 +24,27 @@ class EndedProcessTest {
     @TempDir
     Path folder;
 
-    /** How a process is asked. */
+    /** Asks a process to exit. */
     private interface Request {
         void of(Process process) throws IOException;
     }
 
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no SIGTERM")
-    void sigterm_savesWhatWasChanged() throws Exception {
+    void sigterm_savesChanges() throws Exception {
         assertThat(run(41, SIGTERM, process -> process.toHandle().destroy())).isEqualTo("found 0");
         assertThat(run(1, SIGTERM, process -> process.toHandle().destroy())).isEqualTo("found 41");
         assertThat(run(0, SIGTERM, process -> process.toHandle().destroy())).isEqualTo("found 42");
     }
 
     @Test
-    void exit_savesWhatWasChanged() throws Exception {
+    void exit_savesChanges() throws Exception {
         assertThat(run(41, 7, EndedProcessTest::tell)).isEqualTo("found 0");
         assertThat(run(1, 7, EndedProcessTest::tell)).isEqualTo("found 41");
     }
 
     @Test
-    void returnOfMain_savesWhatWasChanged() throws Exception {
+    void returnFromMain_savesChanges() throws Exception {
         assertThat(run(41, 0, process -> process.outputWriter().close())).isEqualTo("found 0");
         assertThat(run(1, 0, process -> process.outputWriter().close())).isEqualTo("found 41");
     }
@@ -54,7 +54,7 @@ class EndedProcessTest {
         process.outputWriter().flush();
     }
 
-    /** What the process found when it began. */
+    /** Returns the state that the process recovered at its start. */
     private String run(int change, int exit, Request request) throws IOException, InterruptedException {
         Process process = ChildJvm.java()
                 .options(
@@ -66,7 +66,7 @@ class EndedProcessTest {
         try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
             String found = output.readLine();
             while (found != null && !found.startsWith("found ")) {
-                found = output.readLine(); // The store may have had something to say.
+                found = output.readLine(); // The store may have logged something first.
             }
             String changed = output.readLine();
             while (changed != null && !changed.equals("changed")) {
@@ -75,7 +75,7 @@ class EndedProcessTest {
             assertThat(changed).isEqualTo("changed");
             request.of(process);
             while (output.readLine() != null) {
-                continue; // What is logged at the end.
+                continue; // The lines that are logged at shutdown.
             }
             assertThat(process.waitFor()).isEqualTo(exit);
             return "" + found;

@@ -3,11 +3,11 @@ package dev.reknit.runtime.durable.lifecycle;
 import dev.reknit.runtime.durable.Stock;
 import java.io.IOException;
 
-/** A process that changes a durable object by a call that is not journaled, tells so, and does no more. */
+/** A process that changes a durable object in an unjournaled call, prints a confirmation, and then idles. */
 final class EndingUser {
     private EndingUser() {}
 
-    /** Takes what to add. Ends by itself when it is told anything, or when it is ended. */
+    /** The argument is the amount to add. Exits on any input, or when it is terminated. */
     public static void main(String[] arguments) throws IOException {
         Stock stock = new Stock("main");
         System.out.println("found " + stock.total());

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Checkpoints of objects whose class had other fields. */
+/** Checkpoints of objects whose class had different fields. */
 public class FieldEvolutionTest {
     private final SimulatedDisk disk = new SimulatedDisk();
 
@@ -77,7 +77,7 @@ public class FieldEvolutionTest {
     }
 
     @Test
-    void newFields_keepWhatTheConstructorHasGivenThem() {
+    void newFields_keepTheirConstructorValues() {
         World before = new World(disk);
         Checkpoints.checkpoint(new Before());
         before.crash(disk, 0);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A first checkpoint that does not come to its end leaves an object that is new, or comes from the log. */
+/** After an unfinished first checkpoint, an object is either new or recovered from the journal. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class FirstCheckpointTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
@@ -99,7 +99,7 @@ class FirstCheckpointTest {
     @Test
     @Tag("integration")
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
-    void crashAtEachOperation_neverLocksAnObjectOut() {
+    void crashAtEachOperation_neverMakesAnObjectUnrecoverable() {
         CrashSuite suite = CrashSuite.of(Counting::new);
         CrashSuite.Report report = Boolean.getBoolean("reknit.slow")
                 ? suite.seeds(0, 12).run()
@@ -107,10 +107,10 @@ class FirstCheckpointTest {
         assertThat(report.operations()).isGreaterThan(30);
     }
 
-    /** The disk is full at any of the operations of the checkpoint; calls go on, and are acknowledged. */
+    /** The disk fills up at each operation of the checkpoint in turn; later calls are still acknowledged. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
-    void firstCheckpointThatFails_keepsTheCallsBehindIt(int operation) {
+    void failedFirstCheckpoint_keepsLaterCalls(int operation) {
         World world = new World(disk);
         Stock stock = new Stock("main");
         stock.add("nut", 1);
@@ -138,7 +138,7 @@ class FirstCheckpointTest {
     }
 
     @Test
-    void objectThatHadACheckpoint_isStillNotTakenForANewOne() {
+    void objectThatHadACheckpoint_isStillNotMistakenForANewOne() {
         World world = new World(disk);
         Stock stock = new Stock("main");
         stock.count(1);

@@ -14,7 +14,10 @@ import java.util.Comparator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** While an object is not used, others go on, and the log is cut off behind its checkpoint. Then it is used again, and made anew in the same process. */
+/**
+ * While an object is idle, others advance the journal, which is pruned past its checkpoint. The object is then used
+ * again, and reconstructed in the same process.
+ */
 class IdleObjectsTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
@@ -34,7 +37,7 @@ class IdleObjectsTest {
         }
     }
 
-    /** With a heap full of the garbage of other tests, no collection would be asked for. */
+    /** The garbage of other tests could fill the heap so that no collection is requested. */
     @BeforeEach
     void emptyTheHeap() {
         System.gc();
@@ -63,7 +66,7 @@ class IdleObjectsTest {
     }
 
     @Test
-    void releasedAfterACallThatChangesNothing_goesOn() {
+    void objectReleasedAfterACallWithoutChanges_resumes() {
         World world = new World(store);
         Purse purse = idle();
         purse.add(0);
@@ -72,14 +75,14 @@ class IdleObjectsTest {
     }
 
     @Test
-    void letGoAfterACall_goesOn() {
+    void objectDroppedAfterACall_resumes() {
         World world = new World(store);
         idle().add(2);
         assertGoesOnFrom(3, world);
     }
 
     @Test
-    void releasedIntoADamagedFile_goesOnFromTheCheckpointInTheLog() {
+    void objectReleasedIntoADamagedFile_resumesFromTheCheckpointInTheLog() {
         World world = new World(store);
         Purse purse = idle();
         purse.cents += 10;

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Objects that nobody uses any more: what they have is saved, and others take their place. */
+/** The state of an object that is no longer used is saved, and a new instance can take its place. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("integration")
 class LettingGoTest {
@@ -38,13 +38,13 @@ class LettingGoTest {
 
     private final SimulatedDisk disk = new SimulatedDisk();
 
-    /** With a heap full of the garbage of other tests, no collection would be asked for. */
+    /** The garbage of other tests could fill the heap so that no collection is requested. */
     @BeforeEach
     void emptyTheHeap() {
         System.gc();
     }
 
-    /** Makes calls of both kinds on an object that nobody refers to afterwards. */
+    /** Makes both kinds of call on an object that is unreferenced afterwards. */
     private static void serve(int request, boolean released) {
         Stock stock = new Stock("ann");
         assertThat(stock.total()).isEqualTo(2L * request);
@@ -56,7 +56,7 @@ class LettingGoTest {
     }
 
     @Test
-    void objectForEachRequest_thatIsReleased_goesOnFromTheOneBefore() {
+    void releasedPerRequestObject_continuesFromItsPredecessor() {
         World world = new World(disk);
         for (int i = 0; i < REQUESTS; i++) {
             serve(i, true);
@@ -68,7 +68,7 @@ class LettingGoTest {
     }
 
     @Test
-    void objectForEachRequest_thatIsOnlyLetGo_goesOnFromTheOneBefore() {
+    void droppedPerRequestObject_continuesFromItsPredecessor() {
         try (World world = new World(disk)) {
             for (int i = 0; i < REQUESTS / 10; i++) {
                 serve(i, false);
@@ -80,7 +80,7 @@ class LettingGoTest {
     }
 
     @Test
-    void releasedObject_takesChangesBackAndRefusesJournaledCalls() {
+    void releasedObject_rollsChangesBackAndRejectsJournaledCalls() {
         try (World world = new World(disk)) {
             Stock old = new Stock("ann");
             old.add("nut", 1);
@@ -99,7 +99,7 @@ class LettingGoTest {
     }
 
     @Test
-    void releaseWithinACall_isRefused() {
+    void releaseInsideACall_isRejected() {
         try (World world = new World(disk)) {
             Stock stock = new Stock("ann");
             Stock.OUTSIDE.set(() -> {
@@ -122,7 +122,7 @@ class LettingGoTest {
     /** The timeout ends before the store's periodic fsync, so the save itself must request one. */
     @Test
     @Timeout(50)
-    void changedObjectThatNobodyRefersTo_isHeldUntilItWasSavedWithinSeconds() {
+    void unreferencedChangedObject_isRetainedUntilSavedWithinSeconds() {
         VirtualTime time = VirtualTime.manual();
         FolderStore store = World.open(disk.open());
         World world = new World(store, time);
@@ -151,9 +151,9 @@ class LettingGoTest {
         return new WeakReference<>(stock);
     }
 
-    /** What is known of its changes must not keep it. */
+    /** The record of its changes must not keep it reachable. */
     @Test
-    void journaledObjectThatNobodyRefersTo_isCollected() {
+    void unreferencedJournaledObject_isCollected() {
         for (int process = 0; process < 2; process++) {
             try (World world = new World(disk)) {
                 List<WeakReference<Stock>> stocks = List.of(journal("one", false), journal("two", true));
@@ -163,7 +163,7 @@ class LettingGoTest {
     }
 
     @Test
-    void objectThatIsUsed_isNotSavedForThat() {
+    void objectInUse_isNotSavedAsIdle() {
         VirtualTime time = VirtualTime.manual();
         try (World world = new World(World.open(disk.open()), time)) {
             Stock stock = new Stock("main");
@@ -180,7 +180,7 @@ class LettingGoTest {
     }
 
     @Test
-    void keys_areThoseOfAllObjectsThatAreSaved() {
+    void keys_listAllSavedObjects() {
         World world = new World(disk);
         new Stock("journaled").add("nut", 1);
         Stock counted = new Stock("counted");
@@ -199,16 +199,16 @@ class LettingGoTest {
         }
     }
 
-    /** Known in the store by a name that is no class. */
+    /** Stored under a name that is not a class name. */
     @Checkpointed(name = "app.Rack")
     static final class Rack extends TriggersTest.Counter {}
 
-    /** Known by the name of a class that is there, and is not durable. */
+    /** Stored under the name of an existing class that is not durable. */
     @Checkpointed(name = "dev.reknit.runtime.durable.Box")
     static final class Bin extends TriggersTest.Counter {}
 
     @Test
-    void newClassBesideStateOfAClassThatIsGone_isToldWithTheCure() {
+    void newClassBesideTheStateOfARemovedClass_isReportedWithTheRemedy() {
         try (World world = new World(disk)) {
             new Rack().count();
             new Bin().count();

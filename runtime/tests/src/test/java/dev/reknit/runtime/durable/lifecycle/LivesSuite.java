@@ -2,9 +2,9 @@ package dev.reknit.runtime.durable.lifecycle;
 
 import dev.reknit.testkit.crash.CrashSuite;
 
-/** The crash suites of first checkpoints and of deletion in their shortest forms, to be run on code with a defect. */
+/** The shortest forms of the crash suites of first checkpoints and of deletion, for code with a seeded defect. */
 public final class LivesSuite implements Runnable {
-    /** For whoever loads it anew. */
+    /** Public for the class loader that reloads this class. */
     public LivesSuite() {}
 
     @Override

@@ -5,7 +5,7 @@ import dev.reknit.FormerNames;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
 
-/** A durable class that was moved twice, under each of its names; each is known in the store by the name that it has. */
+/** The three versions of a durable class that was moved twice. Each is stored under its own name. */
 @Checkpointed
 abstract class Moved {
     @Key
@@ -22,7 +22,7 @@ abstract class Moved {
         value = value * 10 + amount;
     }
 
-    /** Changes it by a call that is not journaled. */
+    /** Changes the state in an unjournaled call. */
     void count(int more) {
         value += more;
     }

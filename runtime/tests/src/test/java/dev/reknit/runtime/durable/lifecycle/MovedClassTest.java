@@ -18,14 +18,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Objects whose class got another name: what was saved under the old one is theirs. */
+/** Objects of a renamed class recover the state that was saved under the old name. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class MovedClassTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     private final SimulatedDisk disk = new SimulatedDisk();
 
-    /** A process that ends by a crash. */
+    /** Runs a process that ends in a crash. */
     private void crash(Runnable process) {
         World world = new World(disk);
         process.run();
@@ -44,7 +44,7 @@ class MovedClassTest {
     }
 
     @Test
-    void movedClass_goesOnFromCheckpointAndJournalUnderTheOldName() {
+    void movedClass_recoversTheCheckpointAndJournalOfTheOldName() {
         first();
         crash(() -> {
             Moved second = new Moved.Second("a");
@@ -62,7 +62,7 @@ class MovedClassTest {
     }
 
     @Test
-    void movedClass_hasItsNewCheckpointsInTheirPlaceAndTheOldLogPruned() {
+    void movedClass_replacesOldCheckpointsAndPrunesTheOldLog() {
         first();
         crash(() -> {
             Moved second = new Moved.Second("a");
@@ -82,7 +82,7 @@ class MovedClassTest {
     }
 
     @Test
-    void movedClassWithoutCheckpoint_goesOnFromTheJournal() {
+    void movedClassWithoutCheckpoint_recoversFromTheJournal() {
         crash(() -> new Moved.First("a").add(1));
         crash(() -> new Moved.Second("a").add(2));
         crash(() -> {
@@ -94,7 +94,7 @@ class MovedClassTest {
     }
 
     @Test
-    void movedClassWithoutJournal_goesOnFromTheCheckpointAndJournals() {
+    void movedClassWithoutJournal_recoversFromTheCheckpointAndStartsJournaling() {
         crash(() -> {
             Moved first = new Moved.First("a");
             first.count(5);
@@ -110,7 +110,7 @@ class MovedClassTest {
     }
 
     @Test
-    void classThatWasMovedTwice_goesOnAlsoIfItWasNotUsedInBetween() {
+    void classMovedTwice_recoversEvenIfUnusedInBetween() {
         first();
         crash(() -> {
             Moved other = new Moved.First("b");
@@ -137,7 +137,7 @@ class MovedClassTest {
     }
 
     @Test
-    void statesUnderBothNames_ofWhichNoneGoesOn_areRefusedAndStay() {
+    void unrelatedStatesUnderBothNames_areRejectedAndPreserved() {
         first();
         crash(() -> {
             Moved third = new Moved.Third("b");
@@ -176,7 +176,7 @@ class MovedClassTest {
 
     @Test
     @Tag("integration")
-    void objectsUnderBothNames_areNotAliveTogether() {
+    void objectsUnderBothNames_cannotBeLiveTogether() {
         try (World world = new World(disk)) {
             Moved first = new Moved.First("a");
             assertThatThrownBy(() -> new Moved.Second("a"))
@@ -203,7 +203,9 @@ class MovedClassTest {
         assertThat(report.operations()).isGreaterThan(60);
     }
 
-    /** Calls under one name after the other, each with the next digit; the value says which there were, and that none is there twice. */
+    /**
+     * Makes calls under each name in turn, each appending the next digit. The value reveals lost and duplicated calls.
+     */
     private static final class Moving implements CrashScenario {
         private int begun;
         private int acknowledged;

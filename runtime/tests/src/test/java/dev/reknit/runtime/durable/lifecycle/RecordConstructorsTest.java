@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Records whose constructors copy or check their components get these whole. */
+/** Records whose constructors copy or validate their components receive them fully populated. */
 class RecordConstructorsTest {
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
@@ -138,10 +138,10 @@ class RecordConstructorsTest {
                 () -> new Tree(List.of(new Tree(List.of(new Tree(List.of()))), new Tree(List.of()))));
     }
 
-    /** As an argument, from a checkpoint, and from the one that is made of those. */
+    /** Recovers from an argument, from a checkpoint, and from a checkpoint that is written after those. */
     @ParameterizedTest
     @MethodSource("records")
-    void components_comeBack(Supplier<Object> record) {
+    void components_areRecovered(Supplier<Object> record) {
         List<Object> twin = new ArrayList<>();
         for (int run = 0; run < 4; run++) {
             World world = new World(disk);
@@ -158,7 +158,7 @@ class RecordConstructorsTest {
     }
 
     @Test
-    void copyThatTheConstructorHasMade_isSavedWhenItIsChanged() {
+    void defensiveCopyOfTheConstructor_isSavedWhenChanged() {
         try (World ignored = new World(disk)) {
             new Holder().add(new Words(List.of("a")));
         }
@@ -171,7 +171,7 @@ class RecordConstructorsTest {
     }
 
     @Test
-    void membersThatReferBackToTheirRecord() {
+    void membersThatReferBackToTheirRecord_areRecovered() {
         try (World ignored = new World(disk)) {
             Holder holder = new Holder();
             for (int i = 1; i <= 1_000; i++) {
@@ -204,7 +204,7 @@ class RecordConstructorsTest {
     }
 
     @Test
-    void elementsThatCannotBeMadeBeforeTheirRecord_areAddedToTheCopy() {
+    void elementsThatNeedTheirRecordFirst_areAddedToTheCopy() {
         try (World ignored = new World(disk)) {
             Holder holder = new Holder();
             Folder folder = new Folder(List.of());
@@ -228,7 +228,7 @@ class RecordConstructorsTest {
     record Scores(int... points) {}
 
     @Test
-    void variableArity_getsItsArrayAsItWas() {
+    void varargsConstructor_receivesTheSavedArray() {
         List<Object> records = List.of(new Message("hello", "ann", 5), new Tags("a", "b"), new Tags(), new Scores(7));
         try (World ignored = new World(disk)) {
             new Holder().all.addAll(records);
@@ -239,7 +239,7 @@ class RecordConstructorsTest {
     }
 
     @Test
-    void deepTree() {
+    void deepTree_isRecovered() {
         try (World ignored = new World(disk)) {
             Holder holder = new Holder();
             holder.all.add(Stream.iterate(new Tree(List.of()), each -> new Tree(List.of(each)))

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Rare courses of events about stores, threads and ends that were wrong once; each test says what was. */
+/**
+ * Regression tests for stores, threads and shutdown. Each comment on a test describes the defect that it guards
+ * against.
+ */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("integration")
 class StoresAndEndsTest {
@@ -38,7 +41,7 @@ class StoresAndEndsTest {
 
     private final SimulatedDisk disk = new SimulatedDisk();
 
-    /** A store that, after one record was appended and before its writer knows, has something else done. */
+    /** A store that runs a task after a record is appended, and before the append returns. */
     private static final class Slow extends PassedOn {
         private final Predicate<Integer> which;
         private final Runnable meanwhile;
@@ -63,8 +66,8 @@ class StoresAndEndsTest {
     }
 
     /**
-     * Between the appending of a record and the note of it in the index, a checkpoint of another object may prune it: the object's declaration is gone, and
-     * with it all its acknowledged calls, without a word.
+     * Defect: a checkpoint of another object prunes a record that is appended but not yet indexed. The object's
+     * declaration and all its acknowledged calls are silently lost.
      */
     @Test
     void declarationThatIsNotIndexedYet_isNotPruned() {
@@ -98,9 +101,11 @@ class StoresAndEndsTest {
         }
     }
 
-    /** An object whose only checkpoint has a damaged file header comes back empty, as if there had never been any: damage is not found. */
+    /**
+     * Defect: an object whose only checkpoint has a damaged header is recovered empty, and the damage goes undetected.
+     */
     @Test
-    void objectWhoseCheckpointHasADamagedHeader_isRefused() {
+    void objectWhoseCheckpointHasADamagedHeader_isRejected() {
         World before = new World(disk);
         Shelf shelf = new Shelf("s");
         shelf.within(() -> shelf.things().put("a", "b"));
@@ -118,7 +123,10 @@ class StoresAndEndsTest {
         }
     }
 
-    /** A run whose first record was pruned is not known to have begun, so its crash is not counted among the failures that AUTO goes by. */
+    /**
+     * Defect: a run whose first record was pruned is unknown, so its crash is missing from the failure rate that AUTO
+     * uses.
+     */
     @Test
     void crashOfARunWhoseBeginningWasPruned_isCounted() {
         World before = new World(disk);
@@ -134,13 +142,13 @@ class StoresAndEndsTest {
         }
     }
 
-    /** As it was. */
+    /** The old version. */
     enum Then {
         RED,
         GREEN
     }
 
-    /** As it is now. */
+    /** The new version. */
     @FormerNames("dev.reknit.runtime.durable.lifecycle.StoresAndEndsTest$Then")
     enum Now {
         GREEN,
@@ -172,9 +180,12 @@ class StoresAndEndsTest {
         }
     }
 
-    /** Increments go on from a checkpoint whose classes are described otherwise: equal keys have other bytes then, and what was removed is there again when merged. */
+    /**
+     * Defect: increments extend a checkpoint with different class descriptors. Equal keys then have different bytes,
+     * and a removed entry reappears in a merge.
+     */
     @Test
-    void keyOfAnEnumThatHasChanged_staysRemovedWhenMerged() {
+    void keyOfAChangedEnum_staysRemovedAfterAMerge() {
         World before = new World(disk);
         OldShelf old = new OldShelf("s");
         old.paint(Then.RED, "red");
@@ -197,9 +208,12 @@ class StoresAndEndsTest {
         }
     }
 
-    /** A call that is under way when the program ends, as one that has called {@code System.exit} is for ever, keeps the program from ending. */
+    /**
+     * Defect: a call that is running at shutdown, such as one that has called {@code System.exit}, blocks the shutdown
+     * forever.
+     */
     @Test
-    void closing_doesNotWaitForEverForACallThatWaitsForIt() throws Exception {
+    void close_doesNotWaitForeverForACallThatWaitsForIt() throws Exception {
         World world = new World(disk);
         Shelf shelf = new Shelf("s");
         shelf.put("a", "b");
@@ -223,9 +237,12 @@ class StoresAndEndsTest {
         assertThat(inTime[0]).isTrue();
     }
 
-    /** The JVM runs all shutdown hooks at once, and that of a server lets requests come to their end. Their calls were refused. */
+    /**
+     * Defect: calls are rejected during shutdown. The JVM runs all hooks concurrently, and a server's hook lets
+     * requests finish.
+     */
     @Test
-    void callsWhileTheProgramEnds_areSafeAsEver() {
+    void callsDuringShutdown_areStillDurable() {
         World world = new World(disk);
         Stock stock = new Stock("main");
         stock.hurry("nut", 1);
@@ -238,9 +255,9 @@ class StoresAndEndsTest {
         }
     }
 
-    /** They were lost, since the last checkpoint had been written. */
+    /** Defect: changes after the last checkpoint of a shutdown are lost. */
     @Test
-    void changesWhileTheProgramEnds_areSavedAtOnce() {
+    void changesDuringShutdown_areSavedImmediately() {
         World world = new World(disk);
         Stock stock = new Stock("main");
         Stock other = new Stock("other");
@@ -253,9 +270,9 @@ class StoresAndEndsTest {
         }
     }
 
-    /** Asking for a checkpoint after the stores were closed gives a failure of the executor's. */
+    /** Defect: a checkpoint request after the stores are closed fails with the executor's exception. */
     @Test
-    void checkpointAfterClosing_saysThatTheStoreWasClosed() {
+    void checkpointAfterClose_failsBecauseTheStoreIsClosed() {
         World world = new World(disk);
         Shelf shelf = new Shelf("s");
         Stores.of(world.environment()).close();

@@ -88,7 +88,7 @@ class KeyedAccessTest {
     }
 
     @Test
-    void constructedObject_isTheOneUntilItIsReleased() {
+    void constructedObject_isReturnedUntilItIsReleased() {
         Trolley constructed = new Trolley("ann");
         constructed.add("tea");
         assertThat(Trolley.of("ann")).isSameAs(constructed);
@@ -120,7 +120,7 @@ class KeyedAccessTest {
     }
 
     @Test
-    void numericKey_mayBeAnyWholeNumberOrItsText() {
+    void numericKey_mayBeAnyIntegerTypeOrAString() {
         Checkpoints.get(Seat.class, 7).book("ann");
         crash();
         assertThat(Checkpoints.get(Seat.class, "7")).isSameAs(Checkpoints.get(Seat.class, 7L));

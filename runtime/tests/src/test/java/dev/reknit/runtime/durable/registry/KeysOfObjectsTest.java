@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Maps and sets come back whose keys are objects of the state. */
+/** Recovery of maps and sets whose keys are objects of the state. */
 class KeysOfObjectsTest {
     private static final int MANY = 20_000;
 
@@ -65,7 +65,7 @@ class KeysOfObjectsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @org.junit.jupiter.api.Tag("integration")
-    void setsThatLeadToEachOther_asFarAsAGraphGoes(boolean byMaps) {
+    void longChainOfSets_isRecovered(boolean byMaps) {
         try (World ignored = new World(disk)) {
             People people = new People();
             people.all.add(new Person(0));
@@ -92,9 +92,9 @@ class KeysOfObjectsTest {
         }
     }
 
-    /** Nothing else leads to the elements, so they are made when the map is filled. */
+    /** The elements are not otherwise reachable, so they are created when the map is filled. */
     @Test
-    void setThatIsTheValueOfAnObject_hasItsElementsWhereTheyAreFound() {
+    void setAsAMapValue_findsItsElementsAfterRecovery() {
         try (World ignored = new World(disk)) {
             People people = new People();
             people.all.add(new Person(1));
@@ -107,7 +107,7 @@ class KeysOfObjectsTest {
         }
     }
 
-    /** Its hash is made of a field that comes last, and of a set if it has none. */
+    /** Its hash code depends on its last field, or on a set if that field is null. */
     static final class Node {
         private Object any = "";
         private Set<Node> parts = Set.of();
@@ -192,7 +192,7 @@ class KeysOfObjectsTest {
 
     @ParameterizedTest
     @EnumSource
-    void manySetsThatCannotBeFilledLater(Shape shape) {
+    void manySetsThatCannotBeFilledLater_areRecovered(Shape shape) {
         try (World ignored = new World(disk)) {
             Nodes nodes = new Nodes();
             IntStream.rangeClosed(1, 2_000).forEach(id -> nodes.all.add(new Node(id)));
@@ -207,7 +207,7 @@ class KeysOfObjectsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void keysThatHaveBecomeEqual_areRefusedIfThatIsAskedFor(boolean ofMap) {
+    void keysThatHaveBecomeEqual_areRejectedOnRequest(boolean ofMap) {
         try (World ignored = new World(disk)) {
             People people = new People();
             Person first = new Person(1);
@@ -245,7 +245,7 @@ class KeysOfObjectsTest {
         }
     }
 
-    /** Its hash is that of its tags, which have it in a set. */
+    /** Its hash code depends on its tags, each of which holds it in a set. */
     static final class Article {
         private final Set<Tag> tags = new HashSet<>();
         private final boolean keepsHash;
@@ -343,10 +343,10 @@ class KeysOfObjectsTest {
         }
     }
 
-    /** The fields of the key are taken back after the trees. */
+    /** The fields of the key are rolled back after the trees. */
     @ParameterizedTest
     @ValueSource(ints = {2, 100})
-    void treesWhoseKeyAFailedCallHasChanged_haveTheirOrderAgain(int rank) {
+    void treesWhoseKeyAFailedCallHasChanged_regainTheirOrder(int rank) {
         try (World ignored = new World(disk)) {
             Board board = new Board();
             IntStream.range(0, 5).forEach(board::add);
@@ -369,7 +369,7 @@ class KeysOfObjectsTest {
     }
 
     @Test
-    void keysThatAnotherComparatorTakesForEqual_areToldOf() {
+    void keysThatANewComparatorConsidersEqual_areReported() {
         try (World ignored = new World(disk)) {
             Words words = new Words(false);
             words.all.addAll(List.of("a", "A"));

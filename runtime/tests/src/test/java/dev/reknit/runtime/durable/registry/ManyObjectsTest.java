@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Many objects in one store, and much of one. */
+/** Many objects in one store, and one object with many calls. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("integration")
 class ManyObjectsTest {
@@ -43,7 +43,7 @@ class ManyObjectsTest {
         return new World(OneByOne.open(disk.open(), FolderStoreSettings.DEFAULTS.withLog(LOG)), time);
     }
 
-    /** Each object by one of several threads. */
+    /** Distributes the objects over several threads. */
     private static void eachByThreads(World world, Use use) throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);
         try {
@@ -87,7 +87,7 @@ class ManyObjectsTest {
             states[i] = stock.toString();
         });
         Stock last = new Stock("last");
-        last.add("item", 1); // So that all before it is safe.
+        last.add("item", 1); // Makes all earlier calls durable.
         before.crash(disk, NOTHING_UNSAFE_KEPT);
         World between = world();
         eachByThreads(between, i -> {
@@ -110,7 +110,7 @@ class ManyObjectsTest {
         after.close();
     }
 
-    /** Each would go through the log by itself, twice: recovery would take the square of their number. */
+    /** If each object scanned the journal itself, twice, recovery would take quadratic time. */
     @Test
     void manyObjects_areRecoveredByReadingTheLogAFewTimes() {
         int objects = 50;
@@ -148,7 +148,7 @@ class ManyObjectsTest {
     }
 
     @Test
-    void longRecovery_tellsHowFarItIs() {
+    void longRecovery_reportsItsProgress() {
         int calls = 9_000;
         World before = world();
         Stock stock = new CommandStock("main");

@@ -14,12 +14,12 @@ import dev.reknit.testkit.crash.SimulatedDisk;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
-/** Calls that heed no interrupt and end after their {@link Timeout}: what the caller is told is what has happened. */
+/** Calls that ignore interrupts and end after their {@link Timeout}. The caller's outcome matches what has happened. */
 class LateCallsTest {
     private final SimulatedDisk disk = new SimulatedDisk();
 
     @Test
-    void lateJournaledCall_isMadeOnce() {
+    void lateJournaledCall_takesEffectOnce() {
         try (World world = new World(disk)) {
             Till till = new Till();
             assertThat(till.take(10)).isEqualTo(10);
@@ -29,7 +29,7 @@ class LateCallsTest {
     }
 
     @Test
-    void lateAtomicCall_isMadeOnce() {
+    void lateAtomicCall_takesEffectOnce() {
         try (World world = new World(disk)) {
             Till till = new Till();
             Till.takeAll(till, 10, 20);
@@ -38,7 +38,7 @@ class LateCallsTest {
     }
 
     @Test
-    void lateAtomicCall_thatThrows_isTakenBack() {
+    void lateAtomicCallThatThrows_isRolledBack() {
         try (World world = new World(disk)) {
             Till till = new Till();
             assertThatThrownBy(() -> Till.takeAll(till, 10, -20)).isInstanceOf(TimeoutException.class);
@@ -75,7 +75,7 @@ class LateCallsTest {
             try {
                 new CountDownLatch(1).await();
             } catch (InterruptedException timeIsUp) {
-                return; // as code does that swallows it
+                return; // Like code that swallows the interrupt.
             }
         }
     }

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Pools and recovery blocks where they meet state and stores. */
+/** Pools and recovery blocks combined with state and stores. */
 @Timeout(120)
 class RedundantStateTest {
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -155,7 +155,7 @@ class RedundantStateTest {
 
     @ParameterizedTest
     @CsvSource({"true, 2", "false, 3"})
-    void noMajority_theLiarDoesNotWin_andTheHonestAgreeAgain(boolean bothDown, long next) {
+    void noMajority_faultyInstanceDoesNotWin_andCorrectOnesAgreeAgain(boolean bothDown, long next) {
         Plain[] sums = {new Plain(), new Plain(), new Plain()};
         Client client = new Client(sums);
         client.voted.later(1).join();
@@ -170,7 +170,7 @@ class RedundantStateTest {
     }
 
     @Test
-    void allInstancesAreReplaced_theStateStays() {
+    void allInstancesAreReplaced_stateIsPreserved() {
         Client client = new Client(new Plain(), new Plain(), new Plain());
         client.voted.add(8);
         client.sums.replaceAll(each -> new Plain());
@@ -194,7 +194,7 @@ class RedundantStateTest {
     }
 
     @Test
-    void manyCallers_instancesWithStateHaveOneOrder() throws InterruptedException {
+    void concurrentCallers_reachStatefulInstancesInOneOrder() throws InterruptedException {
         Client client = new Client(new Plain(), new Plain(), new Plain());
         List<Thread> threads = Stream.generate(
                         () -> new Thread(() -> IntStream.rangeClosed(1, 100).forEach(client.voted::add)))
@@ -253,7 +253,7 @@ class RedundantStateTest {
     }
 
     @Test
-    void alternates_areRolledBackAsTheMethodIs() {
+    void alternates_areRolledBackLikeTheMethod() {
         Block block = new Block();
 
         assertThat(block.run()).isEqualTo("right");
@@ -285,7 +285,7 @@ class RedundantStateTest {
     }
 
     @Test
-    void reliability_outlastsRunsAndTheLog_andSlides() {
+    void reliability_survivesRestartsAndPruning_andUsesASlidingWindow() {
         new Saved(0).add(1);
         outage();
         restart();

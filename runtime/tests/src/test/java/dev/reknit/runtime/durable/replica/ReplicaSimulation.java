@@ -21,7 +21,8 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Random calls on replicas that break, lie and heal, with checkpoints, enclosing calls and crashes, on virtual time and a simulated disk. Each answer, and what is there after a crash, is held against a map.
+ * Random calls on replicas that fail, return wrong results and recover, with checkpoints, enclosing calls and crashes,
+ * in virtual time on a simulated disk. Each result and each recovered state is compared with a map.
  */
 final class ReplicaSimulation implements Runnable {
     private static final int STEPS = 40;
@@ -44,7 +45,7 @@ final class ReplicaSimulation implements Runnable {
         }
     }
 
-    /** Calls around those on the replicas. */
+    /** Makes calls that enclose the calls on the replicas. */
     static final class Around {
         @Checkpointed
         void checkpointed(Runnable calls) {
@@ -130,7 +131,7 @@ final class ReplicaSimulation implements Runnable {
             }
         }
 
-        /** One replica stays well, and in a vote two do. */
+        /** One replica always stays healthy, or two if they vote. */
         private void strike() {
             heal();
             boolean votes = way == Till.Way.VOTING;
@@ -168,7 +169,7 @@ final class ReplicaSimulation implements Runnable {
             }
         }
 
-        /** A journaled call makes all before it safe. */
+        /** A journaled call makes all earlier changes durable. */
         private void crash() {
             assertThat(till.add("c", 1)).isEqualTo(added("c", 1));
             disk.crash(random.nextLong());

@@ -12,19 +12,19 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Whatever happens to replicas, answers are right and what was acknowledged is there; and defects that break that are found. */
+/** Under any replica faults, results are correct and acknowledged changes survive. Seeded defects are detected. */
 @Tag("integration")
 class ReplicaSimulationTest {
     private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
 
     @Test
-    void replicasBreakAndLie_promisesHold() {
+    void replicasFailOrReturnWrongResults_guaranteesHold() {
         ReplicaSimulation.run(
                 Long.getLong("reknit.seed", System.nanoTime()), Integer.getInteger("reknit.seeds", SLOW ? 10_000 : 10));
     }
 
     @Test
-    void checkpointOfAFormerPrimaryIsTakenBack_theMarkIsOfTheObject() {
+    void checkpointOfAFormerPrimaryIsRolledBack_rollbackRecordAppliesToTheObject() {
         ReplicaSimulation.run(1952, 1);
     }
 
@@ -36,7 +36,7 @@ class ReplicaSimulationTest {
         "a successor builds on the numbers of another, ReplicaCall, promote, succeed"
     })
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
-    void defect_isFound(String name, String type, String method, String called) {
+    void seededDefect_isDetected(String name, String type, String method, String called) {
         Mutant mutant = new Mutant(List.of(new Mutation(type, method, Set.of(called), Mutation.SKIPPED)));
 
         assertThatThrownBy(() -> mutant.run(ReplicaSimulation.class))

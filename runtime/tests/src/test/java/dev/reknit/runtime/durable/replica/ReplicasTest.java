@@ -63,7 +63,7 @@ class ReplicasTest {
         "WARM, '[5, 0, 0]', the store, 2",
         "COLD, '[5, 0, 0]', the store, 2"
     })
-    void primaryFails_theCallGoesOn(Till.Way way, String uses, String source, long replayed) {
+    void primaryFails_callFailsOver(Till.Way way, String uses, String source, long replayed) {
         Till till = way.open(devices);
         for (int i = 1; i <= 5; i++) {
             till.add("a", 1);
@@ -102,7 +102,7 @@ class ReplicasTest {
 
     @ParameterizedTest
     @EnumSource
-    void allThrowTheSame_itIsTheCallersFailure(Till.Way way) {
+    void allReplicasThrowTheSame_exceptionReachesTheCaller(Till.Way way) {
         Till till = way.open(devices);
         for (int i = 0; i < 10; i++) {
             till.add("a", 1);
@@ -120,7 +120,7 @@ class ReplicasTest {
     }
 
     @Test
-    void dissenter_isKeptOut_andGetsTheStateBeforeItVotesAgain() {
+    void dissenter_isEjected_andGetsTheStateBeforeItVotesAgain() {
         Till till = new Till.Voting(devices);
         devices.lying().add(2);
         assertThat(till.add("a", 1)).isEqualTo(1);
@@ -140,7 +140,7 @@ class ReplicasTest {
     }
 
     @Test
-    void primaryWasWrongUnnoticed_theStoreIsMended() {
+    void primaryWasSilentlyWrong_storeIsRepaired() {
         Till till = new Till.Voting(devices);
         devices.lying().add(0);
         till.twice("a", 1);
@@ -155,7 +155,7 @@ class ReplicasTest {
     }
 
     @Test
-    void noMajority_theCallDidNotHappen() {
+    void noMajority_callHasNoEffect() {
         Till till = new Till.Voting(devices);
         devices.lying().addAll(List.of(1, 2));
 
@@ -167,7 +167,7 @@ class ReplicasTest {
     }
 
     @Test
-    void primaryWasChangedByACallAround_isNotReplaced() {
+    void primaryChangedByAnEnclosingCall_isNotReplaced() {
         Till till = new Till.Hot(devices);
 
         assertThatThrownBy(() -> new ReplicaSimulation.Around().atomic(() -> {
@@ -287,7 +287,7 @@ class ReplicasTest {
     }
 
     @Test
-    void front_isUsedAsAnyObjectIs() {
+    void proxy_behavesLikeAnOrdinaryObject() {
         Notes notes = new Notes("ann");
         Note fourth = new Note("d");
         List<Note> seen = new ArrayList<>();
@@ -312,7 +312,7 @@ class ReplicasTest {
     }
 
     @Test
-    void otherDurableObjects_knowTheFront_andAreChangedOnce() {
+    void otherDurableObjects_referToTheProxy_andAreChangedOnce() {
         Notes ann = new Notes("ann").add(new Note("a"));
         Notes bob = new Notes("bob");
         ann.moveTo(bob);
@@ -329,7 +329,7 @@ class ReplicasTest {
     }
 
     @Test
-    void constructorKeepsWhatItIsGiven_isRefused() {
+    void constructorStoresItsArgument_isRejected() {
         assertThatThrownBy(() -> new Notes("ann", new ArrayList<>()))
                 .hasMessageEndingWith("ArrayList in common, which each of them would change. Copy the argument in the"
                         + " constructor, or mark the field @Ephemeral");
@@ -338,7 +338,7 @@ class ReplicasTest {
     }
 
     @Test
-    void replicaIsEjected_refusedCallsDoNotRestoreIt() {
+    void replicaIsEjected_rejectedCallsDoNotRestoreIt() {
         Till till = new Till.Cold(devices);
         IntStream.range(0, 2_000).forEach(each -> till.set("a" + each, 1));
         devices.broken().add(2);
@@ -370,7 +370,7 @@ class ReplicasTest {
     }
 
     @Test
-    void failedReplicaHasChangedAnArgument_theNextFindsItAsItWas() {
+    void failedReplicaChangedAnArgument_nextReplicaGetsTheOriginal() {
         assertThat(new Inbox().drain(Stream.of("a", "b").collect(Collectors.toList())))
                 .isEqualTo(2);
     }

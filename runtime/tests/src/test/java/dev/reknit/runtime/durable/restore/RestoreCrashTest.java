@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Restores into a store, whose disk crashes or is full at each operation: it is as before, as asked for, or refused until the restore is run again. */
+/**
+ * Crashes or fills the disk at each operation of a restore. The store is then unchanged, fully restored, or rejected
+ * until the restore is repeated.
+ */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 @Tag("integration")
 class RestoreCrashTest {
@@ -81,13 +84,13 @@ class RestoreCrashTest {
     }
 
     @Test
-    void objectWithItsPartner() throws IOException {
+    void restoreOfAnObjectWithItsPartner_isAtomicOrResumable() throws IOException {
         assertThat(atEachOperation(folder -> restore.one(each -> "north".equals(each.key()), moment, folder)))
                 .isPositive();
     }
 
     @Test
-    void runningObjectWithItsPartner() throws IOException {
+    void restoreOfALiveObjectWithItsPartner_isAtomicOrResumable() throws IOException {
         assertThat(atEachOperation(folder -> {
                     try (World world = new World(folder)) {
                         Stores.of(world.environment()).keepLog(Stores.DEFAULT, 0);
@@ -99,7 +102,7 @@ class RestoreCrashTest {
                 .isZero();
     }
 
-    /** Gives how often the store was refused. */
+    /** Returns how often the store was rejected. */
     private int atEachOperation(Consumer<Folder> work) throws IOException {
         int refused = 0;
         int faults = 0;

@@ -47,7 +47,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Calls, atomic units, checkpoints, backups that crash, restarts and restores in random order; a twin of plain maps has each moment. */
+/**
+ * Calls, transactions, checkpoints, crashing backups, restarts and restores in random order. A model of plain maps
+ * records each moment.
+ */
 @Timeout(value = 45, unit = TimeUnit.MINUTES)
 @Tag("integration")
 class RestoreHistoriesTest {
@@ -59,8 +62,8 @@ class RestoreHistoriesTest {
     private final Map<String, Integer> seen = new ConcurrentSkipListMap<>();
 
     @Test
-    void randomHistories_comeBackAsATwinHadThem() throws Exception {
-        // Each waits mostly for the threads of its stores.
+    void randomHistories_restoreToTheStatesOfTheModel() throws Exception {
+        // Each run mostly waits for the threads of its stores.
         ExecutorService threads = Executors.newFixedThreadPool(4);
         try {
             List<Future<?>> all = new ArrayList<>();
@@ -102,7 +105,7 @@ class RestoreHistoriesTest {
         }
     }
 
-    /** All objects after something was done, which has bound some of them together. */
+    /** The state of all objects after an operation, and the objects that it changed together. */
     private record Step(Moment moment, Map<String, Twin> twins, Set<String> bound) {}
 
     private final class History {
@@ -249,7 +252,7 @@ class RestoreHistoriesTest {
                     bound));
         }
 
-        /** May be refused, since the store keeps few checkpoints; nothing has changed then. */
+        /** May be rejected, because the store retains few checkpoints; nothing changes in that case. */
         private Set<String> restoreRunning(String name) {
             int index = steps.size() - 1 - random.nextInt(Math.min(steps.size(), 6));
             while (index >= 0 && !steps.get(index).moment().isTime()) {
@@ -304,7 +307,7 @@ class RestoreHistoriesTest {
             return back.keySet();
         }
 
-        /** On a disk that may crash, until it is done. */
+        /** Repeats the operation on a disk that may crash, until it completes. */
         private void backUp() throws IOException {
             for (int before = made.size(); made.size() == before; target.crash(random.nextInt(6))) {
                 try (Folder folder = target.open()) {

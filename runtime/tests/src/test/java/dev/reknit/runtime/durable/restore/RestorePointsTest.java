@@ -29,12 +29,12 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Objects that go back while the program runs. */
+/** Restores of objects while the application runs. */
 @Timeout(120)
 public class RestorePointsTest {
     private final SimulatedDisk disk = new SimulatedDisk();
 
-    /** A time that is not before anything that was done, and before all that will be. */
+    /** Returns a time that separates all earlier operations from all later ones. */
     public static Instant endOfMillisecond() {
         long now = System.currentTimeMillis();
         while (System.currentTimeMillis() == now) {
@@ -44,7 +44,7 @@ public class RestorePointsTest {
     }
 
     @Test
-    void restore_takesPartnersAlongSurvivesACrashAndIsUndone() {
+    void restore_includesPartners_survivesACrash_andCanBeUndone() {
         World world = new World(disk);
         List<Stock> all = stocks();
         all.forEach(each -> each.add("tea", 10));
@@ -118,7 +118,7 @@ public class RestorePointsTest {
     }
 
     @Test
-    void partnerThatCannotGoBack_refusesAll() {
+    void unrestorablePartner_rejectsTheWholeRestore() {
         try (World world = new World(disk)) {
             Stores.of(world.environment()).bind("purses", World.open(new SimulatedDisk().open()));
             Stock north = new Stock("north");
@@ -169,7 +169,7 @@ public class RestorePointsTest {
     }
 
     @Test
-    void callsThatAreRunAgain_sendNothingAndChangeNothingIfTheyFail() throws InterruptedException {
+    void replayedCalls_sendNothing_andChangeNothingIfTheyFail() throws InterruptedException {
         BlockingQueue<String> sent = new LinkedBlockingQueue<>();
         try (World world = new World(disk)) {
             Desk desk = new Desk(sent);
@@ -206,7 +206,7 @@ public class RestorePointsTest {
     }
 
     @Test
-    void replicas_goBackTogether() {
+    void replicas_areRestoredTogether() {
         try (World world = new World(disk)) {
             Tally tally = new Tally();
             Checkpoints.checkpoint(tally);
@@ -219,7 +219,7 @@ public class RestorePointsTest {
     }
 
     @Test
-    void unitsOfOtherThreads_areNeverHalved() {
+    void transactionsOfOtherThreads_areNeverSplit() {
         try (World world = new World(disk)) {
             List<Stock> all = stocks();
             all.forEach(each -> each.add("tea", 1_000));
