@@ -2,7 +2,7 @@ package com.acme;
 
 import dev.reknit.Retry;
 
-/** Bears the annotation that {@link Client} inherits. */
+/** Declares the annotation that {@link Client} inherits. */
 @Retry(maxRetries = 2, jitter = 0)
 public abstract class AnyClient {
     public abstract String fetch();

@@ -3,7 +3,7 @@ package com.acme;
 import java.net.URL;
 import java.net.URLClassLoader;
 
-/** Asks others for nothing but the JDK's own packages, as an OSGi framework does. */
+/** Delegates only the JDK's packages to other loaders, as an OSGi framework does. */
 public final class Bundle extends URLClassLoader {
     public Bundle(URL[] jars) {
         super(jars, null);

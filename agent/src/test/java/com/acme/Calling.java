@@ -8,7 +8,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 
-/** Calls a server that refuses twice, and says whether the call carried a trace. */
+/** Calls a server that rejects two requests, and prints whether the call carried a trace. */
 public final class Calling {
     private final URI server;
     private int calls;

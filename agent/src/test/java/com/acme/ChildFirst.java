@@ -3,7 +3,7 @@ package com.acme;
 import java.net.URL;
 import java.net.URLClassLoader;
 
-/** Looks into its own jars before it asks its parent, as a web container does. */
+/** Searches its own jars before its parent, as a web container does. */
 public final class ChildFirst extends URLClassLoader {
     public ChildFirst(URL[] jars, ClassLoader parent) {
         super(jars, parent);

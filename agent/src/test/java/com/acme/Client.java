@@ -1,6 +1,6 @@
 package com.acme;
 
-/** Mentions nothing of Reknit, and answers the third call. */
+/** Does not mention Reknit, and succeeds on the third call. */
 public final class Client extends AnyClient {
     private int calls;
 

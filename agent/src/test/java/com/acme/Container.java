@@ -5,7 +5,10 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.util.Arrays;
 
-/** Runs {@code Flaky}, or what the property {@code acme.main} names, from jars in a class loader of a kind. */
+/**
+ * Runs {@code Flaky}, or the class that the property {@code acme.main} names, from jars in a given kind of class
+ * loader.
+ */
 public final class Container {
     private Container() {}
 

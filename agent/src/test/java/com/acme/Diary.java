@@ -5,11 +5,11 @@ import dev.reknit.Journaled;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A program in one class, as a first attempt is: what it saves is nested in it, and it reads the private fields of that. */
+/** A beginner's single-class application: its durable classes are nested in it, and it reads their private fields. */
 public final class Diary {
     private Diary() {}
 
-    /** Adds a page, and shows all. */
+    /** Adds a page, and prints all pages. */
     public static void main(String[] arguments) {
         Pages pages = new Pages();
         pages.add("page");

@@ -4,7 +4,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.Observer;
 import java.util.concurrent.CountDownLatch;
 
-/** Looks on at the program. */
+/** Observes the application. */
 public class Exporter implements Observer {
     static final CountDownLatch BEGUN = new CountDownLatch(1);
 

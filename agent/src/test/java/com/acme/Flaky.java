@@ -2,7 +2,7 @@ package com.acme;
 
 import dev.reknit.Retry;
 
-/** Fails twice, then answers. */
+/** Fails twice, then succeeds. */
 public class Flaky {
     private int calls;
 

@@ -2,7 +2,7 @@ package com.acme;
 
 import dev.reknit.Retry;
 
-/** Never answers, and cannot be woven in one place. */
+/** Always fails, and has one member that cannot be woven. */
 public class Hopeless {
     @Retry
     native String unwoven();

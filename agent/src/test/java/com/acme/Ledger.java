@@ -2,11 +2,14 @@ package com.acme;
 
 import java.util.Arrays;
 
-/** Books, fails to book, and says what is there and which classes log their changes. An argument has postings come before their book. */
+/**
+ * Makes a booking and a failing one, and prints the state and the tracked classes. With an argument, postings are
+ * loaded before their book.
+ */
 public final class Ledger {
     private Ledger() {}
 
-    /** Runs. */
+    /** Runs the application. */
     public static void main(String[] arguments) {
         if (arguments.length > 0) {
             System.out.println(new Posting(1));

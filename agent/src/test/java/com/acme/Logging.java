@@ -2,7 +2,7 @@ package com.acme;
 
 import org.slf4j.LoggerFactory;
 
-/** A program with a log of its own. */
+/** An application with its own logging. */
 public final class Logging {
     private Logging() {}
 

@@ -5,7 +5,7 @@ import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.util.function.IntSupplier;
 
-/** Loads and runs as many generated classes as it is told, and says how much of the heap that took at most. */
+/** Loads and runs a given number of generated classes, and prints the peak heap usage. */
 public final class Many {
     private Many() {}
 

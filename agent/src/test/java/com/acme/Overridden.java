@@ -2,7 +2,7 @@ package com.acme;
 
 import dev.reknit.Atomic;
 
-/** An atomic method, and a subclass that has another in its place and does not mention Reknit. */
+/** An atomic method, and a subclass that overrides it without mentioning Reknit. */
 public class Overridden {
     @Atomic
     void run() {}

@@ -1,6 +1,6 @@
 package com.acme;
 
-/** A program without any log. */
+/** An application without a logging library. */
 public final class Plain {
     private Plain() {}
 

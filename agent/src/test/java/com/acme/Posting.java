@@ -1,6 +1,6 @@
 package com.acme;
 
-/** Belongs to a book, and does not know Reknit. */
+/** Belongs to a book, and does not mention Reknit. */
 final class Posting {
     private int amount;
 

@@ -9,12 +9,14 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
-/** A class loader that loads others of its classes whenever it is asked for a resource. */
+/** A class loader that loads other classes of its own whenever a resource is requested. */
 public final class Recursive extends ClassLoader {
     private static final List<String> OWN =
             List.of("com.acme.Flaky", "com.acme.Recursive$Base", "com.acme.Recursive$Child");
 
-    /** Not a subclass of what may be under definition: to load that would define it twice, agent or not. */
+    /**
+     * Not a subclass of a class that may be being defined: loading that would define it twice, even without the agent.
+     */
     private static final List<String> ASKED = OWN.subList(0, 2);
 
     private final Set<String> defining = new HashSet<>();
@@ -37,7 +39,7 @@ public final class Recursive extends ClassLoader {
         }
     }
 
-    /** Says nothing of Reknit, so that its superclass is looked for. */
+    /** Does not mention Reknit, so the agent looks up its superclass. */
     public static class Child extends Base {}
 
     public static void main(String[] arguments) throws Exception {

@@ -5,7 +5,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.Arrays;
 
-/** Knows nothing of Reknit. */
+/** Does not mention Reknit. */
 public final class Ruled {
     private int asked;
 
@@ -18,7 +18,10 @@ public final class Ruled {
         return "answer after " + asked;
     }
 
-    /** Asks, and shows what was added; with an argument, asks a driver that does not exist. */
+    /**
+     * Makes a call, and prints the annotations that weaving has added. With an argument, also makes a failing call into
+     * the JDK's SQL classes.
+     */
     public static void main(String[] arguments) throws Exception {
         System.out.println(new Ruled().ask());
         System.out.println(Arrays.toString(Ruled.class.getDeclaredMethod("ask").getAnnotations()));

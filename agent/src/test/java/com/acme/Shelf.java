@@ -5,7 +5,7 @@ import dev.reknit.Journaled;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Objects that outlive the process; some of a class that nothing names but the code that makes them. */
+/** Durable objects, some of a class that only the code that creates them names. */
 @Checkpointed
 public class Shelf {
     private final List<Item> items = new ArrayList<>();
@@ -20,7 +20,7 @@ public class Shelf {
         return items.toString();
     }
 
-    /** Puts two things on the shelf if asked to, then shows it. */
+    /** Optionally puts two items on the shelf, and then prints it. */
     public static void main(String[] arguments) {
         Shelf shelf = new Shelf();
         if (arguments.length > 0) {
@@ -31,7 +31,7 @@ public class Shelf {
     }
 }
 
-/** What is on it. */
+/** An item on the shelf. */
 class Item {
     private final String name;
     private int touched;
@@ -50,7 +50,7 @@ class Item {
     }
 }
 
-/** Loaded when the shelf has been woven. */
+/** Loaded after the shelf has been woven. */
 class LaterItem extends Item {
     private String note;
 

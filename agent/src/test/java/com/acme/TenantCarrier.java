@@ -2,7 +2,7 @@ package com.acme;
 
 import dev.reknit.runtime.context.ContextCarrier;
 
-/** Takes {@link Tenants#TENANT} to other threads. */
+/** Propagates {@link Tenants#TENANT} to other threads. */
 public class TenantCarrier implements ContextCarrier {
     @Override
     public Captured capture() {

@@ -11,14 +11,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.MDC;
 
-/** Says whose the attempts are that are made on other threads. */
+/** Prints the tenant of attempts that run on other threads. */
 public class Tenants {
-    /** Taken to other threads by {@link TenantCarrier}. */
+    /** Propagated to other threads by {@link TenantCarrier}. */
     static final ThreadLocal<String> TENANT = ThreadLocal.withInitial(() -> "nobody");
 
     private final AtomicInteger attempts = new AtomicInteger();
 
-    /** The program. */
+    /** Runs the application. */
     public static void main(String[] args) throws Exception {
         TENANT.set("acme");
         MDC.put("request", "17");

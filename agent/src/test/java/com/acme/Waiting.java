@@ -6,7 +6,10 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 
-/** Says that it is ready, waits for a line, and tries what it had loaded and what it loads then. */
+/**
+ * Prints that it is ready, waits for a line, and then calls a class that it has already loaded and one that it loads
+ * now.
+ */
 public final class Waiting {
     private int calls;
 

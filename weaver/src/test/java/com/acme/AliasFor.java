@@ -3,7 +3,7 @@ package com.acme;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Target;
 
-/** As that of containers. */
+/** Like the annotation of that name in dependency injection containers. */
 @Target(ElementType.METHOD)
 public @interface AliasFor {
     Class<?> annotation();

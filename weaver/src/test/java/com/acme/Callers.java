@@ -5,7 +5,7 @@ import java.lang.StackWalker.Option;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Asks by whom it was called. */
+/** Methods that ask for their caller. */
 public class Callers {
     private static final StackWalker WALKER = StackWalker.getInstance(Option.RETAIN_CLASS_REFERENCE);
 
@@ -30,7 +30,7 @@ public class Callers {
         return Locator.getCallerClass(2);
     }
 
-    /** Of a failure, not of a question. */
+    /** Takes the stack trace of a failure; it does not ask for its caller. */
     @Retry
     public int fails() {
         try {
@@ -40,12 +40,12 @@ public class Callers {
         }
     }
 
-    /** Without policies it is right. */
+    /** Without policies, the result is correct. */
     public static Class<?> plain() {
         return WALKER.getCallerClass();
     }
 
-    /** As logs have one. */
+    /** A caller locator, as logging libraries have. */
     static final class Locator {
         static Class<?> getCallerClass(int depth) {
             return WALKER.walk(all -> all.skip(depth).findFirst().orElseThrow().getDeclaringClass());

@@ -7,15 +7,15 @@ import dev.reknit.Timeout;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 
-/** Annotations of a team, and classes that bear them; none but their declarations mentions Reknit. */
+/** Composed annotations, and classes that use them. Only the annotation declarations mention Reknit. */
 public final class Carrying {
     private Carrying() {}
 
-    /** Not there at run time, as annotations are unless they say so. */
+    /** Has the default retention, so it is absent at run time. */
     @Retry(jitter = 0, maxRetries = 1)
     public @interface Plain {}
 
-    /** Sets attributes of what it carries. */
+    /** Sets attributes of its meta-annotations. */
     @Retry(jitter = 0, maxRetries = 1)
     @Timeout(500)
     public @interface Tuned {
@@ -26,7 +26,7 @@ public final class Carrying {
         String team() default "none";
     }
 
-    /** Carries two with an attribute of one name; the policy tells which is meant. */
+    /** Composes two policies that share an attribute name; the policy resolves the ambiguity. */
     @Retry(jitter = 0)
     @CircuitBreaker
     public @interface Ambiguous {
@@ -35,14 +35,14 @@ public final class Carrying {
         long retryDelay() default 5;
     }
 
-    /** Is led to attributes by what containers have for it. */
+    /** Maps its attributes with a container's alias annotation. */
     @Retry(jitter = 0)
     public @interface Aliased {
         @AliasFor(annotation = Retry.class, attribute = "maxRetries")
         int times() default 7;
     }
 
-    /** Two that carry each other. */
+    /** Two annotations that are meta-annotated with each other. */
     @Second
     public @interface First {}
 
@@ -78,14 +78,14 @@ public final class Carrying {
         }
     }
 
-    /** Asks for what those that implement it must have. */
+    /** Requires a method that its implementations must provide. */
     @Fallback(fallbackMethod = "instead")
     @Retry(jitter = 0, maxRetries = 1)
     public interface Asking {
         String ask();
     }
 
-    /** Has no such method: what else is asked for acts. */
+    /** Lacks that method; the other policies still apply. */
     public static class WithoutFallback implements Asking {
         private int attempts;
 
@@ -100,7 +100,7 @@ public final class Carrying {
         String fetch() throws Exception;
     }
 
-    /** Makes objects of methods. */
+    /** Creates lambdas and method references. */
     public static class Making {
         private int attempts;
 

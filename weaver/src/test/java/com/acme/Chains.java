@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 /** Methods that call one another, under one annotation of their class. */
 @Retry(jitter = 0)
 public class Chains {
-    /** How often the innermost was run. */
+    /** The number of executions of the innermost method. */
     public volatile int runs;
 
     /** A failure that is the same object each time. */
@@ -55,7 +55,7 @@ public class Chains {
         down(levels - 1);
     }
 
-    /** What fails here is not what has failed within. */
+    /** Throws a different exception than the inner call. */
     public void other() {
         try {
             load();
@@ -81,7 +81,7 @@ public class Chains {
         return loadElsewhere().thenApplyAsync(each -> each);
     }
 
-    /** The call within has given up, on another thread, before this one returns. */
+    /** The inner call gives up on another thread before this one returns. */
     public CompletionStage<String> overtaken() {
         return afterItsEnd(loadElsewhere());
     }
@@ -107,7 +107,7 @@ public class Chains {
         return CompletableFuture.failedFuture(SHARED);
     }
 
-    /** Waits for a stage, as code does that cannot go on without. */
+    /** Blocks on a stage, like code that needs its result. */
     public String joined() {
         return loadElsewhere().toCompletableFuture().join();
     }

@@ -14,7 +14,7 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Methods that have returned before their work begins, or is done. */
+/** Methods that return before their work begins or ends. */
 public class Feeds {
     public int attempts;
 
@@ -72,19 +72,19 @@ public class Feeds {
         return new Completed(work(failures));
     }
 
-    /** Declares nothing of what it returns. */
+    /** Has an unspecific return type. */
     @Retry(jitter = 0)
     public Object anything(int failures) {
         return failures == 0 ? "done" : work(failures);
     }
 
-    /** As {@link #anything}; the argument type is gone when it runs. */
+    /** Like {@link #anything}; the type argument is erased at run time. */
     @Timeout
     public <T> T any(Supplier<T> given) {
         return given.get();
     }
 
-    /** None of these can be made again, and the build says so. */
+    /** None of these can be retried, which the build reports. */
     @Retry
     public static class Unguarded {
         public Stream<String> stream() {

@@ -2,11 +2,11 @@ package com.acme;
 
 import java.util.Optional;
 
-/** Types with variables that others settle. */
+/** Generic types whose variables are bound by subtypes. */
 public final class Generics {
     private Generics() {}
 
-    /** What others fall back to. */
+    /** A fallback method. */
     public interface Answers<K extends Comparable<K>, V> {
         default V absent(K key, RuntimeException failure) {
             return null;

@@ -3,7 +3,9 @@ package com.acme;
 import dev.reknit.Fallback;
 import dev.reknit.Retry;
 
-/** Classes that inherit annotations, in a package that is not Reknit's: debug information would mention it. */
+/**
+ * Classes that inherit annotations. They are outside Reknit's packages, whose name would appear in debug information.
+ */
 public final class Heirs {
     private Heirs() {}
 
@@ -59,7 +61,7 @@ public final class Heirs {
         }
     }
 
-    /** Has to do with classes of the platform only. */
+    /** Refers only to JDK classes. */
     public static class Alone extends Number implements Runnable {
         private static final long serialVersionUID = 1;
 
@@ -109,7 +111,7 @@ public final class Heirs {
         public void work() {}
     }
 
-    @SuppressWarnings("TypeName") // as containers name theirs
+    @SuppressWarnings("TypeName") // Named like the classes that containers generate.
     public static class Base$$Proxy extends Base {
         @Override
         public void work() {}

@@ -3,7 +3,7 @@ package com.acme;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Work that is done each time that somebody asks for it, as that of a reactive library. */
+/** Work that runs on each subscription, as in a reactive library. */
 public final class Lazy<T> {
     private final Supplier<CompletableFuture<T>> work;
 

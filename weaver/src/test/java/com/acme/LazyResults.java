@@ -2,7 +2,7 @@ package com.acme;
 
 import dev.reknit.runtime.DeferredResult;
 
-/** Has the work guarded, and not only the call that gives it. */
+/** Guards the deferred work, and not only the call that returns it. */
 public final class LazyResults implements DeferredResult<Lazy<Object>> {
     @Override
     public Class<?> type() {

@@ -4,7 +4,7 @@ import java.security.SecureRandom;
 import java.util.Random;
 import java.util.function.LongSupplier;
 
-/** Asks for the time and for chance in the ways that libraries do. */
+/** Obtains the time and random values in the ways that libraries do. */
 public final class Library {
     private static final Random DICE = new SecureRandom();
     private static final Ticker TICKER = new SystemTicker();
@@ -27,7 +27,7 @@ public final class Library {
 
     /** A moment. */
     public record Stamp(long millis) {
-        /** Creates the present one. */
+        /** Creates the current moment. */
         public Stamp() {
             this(now());
         }
@@ -37,7 +37,7 @@ public final class Library {
         return () -> System.nanoTime() << 1;
     }
 
-    /** A number by chance. */
+    /** Returns a random number. */
     public static long token() {
         return token(DICE);
     }
@@ -57,12 +57,12 @@ public final class Library {
         return SERIALS.getAsLong();
     }
 
-    /** Notes the time. */
+    /** Records the time. */
     public static void log() {
         logged = Math.max(logged, now());
     }
 
-    /** Notes the time, which is no part of the result. */
+    /** Records the time, which is not part of the result. */
     public static long twice(long number) {
         log();
         return 2 * number;

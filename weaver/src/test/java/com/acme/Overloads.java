@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Names methods that are there more than once, or in an interface with type variables; each of these uses is right. */
+/** Refers to methods that are overloaded, or declared in a generic interface. Each of these uses is valid. */
 public class Overloads extends Generics.Base<String> implements Generics.Answers<Long, List<String>> {
     private int runs;
 

@@ -2,7 +2,7 @@ package com.acme;
 
 import java.util.Optional;
 
-/** Has what others fall back to, of types that they say. */
+/** Provides fallback methods whose types its subclasses bind. */
 public abstract class Repository<T, K> {
     protected Optional<T> absent(K id, IllegalStateException failure) {
         return Optional.empty();

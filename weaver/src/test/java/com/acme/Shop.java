@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** Classes, each of a nest of its own, that checkpointed objects are made of, or not. */
+/** Classes in separate nests, some of which are parts of checkpointed objects. */
 public final class Shop {
     private Shop() {}
 }
@@ -121,7 +121,7 @@ class Customer extends Party {
     }
 }
 
-/** A superclass of it is no more than that: its other subclasses are not owned. */
+/** Being a superclass of an owned class does not make its other subclasses owned. */
 class Supplier extends Party {
     private int deliveries;
 
@@ -175,7 +175,7 @@ enum Vat {
 
 record Money(long cents) {}
 
-/** What is shared for what it extends. */
+/** Is shared because of its superclass. */
 class Guard extends ReentrantLock {
     private static final long serialVersionUID = 1;
 
@@ -271,7 +271,7 @@ class Handled {
     }
 }
 
-/** Makes no use of what its nest allows it. */
+/** Does not use the private access that its nest permits. */
 class Around {
     private final Core core = new Core();
     private int tries;

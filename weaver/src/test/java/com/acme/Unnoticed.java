@@ -7,7 +7,7 @@ import java.io.Serializable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Serializable classes, as people write them, with policies. */
+/** Typical serializable classes with policies. */
 @SuppressWarnings("serial")
 public final class Unnoticed {
     private Unnoticed() {}
@@ -53,7 +53,7 @@ public final class Unnoticed {
         }
     }
 
-    /** Without an initializer of its own. */
+    /** Has no initializer. */
     public static class Measured implements Serializable {
         private final int limit;
 

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /** Methods that read their arguments, and fail. */
 public class Uploads {
-    /** What each attempt has found. */
+    /** What each attempt has read. */
     public final List<String> found = new ArrayList<>();
 
     /** How many attempts fail before they read anything, and how many after. */

@@ -5,7 +5,7 @@ import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import java.util.Optional;
 
-/** Says what the types are. */
+/** Binds the type variables. */
 public class Users extends Repository<String, Long> {
     @Fallback(fallbackMethod = "absent")
     public Optional<String> find(Long id) {

@@ -10,7 +10,7 @@ import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.stereotype.Component;
 import org.springframework.stereotype.Service;
 
-/** Components of a program with plain Spring, which proxies by interfaces where there are any. */
+/** Components of a plain Spring application, which are proxied by their interfaces if they have any. */
 @Configuration(proxyBeanMethods = false)
 @EnableAsync
 @Import({Beans.Clock.class, Beans.Prices.class, Beans.Ledger.class, Beans.Orders.class})
@@ -24,7 +24,7 @@ public class Beans {
         }
     }
 
-    /** Is no state, though a durable object refers to it. */
+    /** Is not state, although a durable object refers to it. */
     @Service
     public static class Prices {
         private final Clock clock;
@@ -59,7 +59,7 @@ public class Beans {
         }
     }
 
-    /** Half of it runs elsewhere, and half is restored. */
+    /** One method runs on another thread, and one is rolled back. */
     @Component
     public static class Orders {
         private int count;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Programs with nothing but the annotations on their class path. */
+/** Applications with only the annotations on their class path. */
 class AgentIT {
     @TempDir
     private Path folder;
@@ -65,7 +65,7 @@ class AgentIT {
     }
 
     @Test
-    void notEvenTheAnnotations_retries() throws Exception {
+    void withoutTheAnnotationsJar_retries() throws Exception {
         Path jar = Jars.pack(folder.resolve("plain.jar"), Plain.class, Flaky.class);
 
         Result result =
@@ -93,7 +93,7 @@ class AgentIT {
     }
 
     @Test
-    void unknownOption_isNamedAndTheProgramGoesOn() throws Exception {
+    void unknownOption_isReportedAndTheApplicationContinues() throws Exception {
         Result result = plain().agent("colour=blue", "log=loud")
                 .option("-Dreknit.agent.size=big")
                 .main(Plain.class)
@@ -109,7 +109,7 @@ class AgentIT {
     }
 
     @Test
-    void excludedClass_staysAsItIs() throws Exception {
+    void excludedClass_isNotWoven() throws Exception {
         assertThat(plain().agent("exclude=com.acme.F*").main(Plain.class).run().exit())
                 .isEqualTo(1);
     }
@@ -124,7 +124,7 @@ class AgentIT {
     }
 
     @Test
-    void debug_tellsOnTheErrorStream() throws Exception {
+    void debug_logsToStderr() throws Exception {
         Result result = plain().agent("log=debug").main(Plain.class).run().ok();
 
         assertThat(result.errors())
@@ -133,7 +133,7 @@ class AgentIT {
     }
 
     @Test
-    void report_isWrittenWhenTheProgramEnds() throws Exception {
+    void report_isWrittenAtExit() throws Exception {
         Path text = folder.resolve("weave.txt");
         Path json = folder.resolve("weave.json");
 
@@ -145,7 +145,7 @@ class AgentIT {
     }
 
     @Test
-    void refusedMethod_theRestIsWovenAndTheErrorStreamSaysWhyOnce() throws Exception {
+    void rejectedMethod_isReportedOnceOnStderr_andTheRestIsWoven() throws Exception {
         Result result = Program.java()
                 .agent()
                 .classPath(Jars.pack(folder.resolve("hopeless.jar"), Hopeless.class), Jars.annotations(folder))
@@ -162,7 +162,7 @@ class AgentIT {
     }
 
     @Test
-    void annotationThatIsNotApplied_isWarnedOf() throws Exception {
+    void annotationThatIsNotApplied_causesAWarning() throws Exception {
         Path jar = Jars.pack(folder.resolve("overridden.jar"), Overridden.class, Overriding.class);
         Result result = Program.java()
                 .agent()
@@ -193,7 +193,7 @@ class AgentIT {
     }
 
     @Test
-    void logOff_saysNothing() throws Exception {
+    void logOff_printsNothing() throws Exception {
         Result result = Program.java()
                 .agent("log=off")
                 .classPath(Jars.pack(folder.resolve("hopeless.jar"), Hopeless.class), Jars.annotations(folder))

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The agent comes while the program runs. */
+/** The agent is attached to a running application. */
 class AttachIT {
     @TempDir
     private Path folder;
@@ -40,7 +40,7 @@ class AttachIT {
 
     @ParameterizedTest
     @MethodSource("dev.reknit.agent.Jdks#homes")
-    void runningProgram_weavesWhatIsLoadedAndWhatComes(Path javaHome) throws Exception {
+    void runningApplication_hasLoadedAndLaterClassesWoven(Path javaHome) throws Exception {
         Running program = waiting(javaHome).start();
         program.awaitLine("ready");
 
@@ -57,7 +57,7 @@ class AttachIT {
     }
 
     @Test
-    void programThatHasLoadedAnnotations_theirLoaderIsTheHome() throws Exception {
+    void applicationThatHasLoadedTheAnnotations_isWoven() throws Exception {
         Running program = waiting(Path.of(System.getProperty("java.home")))
                 .argument("look")
                 .start();
@@ -70,7 +70,7 @@ class AttachIT {
     }
 
     @Test
-    void loaderThatHasLoadedItsOwnAnnotations_isRefusedAndGoesOn() throws Exception {
+    void loaderThatHasLoadedItsOwnAnnotations_isRejectedAndKeepsRunning() throws Exception {
         Path container = Jars.pack(folder.resolve("container.jar"), Container.class, ChildFirst.class, Bundle.class);
         Running program = Program.java()
                 .option("-Dacme.main=" + Waiting.class.getName())
@@ -109,7 +109,7 @@ class AttachIT {
     }
 
     @Test
-    void programThatAttachesItself_retries() throws Exception {
+    void applicationThatAttachesTheAgentItself_retries() throws Exception {
         Result result = Program.java()
                 .option("-Djdk.attach.allowAttachSelf=true")
                 .classPath(
@@ -124,7 +124,7 @@ class AttachIT {
     }
 
     @Test
-    void noSuchProcess_saysSo() throws Exception {
+    void noSuchProcess_isReported() throws Exception {
         Process ended = new ProcessBuilder("true").start();
         ended.waitFor();
 
@@ -137,7 +137,7 @@ class AttachIT {
     }
 
     @Test
-    void processThatForbidsIt_saysSo() throws Exception {
+    void processThatForbidsAttaching_isReported() throws Exception {
         Running program = waiting(Path.of(System.getProperty("java.home")))
                 .option("-XX:+DisableAttachMechanism")
                 .start();
@@ -151,7 +151,7 @@ class AttachIT {
     }
 
     @Test
-    void notANumber_isWrongUse() throws Exception {
+    void nonNumericProcessId_isAUsageError() throws Exception {
         Result result = attach("all");
 
         assertThat(result.exit()).isEqualTo(2);

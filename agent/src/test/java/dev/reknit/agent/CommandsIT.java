@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code java -jar} offers. */
+/** The commands of {@code java -jar}. */
 class CommandsIT {
     @TempDir
     private Path folder;
@@ -51,7 +51,7 @@ class CommandsIT {
     }
 
     @Test
-    void reportOfNothing_isWrongUse() throws Exception {
+    void reportWithoutInput_isAUsageError() throws Exception {
         Result result = run("report", folder.resolve("absent.jar"));
 
         assertThat(result.exit()).isEqualTo(2);
@@ -59,7 +59,7 @@ class CommandsIT {
     }
 
     @Test
-    void version_isTheJars() throws Exception {
+    void version_isThatOfTheJar() throws Exception {
         assertThat(run("--version").ok().out()).matches("reknit-agent \\d+\\.\\d+\\.\\d+.*\n");
     }
 
@@ -69,7 +69,7 @@ class CommandsIT {
     }
 
     @Test
-    void noCommand_isWrongUse() throws Exception {
+    void noCommand_isAUsageError() throws Exception {
         assertThat(run().exit()).isEqualTo(2);
     }
 }

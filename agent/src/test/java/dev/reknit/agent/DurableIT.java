@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Objects that outlive the process, in processes. */
+/** Durable objects under the agent, in real processes. */
 class DurableIT {
     @TempDir
     private Path folder;
@@ -34,7 +34,7 @@ class DurableIT {
     }
 
     @Test
-    void subclassThatIsFirstUsedByRecovery_isMade() throws Exception {
+    void subclassThatIsFirstUsedByRecovery_isInstantiated() throws Exception {
         String written = shelf().agent().argument("put").run().ok().out();
         assertThat(written).isEqualTo("[plain0, later1noted]\n");
 
@@ -42,7 +42,7 @@ class DurableIT {
     }
 
     @Test
-    void classThatAnotherAgentHasLoaded_throwsWhereItWouldChange() throws Exception {
+    void classThatAnotherAgentHasLoaded_failsItsConstruction() throws Exception {
         Path early = Jars.pack(folder.resolve("early.jar"), EarlyAgent.class);
         Program.Result result = shelf().option("-javaagent:" + early + "=" + Shelf.class.getName())
                 .agent()
@@ -63,7 +63,7 @@ class DurableIT {
     }
 
     @Test
-    void withoutTracking_nothingIsChanged_andThatIsTold() throws Exception {
+    void withoutTracking_constructionFailsWithTheReason() throws Exception {
         Program.Result result = shelf().agent("tracking=false").argument("put").run();
 
         assertThat(result.exit()).isNotZero();
@@ -75,7 +75,7 @@ class DurableIT {
     }
 
     @Test
-    void durableClassThatIsNestedInTheProgram_outlivesIt() throws Exception {
+    void durableClassNestedInTheMainClass_isRecovered() throws Exception {
         for (String expected : new String[] {"[page0]\n", "[page0, page1]\n"}) {
             Program.Result result = Program.java()
                     .classPath(

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Programs that may not do much: nothing to write to, nobody to attach, shared classes, little memory. */
+/** Restricted applications: no writable folder, no attach mechanism, class data sharing, or little memory. */
 @ParameterizedClass
 @MethodSource("dev.reknit.agent.Jdks#homes")
 class HardenedIT {
@@ -42,9 +42,9 @@ class HardenedIT {
     }
 
     @Test
-    void nothingToWriteToAndNobodyToAttach_retries() throws Exception {
+    void noWritableFolderAndNoAttach_retries() throws Exception {
         Path file = Files.createFile(folder.resolve("file"));
-        Path kernel = Path.of("/proc"); // nobody creates files there, not even root
+        Path kernel = Path.of("/proc"); // Not even root can create files there.
 
         Result result = plain().agent()
                 .option("-XX:+DisableAttachMechanism", "-XX:-UsePerfData", "-Djava.io.tmpdir=" + file.resolve("none"))
@@ -58,7 +58,7 @@ class HardenedIT {
     }
 
     @Test
-    void reportThatCannotBeWritten_isSaidAndTheProgramEndsAsEver() throws Exception {
+    void unwritableReport_isReportedAndTheApplicationExitsNormally() throws Exception {
         Path report = Files.createFile(folder.resolve("file")).resolve("weave.txt");
 
         Result result =
@@ -72,8 +72,8 @@ class HardenedIT {
     }
 
     @Test
-    void sharedClasses_theProgramRetries() throws Exception {
-        // Without the agent the program fails in the end, after its classes were loaded.
+    void classDataSharing_retries() throws Exception {
+        // Without the agent, the application finally fails, after its classes were loaded.
         sharing("-XX:ArchiveClassesAtExit=" + archive()).main(Plain.class).run();
         assertThat(archive()).isNotEmptyFile();
         for (String each : new String[] {"auto", "on"}) {
@@ -82,10 +82,13 @@ class HardenedIT {
         }
     }
 
-    /** The JVM refuses to archive beside any agent unless it is told to, and may not survive it; the archive is usable. */
+    /**
+     * The JVM dumps an archive with an agent only if an option allows it, and may then crash; the archive is still
+     * usable.
+     */
     @Test
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
-    void sharedClassesArchivedBesideTheAgent_theProgramRetries() throws Exception {
+    void classDataArchivedWithTheAgent_retries() throws Exception {
         String[] archiving = {"-XX:+UnlockDiagnosticVMOptions", "-XX:+AllowArchivingWithJavaAgent"};
         Result archived = sharing("-XX:ArchiveClassesAtExit=" + archive())
                 .option(archiving)

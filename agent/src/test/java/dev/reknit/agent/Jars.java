@@ -12,14 +12,14 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 
-/** Jars for the programs that tests start. */
+/** Jars for the applications that tests start. */
 final class Jars {
-    /** The agent, as it was packaged. */
+    /** Returns the packaged agent. */
     static final Path AGENT = Path.of(System.getProperty("reknit.agent.jar", "target/reknit-agent.jar"));
 
     private Jars() {}
 
-    /** Packs classes, with those nested in them; the first is that of the program, or of the agent. */
+    /** Packs classes with their nested classes. The first is the main class or the agent class. */
     static Path pack(Path jar, Class<?>... classes) throws IOException {
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
@@ -48,7 +48,7 @@ final class Jars {
         }
     }
 
-    /** The jar or folder on this program's class path that a class comes from. */
+    /** Returns the jar or folder on this class path that contains a class. */
     static Path of(Class<?> type) {
         try {
             return Path.of(
@@ -58,7 +58,7 @@ final class Jars {
         }
     }
 
-    /** The annotations alone, without anything else of Reknit. */
+    /** Returns a jar with only Reknit's annotations. */
     static Path annotations(Path folder) {
         Path from = of(dev.reknit.Retry.class);
         if (Files.isRegularFile(from)) {

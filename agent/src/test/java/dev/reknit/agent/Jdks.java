@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Properties;
 import java.util.stream.Stream;
 
-/** The JDKs to run programs with: this one, and the newest of those that are installed beside it. */
+/** The JDKs that tests run applications with: this one, and the newest one that is installed next to it. */
 final class Jdks {
     private Jdks() {}
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/** Class loaders that do not ask their parents, and modules. */
+/** Class loaders that do not delegate to their parents, and named modules. */
 class LoadersIT {
     @TempDir
     private Path folder;

@@ -63,7 +63,7 @@ class LogIT {
 
     /** The runtime, on the boot path, sees neither the application's SLF4J nor its services. */
     @Test
-    void servicesOfTheApplication_areFoundAndAttemptsHaveTheContextOfTheirCaller() throws Exception {
+    void applicationServices_areFound_andAttemptsHaveTheContextOfTheirCaller() throws Exception {
         Path jar = Jars.pack(folder.resolve("tenants.jar"), Tenants.class, TenantCarrier.class, Exporter.class);
         Path services = Files.createDirectories(folder.resolve("services/META-INF/services"));
         Files.writeString(services.resolve(ContextCarrier.class.getName()), TenantCarrier.class.getName());
@@ -99,7 +99,7 @@ class LogIT {
     }
 
     @Test
-    void programThatNeverLogs_itsLogbackHasTheRefusalOnce() throws Exception {
+    void applicationThatNeverLogs_getsTheRejectionOnceInLogback() throws Exception {
         Path jar = Jars.pack(folder.resolve("hopeless.jar"), Hopeless.class);
 
         Result result = Program.java()

@@ -13,7 +13,7 @@ class OptionsTest {
     }
 
     @Test
-    void nothing_isTheDefault() {
+    void noOptions_giveTheDefaults() {
         Options options = Options.parse(null, new Properties());
 
         assertThat(options.log()).isEqualTo(LogMode.ON);
@@ -36,7 +36,7 @@ class OptionsTest {
     }
 
     @Test
-    void include_isRepeated() {
+    void include_canBeRepeated() {
         assertThat(parse("include=a.*,include=b.B").include())
                 .map(Object::toString)
                 .containsExactly("a.*", "b.B");
@@ -73,7 +73,7 @@ class OptionsTest {
     }
 
     @Test
-    void mistakes_areNamedEach() {
+    void mistakes_areEachReported() {
         assertThat(parse("log=,report=,include,x=y").mistakes())
                 .containsExactly(
                         "agent option log = \"\"; allowed: on, debug, off",

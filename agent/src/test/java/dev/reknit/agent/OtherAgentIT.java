@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Together with JaCoCo's agent, which puts counters into every class, and OpenTelemetry's, which follows calls through
- * the JDK and libraries, in any order.
+ * Runs with JaCoCo's agent, which adds counters to every class, and OpenTelemetry's, which traces calls through the JDK
+ * and libraries, in any order.
  */
 class OtherAgentIT {
     @TempDir
@@ -37,7 +37,10 @@ class OtherAgentIT {
         OPEN_TELEMETRY
     }
 
-    /** By default JaCoCo's in either order, and all of them; in the slow profile every order, on each JDK. */
+    /**
+     * By default, JaCoCo's agent in either order, and all agents together. The slow profile runs every order on each
+     * JDK.
+     */
     static Stream<Arguments> orders() throws IOException {
         Path own = Path.of(System.getProperty("java.home"));
         return Boolean.getBoolean("reknit.slow")
@@ -45,7 +48,7 @@ class OtherAgentIT {
                 : Stream.of(List.of(REKNIT, JACOCO), List.of(JACOCO, REKNIT)).map(order -> Arguments.of(own, order));
     }
 
-    /** Every order of two agents or three of which one is ours. */
+    /** Returns every order of two or three agents that include Reknit's. */
     private static Set<List<Agent>> every() {
         Set<List<Agent>> orders = new LinkedHashSet<>();
         for (Agent first : Agent.values()) {
@@ -91,7 +94,7 @@ class OtherAgentIT {
         program.option("-Dotel.javaagent.logging=simple");
     }
 
-    /** What was counted is of the class as the compiler wrote it: a report would find it. */
+    /** Checks that the counters belong to the class as it was compiled, so that a coverage report would match them. */
     private static void assertCovered(Path counts) throws IOException {
         ExecFileLoader file = new ExecFileLoader();
         file.load(counts.toFile());

@@ -69,7 +69,7 @@ class PlaceTest {
     }
 
     @Test
-    void jarInAJarOrMissingOrDamaged_hasNothing() throws Exception {
+    void nestedMissingOrDamagedJar_hasNoClasses() throws Exception {
         URL nested =
                 URI.create("jar:file:/application.jar!/BOOT-INF/lib/x.jar!/").toURL();
         assertThat(Place.at(nested).read(NAME)).isNull();

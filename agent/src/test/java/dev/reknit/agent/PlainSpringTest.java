@@ -22,14 +22,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
-/** Spring looks at constructors and interfaces of the classes of its beans; weaving changes nothing of what it concludes from them. */
+/** Spring inspects the constructors and interfaces of bean classes. Weaving does not change its conclusions. */
 class PlainSpringTest {
     private final Class<?> beans = load();
 
     @TempDir
     private Path folder;
 
-    /** Weaves the classes as a build does, which has looked at all of them before. */
+    /** Weaves the classes as a build does, after surveying all of them. */
     private static Class<?> load() {
         ClassLoader parent = PlainSpringTest.class.getClassLoader();
         ClassIndex index = ClassIndex.of(parent);
@@ -84,9 +84,9 @@ class PlainSpringTest {
         assertThat(inApplication("Ledger", "book", 7)).isEqualTo(12);
     }
 
-    /** As after a change of code with Spring's developer tools, or in the next class of tests. */
+    /** As after a restart by Spring's developer tools, or in the next test class. */
     @Test
-    void durableComponent_goesOnInTheNextContextOfTheProcess() throws Exception {
+    void durableComponent_isRecoveredInTheNextContextOfTheProcess() throws Exception {
         Object worth = inProcess(() -> {
             assertThat(inContext("Ledger", "book", 5)).isEqualTo(5);
             return inContext("Ledger", "book", 7);
@@ -101,7 +101,7 @@ class PlainSpringTest {
         assertThat(inApplication("Orders", "add")).isEqualTo(1);
     }
 
-    /** Starts the program anew and calls a method of the bean of a class. */
+    /** Restarts the application, and calls a method on the bean of a class. */
     private Object inApplication(String bean, String method, Object... arguments) throws Exception {
         return inProcess(() -> inContext(bean, method, arguments));
     }

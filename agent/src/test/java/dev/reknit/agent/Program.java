@@ -27,7 +27,7 @@ final class Program {
     private final List<String> arguments = new ArrayList<>();
     private Path folder = Path.of(".");
 
-    /** How a program ended. */
+    /** The result of a finished process. */
     record Result(int exit, String out, String errors) {
         Result ok() {
             assertThat(exit).as(toString()).isZero();
@@ -113,7 +113,7 @@ final class Program {
         return new Running(builder.start());
     }
 
-    /** A program that runs. */
+    /** A running process. */
     static final class Running {
         private final Process process;
         private final BufferedReader out;

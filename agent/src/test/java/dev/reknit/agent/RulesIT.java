@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A program that knows nothing of Reknit, and rules about it. */
+/** Rules for an application that does not mention Reknit. */
 class RulesIT {
     private static final String RETRY =
             "execution(* com.acme.Ruled.ask()) => Retry(maxRetries = 4, jitter = 0, retryOn = java.io.IOException)\n";
@@ -53,9 +53,9 @@ class RulesIT {
         assertThat(result.errors()).doesNotContain("reknit");
     }
 
-    /** AspectJ has something to say about such types, and its messages are no class files. */
+    /** AspectJ reports such types, and its messages are resources, not class files. */
     @Test
-    void rulesThatNameTypesThatAreNotThere_apply() throws Exception {
+    void rulesThatNameMissingTypes_apply() throws Exception {
         Path rules = rules(
                 "@annotation(com.acme.Missing) || within(com.acme.Missing+) || " + RETRY.trim(),
                 "execution(@com.acme.Missing * *(..)) || execution(* com.acme.Ruled.main(..)) && @within(com.acme.Missing)"
@@ -111,7 +111,7 @@ class RulesIT {
     }
 
     @Test
-    void badRules_areNamedAndTheProgramGoesOnWithoutThem() throws Exception {
+    void invalidRules_areReportedAndTheApplicationRunsWithoutThem() throws Exception {
         Path bad = rules("", RETRY, "call(* *(..)) => Retry");
 
         Result result = Program.java()
@@ -127,7 +127,7 @@ class RulesIT {
     }
 
     @Test
-    void rulesFileThatIsNotThere_isNamed() throws Exception {
+    void missingRulesFile_isReported() throws Exception {
         Result result = Program.java()
                 .agent("rules=nowhere.rules")
                 .classPath(jar)
@@ -140,7 +140,7 @@ class RulesIT {
     }
 
     @Test
-    void rulesWithoutEffect_areToldAtTheEnd() throws Exception {
+    void rulesWithoutEffect_areReportedAtExit() throws Exception {
         Path rules = rules(
                 RETRY.trim(),
                 "execution(* com.acme.Ruled.a*()) => Retry(maxRetries = 5)",

@@ -9,7 +9,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Classes that a checkpointed one owns log their changes if they are loaded after it; the state is restored either way. */
+/**
+ * Classes that a checkpointed class owns log their changes if they are loaded after it. The state is restored either
+ * way.
+ */
 class TrackingIT {
     @TempDir
     private Path folder;
@@ -29,13 +32,13 @@ class TrackingIT {
     }
 
     @Test
-    void ownedClassLoadedAfterItsOwner_logs() throws Exception {
+    void ownedClassLoadedAfterItsOwner_isTracked() throws Exception {
         assertThat(ledger().run().ok().out())
                 .isEqualTo("failed at 12 {all=12}\n5 {all=5} Book logs Posting logs Ledger is copied\n");
     }
 
     @Test
-    void ownedClassLoadedBeforeItsOwner_logs() throws Exception {
+    void ownedClassLoadedBeforeItsOwner_isTracked() throws Exception {
         assertThat(ledger().argument("early").run().ok().out())
                 .isEqualTo("1\nfailed at 12 {all=12}\n5 {all=5} Book logs Posting logs Ledger is copied\n");
     }
@@ -63,7 +66,7 @@ class TrackingIT {
     }
 
     @Test
-    void report_saysWhatBecomesOfTheState() throws Exception {
+    void report_showsHowTheStateIsSaved() throws Exception {
         Path report = folder.resolve("weave.txt");
         ledger("report=" + report).run().ok();
 

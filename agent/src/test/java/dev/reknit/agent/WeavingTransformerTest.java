@@ -27,12 +27,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whatever is thrown while a class is looked at, the JVM gets an answer, and the class is loaded as it was. */
+/**
+ * Whatever is thrown while a class is examined, the transformer returns normally, and the class is loaded unchanged.
+ */
 class WeavingTransformerTest {
     private final RuleFiles rules = new RuleFiles(List.of());
     private final AppLoaders known = new AppLoaders(rules, Options.parse(null, new Properties()));
 
-    /** An error that cannot even be named. */
+    /** An error that cannot even be converted to a string. */
     private static final class Unspeakable extends Error {
         private static final long serialVersionUID = 1;
 
@@ -42,7 +44,7 @@ class WeavingTransformerTest {
         }
     }
 
-    /** A class loader that ends every question for a class or a class file with an error. */
+    /** A class loader that throws an error for every request of a class or class file. */
     private static final class Broken extends ClassLoader {
         private final Supplier<Error> errors;
 
@@ -75,7 +77,7 @@ class WeavingTransformerTest {
 
     @ParameterizedTest
     @MethodSource("errors")
-    void errorWhileLooking_classStaysAsItWas(Supplier<Error> errors, Class<?> type) throws IOException {
+    void errorDuringAnalysis_leavesTheClassUnchanged(Supplier<Error> errors, Class<?> type) throws IOException {
         assertThat(transform(new Broken(errors), type)).isNull();
     }
 
@@ -94,7 +96,7 @@ class WeavingTransformerTest {
     @ParameterizedTest
     @MethodSource("errors")
     @ResourceLock(Resources.SYSTEM_ERR)
-    void errorWhileLookingAndNoWayToSayIt_classStaysAsItWas(Supplier<Error> errors, Class<?> type) throws IOException {
+    void errorThatCannotBeReported_leavesTheClassUnchanged(Supplier<Error> errors, Class<?> type) throws IOException {
         PrintStream before = System.err;
         System.setErr(new PrintStream(OutputStream.nullOutputStream()) {
             @Override
@@ -111,7 +113,7 @@ class WeavingTransformerTest {
 
     @ParameterizedTest
     @MethodSource("errors")
-    void errorInAnotherClassLoader_thisOnesClassesAreWoven(Supplier<Error> errors, Class<?> type) throws IOException {
+    void errorInAnotherClassLoader_doesNotAffectThisLoader(Supplier<Error> errors, Class<?> type) throws IOException {
         transform(new Broken(errors), type);
 
         assertThat(transform(getClass().getClassLoader(), Flaky.class)).isNotNull();

@@ -10,7 +10,7 @@ import java.io.InputStream;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A woven method's code is called by the method itself, so who asks for the caller of a guarded method is told. */
+/** The body of a woven method is called by its wrapper, so a guarded method that asks for its caller is reported. */
 class CallersTest {
     private static final String CURE = "; look it up in a method without policies, and pass the result";
 
@@ -32,7 +32,7 @@ class CallersTest {
     }
 
     @Test
-    void guardedMethodThatAsksForItsCaller_isToldOf() throws IOException {
+    void guardedMethodThatAsksForItsCaller_isReported() throws IOException {
         assertThat(warnings())
                 .containsExactlyInAnyOrder(
                         warning("walker", "StackWalker.getCallerClass"),
@@ -42,7 +42,7 @@ class CallersTest {
     }
 
     @Test
-    void wovenMethod_findsItself() throws ReflectiveOperationException {
+    void wovenMethod_seesItselfAsItsCaller() throws ReflectiveOperationException {
         Class<?> woven = new WovenLoader(Weaver.standard(), Callers.class).loadClass(Callers.class.getName());
         assertThat(woven.getMethod("walker").invoke(null)).isSameAs(woven);
     }

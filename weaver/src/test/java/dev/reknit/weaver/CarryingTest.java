@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Policies that stand on an annotation of the team's own, or on an interface that is implemented. */
+/** Policies on a composed annotation, or on an implemented interface. */
 class CarryingTest {
     private static final ClassIndex INDEX = ClassIndex.of(CarryingTest.class.getClassLoader());
 
@@ -52,7 +52,7 @@ class CarryingTest {
     }
 
     @Test
-    void annotationThatIsNotThereAtRunTime_acts() throws ReflectiveOperationException {
+    void annotationWithoutRuntimeRetention_takesEffect() throws ReflectiveOperationException {
         assertThat(call(make(Carrying.Bearing.class), "plain")).isEqualTo("plain");
     }
 
@@ -65,12 +65,12 @@ class CarryingTest {
         "aliased, Retry.maxRetries=7",
         "first, Retry.maxRetries=4"
     })
-    void attributes_areThoseOfTheCarrierWhereItHasThem(String method, String expected) throws IOException {
+    void attributesOfTheComposedAnnotation_overrideThoseOfThePolicy(String method, String expected) throws IOException {
         assertThat(String.join(" ", values(method))).isEqualTo(expected);
     }
 
     @Test
-    void interfaceAsksForWhatAClassCannotHave_restActsAndIsWarnedOf() throws Exception {
+    void interfaceRequiresWhatTheClassLacks_warnsAndAppliesTheRest() throws Exception {
         assertThat(call(make(Carrying.WithoutFallback.class), "ask")).isEqualTo("asked");
         assertThat(leftOut(Carrying.WithoutFallback.class)).singleElement().satisfies(each -> {
             assertThat(each.severity()).isEqualTo(Problem.Severity.WARNING);
@@ -94,7 +94,7 @@ class CarryingTest {
     }
 
     @Test
-    void referenceToAMethod_isWarnedOf() throws IOException {
+    void methodReference_causesAWarning() throws IOException {
         assertThat(leftOut(Carrying.Making.class))
                 .extracting(Problem::line)
                 .containsExactly(

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Results that do their work after the method has returned: the work is guarded, or the build says that it is not. */
+/** Results that do their work after the method has returned: the work is guarded, or the build warns that it is not. */
 class DeferredWorkTest {
     private final Object feeds = make();
 
@@ -55,8 +55,8 @@ class DeferredWorkTest {
 
     @ParameterizedTest
     @CsvSource({"lazy, 2, done, 3", "answered, 9, instead, 2", "tested, 2, done, 3"})
-    void workWithAService_isGuardedEachTimeThatItIsAskedFor(String method, int failures, String expected, int attempts)
-            throws Exception {
+    void deferredWorkWithAnAdapter_isGuardedOnEachSubscription(
+            String method, int failures, String expected, int attempts) throws Exception {
         Lazy<?> result = (Lazy<?>) call(method, failures);
         assertThat(attempts()).as("before anybody asks").isZero();
 
@@ -66,7 +66,7 @@ class DeferredWorkTest {
     }
 
     @Test
-    void futureByAnotherName_isWatchedAsAFuture() throws Exception {
+    void customFutureType_isTreatedAsAFuture() throws Exception {
         Promise<?> result = (Promise<?>) call("promise", 2);
         AtomicInteger heard = new AtomicInteger();
 
@@ -79,7 +79,7 @@ class DeferredWorkTest {
     }
 
     @Test
-    void futureByAnotherNameFailsForGood_hasTheLastFailure() throws Exception {
+    void customFutureFailsPermanently_hasTheLastFailure() throws Exception {
         Promise<?> result = (Promise<?>) call("promise", 9);
 
         assertThatThrownBy(() -> value(result))
@@ -89,7 +89,7 @@ class DeferredWorkTest {
     }
 
     @Test
-    void classThatWasLoadedBefore_cannotPutOffItsCalls() throws IOException {
+    void alreadyLoadedClass_cannotDeferItsCalls() throws IOException {
         assertThat(Weaver.standard()
                         .weaveLoaded(
                                 RefusalsTest.classFile(Feeds.class),
@@ -101,7 +101,7 @@ class DeferredWorkTest {
     }
 
     @Test
-    void workBehindATypeThatSaysNothing_isToldWhenItIsReturned() throws Exception {
+    void deferredWorkBehindAnUnspecificType_isReportedWhenReturned() throws Exception {
         List<Event.PolicyWithoutEffect> told = new CopyOnWriteArrayList<>();
         Listener listener = each -> {
             if (each instanceof Event.PolicyWithoutEffect idle) {
@@ -130,7 +130,7 @@ class DeferredWorkTest {
     }
 
     @Test
-    void workThatNobodyGuards_isWarnedOf() throws IOException {
+    void unguardedDeferredWork_causesAWarning() throws IOException {
         List<Problem> problems = Weaver.standard()
                 .weave(
                         RefusalsTest.classFile(Feeds.Unguarded.class),

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Methods that annotations name may come from a generic superclass, whose type variables the class has settled. */
+/** Methods that annotations name may be inherited from a generic superclass whose type variables the class binds. */
 class GenericSuperclassTest {
     private static Object call(String method, Class<?> parameter, Object argument) throws ReflectiveOperationException {
         Class<?> type = new WovenLoader(Weaver.standard(), Users.class).loadClass(Users.class.getName());
@@ -27,7 +27,7 @@ class GenericSuperclassTest {
     }
 
     @Test
-    void fallback_answers() throws ReflectiveOperationException {
+    void inheritedFallback_isCalled() throws ReflectiveOperationException {
         assertThat(call("find", Long.class, 7L)).isEqualTo(Optional.empty());
     }
 
@@ -37,7 +37,7 @@ class GenericSuperclassTest {
     }
 
     @Test
-    void testOfResults_isAsked() throws ReflectiveOperationException {
+    void resultTest_isCalled() throws ReflectiveOperationException {
         assertThat(call("named", Long.class, 7L)).isNull();
     }
 }

@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Annotations of a class are for its subclasses, too; which class files do not tell by themselves. */
+/** A class's annotations also apply to its subclasses, whose own class files do not show them. */
 class InheritanceTest {
-    /** Reads class files, and writes down which. */
+    /** Reads class files, and records which. */
     private static final class Files implements ClassIndex.ClassFiles {
         private final List<String> read = new ArrayList<>();
 
@@ -58,21 +58,21 @@ class InheritanceTest {
     }
 
     @Test
-    void subclassAnnotated_itsAnnotationReplaces() throws IOException {
+    void subclassAnnotated_replacesTheInheritedAnnotation() throws IOException {
         assertThat(plan(Heirs.Replacing.class))
                 .containsExactly("more()[Fallback class, Retry class]", "own()[Fallback class, Retry method]");
         assertThat(plan(Heirs.Both.class)).containsExactly("more()[Fallback class Replacing, Retry class Replacing]");
     }
 
     @Test
-    void interfaceAnnotated_itsOwnMethodsAreGuardedAndThoseOfWhatImplementsIt() throws IOException {
+    void interfaceAnnotated_guardsItsOwnMethodsAndItsImplementations() throws IOException {
         assertThat(plan(Heirs.Face.class)).containsExactly("byDefault()[Retry class]");
         assertThat(plan(Heirs.Implementor.class)).containsExactly("work()[Retry class Face]");
         assertThat(concerns(Heirs.Implementor.class, INDEX)).isTrue();
     }
 
     @Test
-    void bridge_isLeftAlone() throws IOException {
+    void bridgeMethod_isNotWoven() throws IOException {
         assertThat(plan(Heirs.OfText.class)).containsExactly("take(String)[Retry class Annotated]");
     }
 
@@ -84,7 +84,7 @@ class InheritanceTest {
     }
 
     @Test
-    void inheritedValueOutOfRange_isReportedWhereItStandsAndTheSubclassIsLeftOut() throws IOException {
+    void inheritedValueOutOfRange_isReportedAtItsDeclaration_andTheSubclassIsNotWoven() throws IOException {
         Weaving weaving = weave(Heirs.HeirOfWrong.class);
         assertThat(weaving.classFile()).isNull();
         assertThat(weaving.report().problems())
@@ -94,7 +94,7 @@ class InheritanceTest {
     }
 
     @Test
-    void containerMade_isNotWoven() throws IOException {
+    void containerGeneratedClass_isNotWoven() throws IOException {
         Weaving weaving = weave(Heirs.Base$$Proxy.class);
         assertThat(weaving.classFile()).isNull();
         assertThat(weaving.report().problems()).isEmpty();
@@ -107,7 +107,7 @@ class InheritanceTest {
     }
 
     @Test
-    void containerMadeWithAnnotations_isNotWovenAndTheReportWarns() throws IOException {
+    void containerGeneratedClassWithAnnotations_isNotWovenAndCausesAWarning() throws IOException {
         Weaving weaving = weave(Heirs.Copied$$Proxy.class);
         assertThat(weaving.classFile()).isNull();
         assertThat(weaving.report().problems())
@@ -120,7 +120,7 @@ class InheritanceTest {
     }
 
     @Test
-    void heirsOfOneClass_itIsReadOnce() throws IOException {
+    void subclassesOfOneClass_readItOnce() throws IOException {
         Files files = new Files();
         ClassIndex index = new ClassIndex(files);
 
@@ -131,7 +131,7 @@ class InheritanceTest {
     }
 
     @Test
-    void classOfThePlatformExtended_nothingIsRead() throws IOException {
+    void subclassOfAJdkClass_readsNothing() throws IOException {
         Files files = new Files();
 
         assertThat(concerns(Heirs.Face.class, new ClassIndex(files))).isTrue();
@@ -140,12 +140,12 @@ class InheritanceTest {
     }
 
     @Test
-    void heirOfAMethodAnnotated_isOfNoConcern() throws IOException {
+    void subclassOfAClassWithOnlyMethodAnnotations_isSkipped() throws IOException {
         assertThat(concerns(Heirs.OfMethodAnnotated.class, INDEX)).isFalse();
     }
 
     @Test
-    void superclassNotFoundOrUnreadable_isOfNoConcern() throws IOException {
+    void superclassMissingOrUnreadable_isSkipped() throws IOException {
         assertThat(concerns(Heirs.Heir.class, new ClassIndex(name -> null))).isFalse();
         assertThat(concerns(Heirs.Heir.class, new ClassIndex(name -> {
                     throw new UncheckedIOException(new IOException("no disk"));
@@ -154,7 +154,7 @@ class InheritanceTest {
     }
 
     @Test
-    void rules_areForClassesThatMentionNothing() throws IOException {
+    void rules_applyToClassesThatDoNotMentionReknit() throws IOException {
         Weaver weaver = Weaver.standard().with((Rules) (type, classFile) -> method -> List.of());
         assertThat(weaver.mayConcern(RefusalsTest.classFile(Heirs.Alone.class), INDEX::passesOnAnnotations))
                 .isTrue();

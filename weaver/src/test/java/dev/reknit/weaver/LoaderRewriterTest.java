@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LoaderRewriterTest {
-    /** Finds nothing, and says what it was asked for. */
+    /** Finds nothing, and records the requested names. */
     public static class Blind extends ClassLoader {
         public final List<String> asked = new ArrayList<>();
 
@@ -30,14 +30,14 @@ class LoaderRewriterTest {
         }
     }
 
-    /** No class loader, though it has such a method. */
+    /** Not a class loader, although it has such a method. */
     public static class Registry {
         public Class<?> loadClass(String name) {
             return Registry.class;
         }
     }
 
-    /** A class loader that leaves the method alone. */
+    /** A class loader that does not override the method. */
     public static class Plain extends ClassLoader {
         public void other() throws ClassNotFoundException {
             loadClass("x");
@@ -73,7 +73,7 @@ class LoaderRewriterTest {
     }
 
     @Test
-    void classAtHome_isFoundWithoutTheLoader() throws Exception {
+    void classInTheHomeLoader_isFoundWithoutTheRewrittenLoader() throws Exception {
         ClassLoader blind = rewrittenBlind(Home.SYSTEM);
 
         assertThat(blind.loadClass(Retry.class.getName())).isSameAs(Retry.class);
@@ -81,7 +81,7 @@ class LoaderRewriterTest {
     }
 
     @Test
-    void classNotAtHome_theLoaderIsAsked() throws Exception {
+    void classMissingFromTheHomeLoader_isRequestedFromTheRewrittenLoader() throws Exception {
         ClassLoader blind = rewrittenBlind(Home.BOOTSTRAP);
 
         assertThatThrownBy(() -> blind.loadClass("dev.reknit.samples.Own")).isInstanceOf(ClassNotFoundException.class);
@@ -89,7 +89,7 @@ class LoaderRewriterTest {
     }
 
     @Test
-    void otherClass_theLoaderIsAsked() throws Exception {
+    void otherClass_isRequestedFromTheRewrittenLoader() throws Exception {
         ClassLoader blind = rewrittenBlind(Home.SYSTEM);
 
         assertThatThrownBy(() -> blind.loadClass("java.lang.String")).isInstanceOf(ClassNotFoundException.class);
@@ -97,13 +97,13 @@ class LoaderRewriterTest {
     }
 
     @Test
-    void noLoaderOrNoOverride_staysAsItIs() throws Exception {
+    void nonLoaderOrLoaderWithoutOverride_isUnchanged() throws Exception {
         assertThat(rewrite(Home.BOOTSTRAP, Registry.class)).isNull();
         assertThat(rewrite(Home.BOOTSTRAP, Plain.class)).isNull();
     }
 
     @Test
-    void classWithoutTheName_isNotLookedAt() throws Exception {
+    void classWithoutTheMethodName_isNotParsed() throws Exception {
         assertThat(LoaderRewriter.mayConcern(classFile(Retry.class))).isFalse();
     }
 }

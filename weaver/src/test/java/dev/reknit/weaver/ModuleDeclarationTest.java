@@ -28,7 +28,7 @@ class ModuleDeclarationTest {
     }
 
     @Test
-    void requiredModule_bringsThePartsBeforeIt() {
+    void requiredModule_impliesTheLowerRuntimeModules() {
         for (RuntimePart part : RuntimePart.values()) {
             assertThat(reads(part, "dev.reknit.runtime", 0)).isTrue();
         }
@@ -46,13 +46,13 @@ class ModuleDeclarationTest {
     }
 
     @Test
-    void packages_areToBeOpenedToTheModuleThatIsRequired() {
+    void packages_mustBeOpenedToTheRequiredModule() {
         assertThat(declare("dev.reknit.runtime", 0).openTo()).isEqualTo("dev.reknit.runtime");
         assertThat(declare("dev.reknit.durable", 0).openTo()).isEqualTo("dev.reknit.durable");
     }
 
     @Test
-    void packages_areOpenToTheRuntimeOrNot() {
+    void packages_countAsOpenOnlyIfOpenToTheRuntime() {
         assertThat(declare("dev.reknit", 0).opens("it")).isTrue();
         assertThat(declare("dev.reknit", 0, "java.sql", "dev.reknit.runtime").opens("it"))
                 .isTrue();
@@ -72,7 +72,7 @@ class ModuleDeclarationTest {
     }
 
     @Test
-    void partRequiredAtCompileTimeOnly_isThereAtRunTimeToo() {
+    void partRequiredOnlyAtCompileTime_becomesRequiredAtRunTime() {
         ModuleDeclaration module =
                 declare("dev.reknit.runtime", Opcodes.ACC_STATIC_PHASE).requiring(RuntimePart.ALL);
         assertThat(module.reads(RuntimePart.DURABLE)).isTrue();

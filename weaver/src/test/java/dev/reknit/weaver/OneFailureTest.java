@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** One annotation of a class means one call, whatever methods of the object take part in it. */
+/** One annotation on a class guards one call, however many methods of the object take part in it. */
 class OneFailureTest {
     private static Throwable failure(Object on, String method) {
         return catchThrowable(() -> {
@@ -42,7 +42,7 @@ class OneFailureTest {
         "sharedLater, 4",
         "joined, 4"
     })
-    void failureThatWasGivenUpWithin_isNotTriedAgainFurtherOut(String method, int expected) throws Exception {
+    void failureThatAnInnerCallGaveUpOn_isNotRetriedByTheOuter(String method, int expected) throws Exception {
         Object chains = new WovenLoader(Weaver.standard(), Chains.class)
                 .loadClass(Chains.class.getName())
                 .getConstructor()

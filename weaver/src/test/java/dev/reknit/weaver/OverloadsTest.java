@@ -15,7 +15,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Weaver and runtime find the method that an annotation means, among others of its name and behind type variables. */
+/**
+ * The weaver and the runtime resolve the method that an annotation names, among overloads and through type variables.
+ */
 class OverloadsTest {
     static List<Arguments> calls() {
         return List.of(
@@ -29,7 +31,7 @@ class OverloadsTest {
     }
 
     @Test
-    void nothingIsRefused() throws IOException {
+    void validReferences_areAccepted() throws IOException {
         assertThat(Weaver.standard()
                         .weave(
                                 RefusalsTest.classFile(Overloads.class),
@@ -42,7 +44,7 @@ class OverloadsTest {
 
     @ParameterizedTest
     @MethodSource("calls")
-    void namedMethod_isTheOneThatFits(String name, Object expected) throws ReflectiveOperationException {
+    void namedMethod_resolvesToTheMatchingOverload(String name, Object expected) throws ReflectiveOperationException {
         Class<?> type = new WovenLoader(Weaver.standard(), Overloads.class).loadClass(Overloads.class.getName());
         Method method = Arrays.stream(type.getMethods())
                 .filter(each -> each.getName().equals(name))

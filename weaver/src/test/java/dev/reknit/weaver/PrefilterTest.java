@@ -34,7 +34,7 @@ class PrefilterTest {
     }
 
     @Test
-    void classWithAnnotatedMember_isLetThrough() throws IOException {
+    void classWithAnnotatedMember_passes() throws IOException {
         assertThat(Prefilter.of(RefusalsTest.classFile(RefusalsTest.Loaded.class))
                         .mentionsReknit())
                 .isTrue();
@@ -44,13 +44,13 @@ class PrefilterTest {
     }
 
     @Test
-    void classWithout_isNot() throws IOException {
+    void classWithoutAnnotations_isFilteredOut() throws IOException {
         assertThat(Prefilter.of(RefusalsTest.classFile(Assertions.class)).mentionsReknit())
                 .isFalse();
     }
 
     @Test
-    void superclassOfTheApplication_isToBeAsked() throws IOException {
+    void applicationSuperclass_needsALookup() throws IOException {
         assertThat(Prefilter.of(RefusalsTest.classFile(Heirs.Middle.class)))
                 .isEqualTo(new Prefilter(false, Set.of("com/acme/Heirs$Base")));
         assertThat(Prefilter.of(RefusalsTest.classFile(Heirs.Heir.class)).kin())
@@ -58,13 +58,13 @@ class PrefilterTest {
     }
 
     @Test
-    void superclassOfThePlatformOrNone_isNot() throws IOException {
+    void jdkSuperclassOrNone_needsNoLookup() throws IOException {
         assertThat(Prefilter.of(RefusalsTest.classFile(Runnable.class))).isEqualTo(new Prefilter(false, Set.of()));
         assertThat(Prefilter.of(RefusalsTest.classFile(Object.class))).isEqualTo(new Prefilter(false, Set.of()));
     }
 
     @Test
-    void interfacesAndAnnotations_areToBeAsked() {
+    void interfacesAndAnnotations_needALookup() {
         ClassWriter writer = new ClassWriter(0);
         writer.visit(Opcodes.V17, 0, "Any", null, "com/acme/Base", new String[] {"java/lang/Runnable", "com/acme/Api"});
         AnnotationVisitor onClass = writer.visitAnnotation("Lcom/acme/Borne;", true);
@@ -95,7 +95,7 @@ class PrefilterTest {
     }
 
     @Test
-    void nameBeyondAscii_isRead() {
+    void nonAsciiName_isRead() {
         ClassWriter writer = new ClassWriter(0);
         writer.visitField(0, "wide", "J", null, null);
         writer.newConst(1L); // takes two entries
@@ -105,18 +105,18 @@ class PrefilterTest {
     }
 
     @Test
-    void whatIsNoClassFile_isNot() throws IOException {
+    void invalidClassFile_isFilteredOut() throws IOException {
         assertThat(Prefilter.of(new byte[0])).isEqualTo(new Prefilter(false, Set.of()));
         assertThat(Prefilter.of(new byte[200])).isEqualTo(new Prefilter(false, Set.of()));
         byte[] whole = RefusalsTest.classFile(RefusalsTest.ByClass.class);
         for (int length = 0; length < whole.length; length++) {
-            // The answer does not matter; that there is one, does.
+            // Any result is acceptable, as long as it does not throw.
             Prefilter.of(Arrays.copyOf(whole, length));
         }
     }
 
     @Test
-    void randomDamage_givesAnAnswer() throws IOException {
+    void randomCorruption_doesNotThrow() throws IOException {
         long seed = Long.getLong("reknit.seed", new Random().nextLong());
         Random random = new Random(seed);
         byte[] whole = RefusalsTest.classFile(Heirs.Heir.class);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Arguments that can be read once only: another attempt finds all of what the first one found, or is not made. */
+/** Arguments that can be read only once. A retry sees the same data as the first attempt, or is not made. */
 class ReadOnceTest {
     private static final String DATA = "data";
 
@@ -40,7 +40,7 @@ class ReadOnceTest {
     @TempDir
     private static Path folder;
 
-    /** What is given, and whether it can be put back to its beginning. */
+    /** An argument, and whether it can be rewound. */
     enum Given {
         BYTES("stream", true),
         BUFFERED("stream", true),
@@ -128,7 +128,7 @@ class ReadOnceTest {
 
     @ParameterizedTest
     @EnumSource
-    void attemptFailsBeforeItReads_nextFindsAll(Given given) throws Throwable {
+    void attemptFailsBeforeReading_nextAttemptReadsEverything(Given given) throws Throwable {
         set("refused", 2);
 
         assertThat(call(given.method, given.make())).isEqualTo(DATA);
@@ -151,17 +151,17 @@ class ReadOnceTest {
         }
     }
 
-    /** There is no body that could be given anything else than what the caller gave. */
+    /** There is no separate body method, so the argument cannot be replaced. */
     @ParameterizedTest
     @EnumSource(names = {"BYTES", "BUFFERED", "FILE", "SOCKET"})
-    void classThatWasLoadedBefore_findsAllOrNoFurtherAttempt(Given given) throws Throwable {
+    void alreadyLoadedClass_readsEverythingOrIsNotRetried(Given given) throws Throwable {
         uploads = make(true);
 
         attemptFailsAfterItHasRead_nextFindsAllOrIsNotMade(given);
     }
 
     @Test
-    void streamIsLongerThanWhatIsKept_noFurtherAttempt() throws Throwable {
+    void streamLongerThanTheBuffer_isNotRetried() throws Throwable {
         set("broken", 1);
         InputStream large = new BufferedInputStream(Given.socket(new byte[1 << 20]));
 
@@ -170,7 +170,7 @@ class ReadOnceTest {
     }
 
     @Test
-    void fallbackReadsWhatIsUsedUp_fails() throws Throwable {
+    void fallbackReadsAConsumedArgument_fails() throws Throwable {
         set("broken", 1);
         assertThat(catchThrowable(() -> call("kept", Given.SOCKET.make())))
                 .isInstanceOf(IOException.class)
@@ -180,7 +180,7 @@ class ReadOnceTest {
     }
 
     @Test
-    void resultThatCanBeReadOnce_isNotKept() throws Throwable {
+    void resultThatCanBeReadOnce_isNotCached() throws Throwable {
         assertThat(uploads.getClass().getMethod("logo").invoke(uploads)).isNotNull();
         set("refused", 1);
         assertThat(catchThrowable(() -> uploads.getClass().getMethod("logo").invoke(uploads)))
@@ -188,7 +188,7 @@ class ReadOnceTest {
     }
 
     @Test
-    void build_warns() throws IOException {
+    void readOnceArgument_causesABuildWarning() throws IOException {
         List<Problem> problems = Weaver.standard()
                 .weave(
                         RefusalsTest.classFile(Uploads.class),

@@ -20,7 +20,7 @@ import net.bytebuddy.jar.asm.ClassWriter;
 import net.bytebuddy.jar.asm.Opcodes;
 import org.junit.jupiter.api.Test;
 
-/** What cannot be woven is refused with a sentence; each is pinned here. */
+/** The exact message for each construct that cannot be woven. */
 class RefusalsTest {
     private static final String CURE =
             "; start the program with -javaagent, before other agents, or weave it at build time";
@@ -81,7 +81,7 @@ class RefusalsTest {
     }
 
     @Test
-    void methodWithoutBodyOrWithForeignStage_isRefused() throws IOException {
+    void methodWithoutBodyOrWithForeignStage_isRejected() throws IOException {
         Weaving weaving = Weaver.standard().weave(classFile(Bodiless.class), index());
         assertThat(lines(weaving))
                 .containsExactly(
@@ -96,7 +96,7 @@ class RefusalsTest {
     }
 
     @Test
-    void annotationOfTheClass_passesOverWhatItIsNotFor() throws IOException {
+    void classAnnotation_skipsMethodsThatItCannotApplyTo() throws IOException {
         Weaving weaving = Weaver.standard().weave(classFile(ByClass.class), index());
         assertThat(weaving.classFile()).isNull();
         assertThat(lines(weaving))
@@ -107,7 +107,7 @@ class RefusalsTest {
     }
 
     @Test
-    void suspendFunctionWithoutTheExtension_isRefused() {
+    void suspendFunctionWithoutTheExtension_isRejected() {
         byte[] suspending = kotlin("java/lang/Object", "load", "(ILkotlin/coroutines/Continuation;)Ljava/lang/Object;");
         assertThat(lines(Weaver.standard().weave(suspending, index())))
                 .containsExactly("Suspending.load(int,Continuation): @Retry: a suspend function needs an extension;"
@@ -116,7 +116,7 @@ class RefusalsTest {
 
     /** A rule for all methods finds it. */
     @Test
-    void codeOfACoroutine_isRefused() {
+    void coroutineBody_isRejected() {
         byte[] coroutine = kotlin(
                 "kotlin/coroutines/jvm/internal/SuspendLambda",
                 "invokeSuspend",
@@ -141,7 +141,7 @@ class RefusalsTest {
     }
 
     @Test
-    void loadedClass_refusesWhatTheJvmDoesNotAllow() throws IOException {
+    void loadedClass_rejectsChangesThatTheJvmForbids() throws IOException {
         Weaving weaving = Weaver.standard().weaveLoaded(classFile(Loaded.class), index());
         assertThat(lines(weaving))
                 .containsExactly(
@@ -157,14 +157,14 @@ class RefusalsTest {
     }
 
     @Test
-    void loadedClassOlderThanJava7_isRefused() throws IOException {
+    void loadedClassOlderThanJava7_isRejected() throws IOException {
         assertThat(lines(Weaver.standard().weaveLoaded(inVersion(Opcodes.V1_6), index())))
                 .contains("RefusalsTest$Bodiless.fine(): @Retry: not possible in a loaded class: a class file older"
                         + " than Java 7 cannot refer to the runtime without a new field" + CURE);
     }
 
     @Test
-    void classOlderThanJava5_isRefused() throws IOException {
+    void classOlderThanJava5_isRejected() throws IOException {
         assertThat(lines(Weaver.standard().weave(inVersion(Opcodes.V1_4), index())))
                 .contains("RefusalsTest$Bodiless.fine(): @Retry: a class file older than Java 5 has no annotations,"
                         + " and policies are read from them; compile it again, or guard a method that calls it");

@@ -170,7 +170,7 @@ class ReknitPluginTest {
     }
 }
 
-/** In no nest with what it extends. */
+/** Not in the same nest as its superclass. */
 class Late extends ReknitPluginTest.Part {}
 
 class Undoing {

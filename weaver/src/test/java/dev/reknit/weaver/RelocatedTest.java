@@ -12,7 +12,7 @@ import net.bytebuddy.jar.asm.commons.ClassRemapper;
 import net.bytebuddy.jar.asm.commons.Remapper;
 import org.junit.jupiter.api.Test;
 
-/** A jar made of several, in which Reknit's packages have other names, and the files that name its services have the old ones. */
+/** A shaded jar, in which Reknit's packages are relocated but its service files keep the old names. */
 class RelocatedTest {
     private static final String OLD = "dev/reknit/";
     private static final String NEW = "shop/internal/reknit/";

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What others look at in a class is the same in the woven one. */
+/** Weaving preserves the properties of a class that other tools inspect. */
 class UnnoticedTest {
     static List<Class<?>> serializable() {
         return List.of(Unnoticed.class.getDeclaredClasses());
@@ -38,7 +38,7 @@ class UnnoticedTest {
     }
 
     @Test
-    void instructionsThatCoverageCounts_areThoseOfTheSource() throws IOException {
+    void instructionsCountedForCoverage_matchTheOriginal() throws IOException {
         byte[] classFile = RefusalsTest.classFile(Unnoticed.Measured.class);
         Weaving weaving =
                 Weaver.standard().weave(classFile, ClassIndex.of(getClass().getClassLoader()));
@@ -49,8 +49,9 @@ class UnnoticedTest {
     }
 
     /**
-     * Of each method that JaCoCo counts, the opcodes by line. It leaves out synthetic methods that are no lambdas, and those with an
-     * annotation that has "Generated" in its name (SyntheticFilter and AnnotationGeneratedFilter).
+     * Returns the opcodes by line of each method that JaCoCo counts. JaCoCo omits synthetic methods that are not
+     * lambdas, and those with an annotation that has "Generated" in its name (SyntheticFilter and
+     * AnnotationGeneratedFilter).
      */
     private static List<String> counted(byte[] classFile) {
         List<String> counted = new ArrayList<>();

@@ -72,12 +72,12 @@ class WeaverSmokeTest {
     }
 
     @Test
-    void wovenClass_behaves() throws Exception {
+    void wovenClass_appliesItsPolicies() throws Exception {
         assertThat(call(false)).isEqualTo("3x3.0,3,later6,3,0/0/1");
     }
 
     @Test
-    void wovenLoadedClass_behavesWhereItCan() throws Exception {
+    void wovenLoadedClass_appliesTheSupportedPolicies() throws Exception {
         assertThat(call(true)).startsWith("3x3.0,3,").endsWith(",3,0/0/1");
     }
 

@@ -7,7 +7,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Loads classes anew, woven; everything else comes from the parent. */
+/** Reloads the given classes with weaving, and delegates all others to its parent. */
 final class WovenLoader extends ClassLoader {
     private final Weaver weaver;
     private final boolean asLoaded;
@@ -17,7 +17,7 @@ final class WovenLoader extends ClassLoader {
         this(weaver, false, roots);
     }
 
-    /** With {@code asLoaded}, as a class is woven that was loaded before. */
+    /** With {@code asLoaded}, weaves classes as if they were already loaded. */
     WovenLoader(Weaver weaver, boolean asLoaded, Class<?>... roots) {
         super(WovenLoader.class.getClassLoader());
         this.asLoaded = asLoaded;

@@ -53,7 +53,7 @@ class ApplicationLogTest {
         assertThat(lines.list).isEmpty();
     }
 
-    /** A class loader that has the SLF4J of its parent. */
+    /** A class loader that inherits SLF4J from its parent. */
     private static final class Child extends ClassLoader {
         Child(ClassLoader parent) {
             super(parent);

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Finds the annotations that an application may write, be they in a directory or in a jar. */
+/** Finds the annotations that an application may use, in a directory or in a jar. */
 public final class Annotations {
     private Annotations() {}
 

@@ -16,7 +16,7 @@ class FailureListsTest {
             PolicyAnnotation.REDUNDANT, List.of("failOn", "skipOn"),
             PolicyAnnotation.CHECKPOINTED, List.of("restoreOn", "skipOn"));
 
-    /** The rules look only at what is written. */
+    /** The rules consider only explicitly written attributes. */
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
@@ -35,7 +35,7 @@ class FailureListsTest {
                 "STEP",
                 "WORKFLOW"
             })
-    void defaults_areInOrder(PolicyAnnotation guard) throws NoSuchMethodException {
+    void defaults_causeNoProblem(PolicyAnnotation guard) throws NoSuchMethodException {
         List<String> lists = LISTS.get(guard);
         for (Class<?> each : failures(guard, lists.get(0))) {
             assertThat(each).isAssignableFrom(RuntimeException.class);

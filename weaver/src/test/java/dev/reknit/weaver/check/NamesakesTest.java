@@ -10,7 +10,7 @@ import dev.reknit.weaver.report.WeaveReport;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
-/** An exception that was imported for ours is told. */
+/** Importing another exception with the same simple name as Reknit's causes a warning. */
 class NamesakesTest {
     static class Client {
         @Timeout(30)
@@ -26,7 +26,7 @@ class NamesakesTest {
     }
 
     @Test
-    void namesakeBesideThePolicyThatThrowsOurs_isWarnedOfAndShownWhole() {
+    void sameNamedExceptionOnAPolicyThatThrowsReknits_causesAWarningWithItsFullName() {
         ClassIndex index = ClassIndex.of(getClass().getClassLoader());
         byte[] classFile = index.read(Client.class.getName().replace('.', '/'));
         assertThat(classFile).isNotNull();

@@ -1,10 +1,10 @@
 package dev.reknit.weaver.durable;
 
-/** What callers see of {@link Accounts}. */
+/** The callers' interface of {@link Accounts}. */
 public interface Account {
     void deposit(int amount);
 
-    /** Takes from this one, does something, and gives to another one. */
+    /** Withdraws from this account, runs a task, and deposits into another. */
     void transfer(Account to, int amount, Runnable between);
 
     /** Waits for money, and takes it. */

@@ -7,7 +7,7 @@ import dev.reknit.Key;
 import dev.reknit.Retry;
 import java.util.Date;
 
-/** Classes that use the monitors of their objects, each in its way. */
+/** Classes that use the monitors of their objects in different ways. */
 final class Accounts {
     private Accounts() {}
 
@@ -46,7 +46,7 @@ final class Accounts {
         }
     }
 
-    /** Blocks around all that is done, and a field that each call copies. */
+    /** Synchronized blocks around each whole body, and a field that each call copies. */
     static class Blocks implements Account {
         private final Date last = new Date(0);
         private int balance;
@@ -114,7 +114,7 @@ final class Accounts {
         }
     }
 
-    /** Something is done before the monitor is taken. */
+    /** Does some work before it takes the monitor. */
     static final class Parts implements Account {
         private int balance;
 

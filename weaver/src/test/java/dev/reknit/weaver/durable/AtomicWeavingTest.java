@@ -13,12 +13,12 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Atomic methods, woven as a build does it. */
+/** Atomic methods, woven as in a build. */
 class AtomicWeavingTest {
     @TempDir
     private Path folder;
 
-    /** Runs a part of the program in a process of its own, as far as the runtime can tell. */
+    /** Runs part of the application in what the runtime sees as a separate process. */
     private String run(String part) throws Exception {
         Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
         try (Environment.Binding here = environment.bind()) {
@@ -35,7 +35,7 @@ class AtomicWeavingTest {
     }
 
     @Test
-    void atomicMethods_keepAllOrNothing() throws Exception {
+    void atomicMethods_commitAllOrNothing() throws Exception {
         assertThat(run("first"))
                 .isEqualTo("69, ann 63 [in, to bob, to bob], bob 35 [corrected, from ann], {bob=2} 0,"
                         + " Bank$Teller.correct(Entry) was rolled back: it has changed Entry, which belongs to"

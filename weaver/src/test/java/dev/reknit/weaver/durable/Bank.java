@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Atomic methods over durable objects and others, and what a program does with them. */
+/** Atomic methods on durable and other objects, and an application that uses them. */
 final class Bank {
     private Bank() {}
 
@@ -35,7 +35,7 @@ final class Bank {
             }
         }
 
-        /** Guarded since its class is. */
+        /** Guarded by the annotation of its class. */
         void charge(long fee) {
             cents -= fee;
         }
@@ -73,7 +73,7 @@ final class Bank {
         }
     }
 
-    /** Is not durable, and takes part in memory. */
+    /** Is not durable, and participates only in memory. */
     static class Teller {
         private final Map<String, Integer> transfers = new HashMap<>();
         private int attempts;
@@ -87,7 +87,7 @@ final class Bank {
             return from.cents;
         }
 
-        /** The first two attempts fail behind all changes. */
+        /** The first two attempts fail after making all their changes. */
         @Atomic
         @Retry(maxRetries = 3, delay = 0, jitter = 0)
         void insist(Account from, Account to) {
@@ -125,7 +125,7 @@ final class Bank {
         to.change(cents, "given");
     }
 
-    /** The program; what it did is its result. */
+    /** The application; it returns a record of what it did. */
     static final class Program {
         private Program() {}
 

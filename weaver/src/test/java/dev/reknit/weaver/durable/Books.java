@@ -20,11 +20,11 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.function.Supplier;
 
-/** Classes that outlive the process, and what they are made of. */
+/** Durable classes and their parts. */
 public final class Books {
     private Books() {}
 
-    /** What tests do with a book; they see the woven one through it. */
+    /** The interface through which tests use a woven book. */
     public interface Book {
         long volume();
 
@@ -54,13 +54,13 @@ public final class Books {
         }
     }
 
-    /** Of the state by its declaration. */
+    /** Belongs to the state through a field declaration. */
     record Tag(String name, Side side) {}
 
     /** Only its permitted classes are known. */
     sealed interface Party permits Person, Firm {}
 
-    /** A value: the runtime shares it, and nothing of it is tracked. */
+    /** A value, which the runtime shares and does not track. */
     static final class Person implements Party {
         private final String name;
 
@@ -73,10 +73,10 @@ public final class Books {
         }
     }
 
-    /** Another. */
+    /** Another value. */
     record Firm(String name, int number) implements Party {}
 
-    /** What orders extend. */
+    /** The superclass of orders. */
     abstract static class Entry {
         private final long id;
         private int version;

@@ -4,7 +4,7 @@ import dev.reknit.Checkpointed;
 import dev.reknit.JournalMode;
 import dev.reknit.Journaled;
 
-/** Leaves the asking for the time to another class. */
+/** Delegates reading the time to another class. */
 @Checkpointed(journal = JournalMode.CALLS)
 final class Diary {
     String last = "";

@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/** Loads a class with those nested in it anew, woven as a build does it: all are looked at before. */
+/** Reloads a class and its nested classes, woven as in a build, which surveys all classes first. */
 final class DurableLoader extends ClassLoader {
     private final String root;
     private final ClassIndex index;
@@ -31,7 +31,7 @@ final class DurableLoader extends ClassLoader {
         survey.finish();
     }
 
-    /** What weaving said of a class. */
+    /** Returns the weave report of a class. */
     ClassReport report(String name) {
         return reports.get(root + "$" + name);
     }

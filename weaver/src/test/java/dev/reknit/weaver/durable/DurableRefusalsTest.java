@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Where objects cannot outlive the process, and what is said then. */
+/** The errors for classes that cannot be made durable. */
 class DurableRefusalsTest {
     private static final ClassIndex INDEX = ClassIndex.of(DurableRefusalsTest.class.getClassLoader());
 
@@ -116,7 +116,7 @@ class DurableRefusalsTest {
     }
 
     @Test
-    void classThatWasLetPass_cannotBeSaved() {
+    void classLoadedUnwoven_cannotBeSaved() {
         Weaver weaver = Weaver.standard().with(TrackingDecisions.ofAll(INDEX));
         weaver.letPass(Ledger.class.getName().replace('.', '/'));
 
@@ -128,7 +128,7 @@ class DurableRefusalsTest {
     }
 
     @Test
-    void localSubclass_cannotBeFoundAgain() throws Exception {
+    void localSubclass_cannotBeRecovered() throws Exception {
         Weaver weaver = Weaver.standard().with(TrackingDecisions.ofAll(INDEX));
 
         assertThat(errors(weaver.weave(bytes(Class.forName(Ledger.class.getName() + "$1Local")), INDEX)))
@@ -148,7 +148,7 @@ class DurableRefusalsTest {
                         + " the class that it comes from, or override it");
     }
 
-    /** A folder of class files, as builds leave it. */
+    /** A folder of class files, as a build produces it. */
     private static Weaving weave(Class<?> type, Map<String, byte[]> folder, Class<?>... seen) {
         ClassIndex index = new ClassIndex(name -> folder.containsKey(name) ? folder.get(name) : INDEX.read(name));
         Weaver weaver = Weaver.standard().with(TrackingDecisions.ofAll(index));
@@ -161,7 +161,7 @@ class DurableRefusalsTest {
     }
 
     @Test
-    void subclassThatCameLater_isMissedInWhatWasWoven() {
+    void subclassAddedAfterWeaving_isAnError() {
         Map<String, byte[]> folder = new HashMap<>();
         Weaving first = weave(Books.OrderBook.class, folder, Books.OrderBook.class, Books.Order.class);
         assertThat(errors(first)).isEmpty();
@@ -180,7 +180,7 @@ class DurableRefusalsTest {
     }
 
     @Test
-    void partThatWasLoadedBefore_isTold() {
+    void partThatWasAlreadyLoaded_isReported() {
         Weaver weaver = Weaver.standard().with(TrackingDecisions.ofAll(INDEX));
         weaver.letPass(name(Separate.class));
         weaver.letPass(name(Separate.Part.class));
@@ -192,7 +192,7 @@ class DurableRefusalsTest {
     }
 
     @Test
-    void classThatCameLater_mayBeMade_ifItIsOfAKnownKindAndSaved() {
+    void classAddedLater_mayBeInstantiated_ifItIsASavedSubtypeOfAKnownClass() {
         TrackingDecisions ownership = TrackingDecisions.ofAll(INDEX);
         Set<String> known = Set.of(name(Books.Order.class), name(Books.Party.class));
 
@@ -228,7 +228,7 @@ class DurableRefusalsTest {
     }
 
     @Test
-    void partThatWasWovenAsOneThatIsNotSaved_isTold() {
+    void partThatWasWovenAsNotSaved_isReported() {
         Map<String, byte[]> folder = new HashMap<>();
         Weaving alone = weave(Separate.Part.class, folder);
         assertThat(alone.classFile()).isNotNull();
@@ -243,14 +243,14 @@ class DurableRefusalsTest {
     }
 }
 
-/** In no nest with what it extends. */
+/** Not in the same nest as its superclass. */
 class LateOrder extends Books.Order {
     LateOrder() {
         super(1);
     }
 }
 
-/** Of a nest of its own. */
+/** In its own nest. */
 @Checkpointed
 class SeparateOwner {
     private Separate.Part part;
@@ -260,7 +260,7 @@ class SeparateOwner {
     }
 }
 
-/** Of another. */
+/** In another nest. */
 final class Separate {
     private Separate() {}
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Classes that outlive the process, woven, with fakes for the runtime that they call. */
+/** Woven durable classes, with fakes in place of the runtime. */
 class DurableWeavingTest {
     private static final String PACKAGE = "dev.reknit.weaver.durable.Books$";
 
@@ -40,7 +40,7 @@ class DurableWeavingTest {
     }
 
     @Test
-    void construction_endsWithTheGate() throws Exception {
+    void constructor_endsByCallingTheGate() throws Exception {
         make("OrderBook", new Class<?>[] {String.class}, "x");
         assertThat(Fakes.calls()).last().isEqualTo("constructed OrderBook by OrderBook");
 
@@ -52,7 +52,7 @@ class DurableWeavingTest {
     }
 
     @Test
-    void subclass_hasAGateOfItsOwn() throws Exception {
+    void subclass_hasItsOwnGate() throws Exception {
         make("SpecialBook", new Class<?>[] {String.class}, "x");
 
         assertThat(Fakes.calls())
@@ -103,7 +103,7 @@ class DurableWeavingTest {
     }
 
     @Test
-    void argumentsOfAllKinds_arePutWithoutBoxes() throws Exception {
+    void argumentsOfAllKinds_areWrittenWithoutBoxing() throws Exception {
         assertThat(book().many((byte) 1, (short) 2, 'c', 4f, new int[5])).isEqualTo(1 + 2 + 'c' + 4 + 5);
 
         assertThat(Fakes.calls())
@@ -113,7 +113,7 @@ class DurableWeavingTest {
     }
 
     @Test
-    void call_thatIsNotWritten_runsAllTheSame() throws Exception {
+    void callThatIsNotJournaled_stillRuns() throws Exception {
         Book book = book();
         Fakes.WRITTEN.set(false);
 
@@ -123,7 +123,7 @@ class DurableWeavingTest {
     }
 
     @Test
-    void call_thatWasMadeElsewhere_returnsThatAnswer() throws Exception {
+    void callExecutedElsewhere_returnsThatResult() throws Exception {
         Book book = book();
         Fakes.ANSWER.set("from elsewhere");
         try {
@@ -136,7 +136,7 @@ class DurableWeavingTest {
     }
 
     @Test
-    void failureOfTheBody_isToldAndThrownOn() throws Exception {
+    void failureOfTheBody_isReportedAndRethrown() throws Exception {
         Book book = book();
 
         assertThatThrownBy(book::refuse)
@@ -158,7 +158,7 @@ class DurableWeavingTest {
     }
 
     @Test
-    void timeAndChance_areAskedOfTheJournal() throws Exception {
+    void timeAndRandomness_comeFromTheJournal() throws Exception {
         Book book = book();
 
         assertThat(book.chance()).hasSize(12);
@@ -181,7 +181,7 @@ class DurableWeavingTest {
     }
 
     @Test
-    void constant_namesTheFields() throws Exception {
+    void stateDescriptor_listsTheFields() throws Exception {
         assertThat(state("Order"))
                 .isEqualTo(String.join(
                         "\n",
@@ -208,7 +208,7 @@ class DurableWeavingTest {
     }
 
     @Test
-    void savedObject_isMadeAgain() throws Exception {
+    void savedObject_isReconstructed() throws Exception {
         Object order = make("Special", new Class<?>[] {long.class}, 7L);
         call(order, "change", int.class, 5);
         call(order, "note", String.class, "n");
@@ -228,7 +228,7 @@ class DurableWeavingTest {
     }
 
     @Test
-    void refilled_isWhatFinalFieldsReferTo() throws Exception {
+    void refill_fillsTheObjectsInFinalFields() throws Exception {
         Object book = book();
         Fakes.Writer finals = new Fakes.Writer("");
         ((Fakes.Saved) book).reknit$saveFinal(finals);
@@ -257,11 +257,11 @@ class DurableWeavingTest {
                         "chance()");
         assertThat(loader.report("OrderBook").problems())
                 .extracting(each -> each.member())
-                .containsExactly("plain()"); // That of the class is about a transient field.
+                .containsExactly("plain()"); // The problem of the class concerns a transient field.
     }
 
     @Test
-    void report_tellsOfTheStoreAndTheJournal() throws Exception {
+    void report_describesTheStoreAndTheJournal() throws Exception {
         book();
 
         DurableObjects durable = loader.report("OrderBook").durable();
@@ -285,7 +285,7 @@ class DurableWeavingTest {
     }
 
     @Test
-    void againstTheRuntimeItself_classesLinkAndRun() throws Exception {
+    void withTheRealRuntime_classesLinkAndRun() throws Exception {
         DurableLoader real = new DurableLoader(Books.class, UnaryOperator.identity());
         for (Class<?> each : Books.class.getDeclaredClasses()) {
             Class.forName(each.getName(), true, real);

@@ -18,15 +18,17 @@ import net.bytebuddy.jar.asm.ClassWriter;
 import net.bytebuddy.jar.asm.commons.ClassRemapper;
 import net.bytebuddy.jar.asm.commons.Remapper;
 
-/** Stand in for what woven code calls, and write down how; each has the methods of what it stands in for. */
+/**
+ * Fakes of the runtime types that woven code calls. Each has the same methods as its original, and records the calls.
+ */
 public final class Fakes {
-    /** What was called, in order. */
+    /** The recorded calls, in order. */
     static final ThreadLocal<List<String>> CALLS = ThreadLocal.withInitial(ArrayList::new);
 
-    /** What calls of a journaled method are to do. */
+    /** Controls how calls of a journaled method behave. */
     static final ThreadLocal<Boolean> WRITTEN = ThreadLocal.withInitial(() -> true);
 
-    /** What another process has returned for the call; null if the body is to run here. */
+    /** The result that another process has returned for the call, or null if the body is to run here. */
     static final ThreadLocal<Object> ANSWER = new ThreadLocal<>();
 
     private Fakes() {}
@@ -41,7 +43,7 @@ public final class Fakes {
         CALLS.get().add(text);
     }
 
-    /** Has a woven class call the fakes. */
+    /** Redirects a woven class to the fakes. */
     static byte[] called(byte[] woven) {
         ClassReader reader = new ClassReader(woven);
         ClassWriter writer = new ClassWriter(0);
@@ -70,7 +72,7 @@ public final class Fakes {
         return Fakes.class.getName().replace('.', '/') + "$" + name;
     }
 
-    /** For a journal's gate. */
+    /** The fake of a journal's gate. */
     public record Gate(String name, String descriptor) {
         public static Gate of(MethodHandles.Lookup lookup, String name, String descriptor) {
             return new Gate(name, descriptor);
@@ -82,7 +84,7 @@ public final class Fakes {
         }
     }
 
-    /** For a journaled call. */
+    /** The fake of a journaled call. */
     public static final class Call {
         public Writer arguments() {
             return WRITTEN.get() ? new Writer("argument ") : null;
@@ -113,7 +115,7 @@ public final class Fakes {
         }
     }
 
-    /** For a durable class's gate. */
+    /** The fake of a durable class's gate. */
     public record Durable(Class<?> owner, String classes) {
         public static Durable of(MethodHandles.Lookup lookup, String classes) {
             call("durable " + classes);
@@ -125,7 +127,7 @@ public final class Fakes {
         }
     }
 
-    /** For what woven classes implement. */
+    /** The fake of the interface that woven classes implement. */
     public interface Saved {
         void reknit$saveFinal(Writer to);
 
@@ -136,7 +138,7 @@ public final class Fakes {
         void reknit$refill(Reader from);
     }
 
-    /** For a writer. */
+    /** The fake of a writer. */
     public static final class Writer {
         final List<Object> values = new ArrayList<>();
         private final String told;
@@ -189,7 +191,7 @@ public final class Fakes {
         }
     }
 
-    /** For a reader. */
+    /** The fake of a reader. */
     public static final class Reader {
         final Deque<Object> values = new ArrayDeque<>();
         final List<Object> refilled = new ArrayList<>();
@@ -245,7 +247,7 @@ public final class Fakes {
         }
     }
 
-    /** For what gives time and chance. */
+    /** The fake source of time and randomness. */
     public static final class Recorded {
         private Recorded() {}
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Callers that lock objects by their own monitors, as they did before the classes were woven. */
+/** Callers that synchronize on objects, as they did before the classes were woven. */
 @Timeout(60)
 @Tag("integration")
 class HeldMonitorsTest {
@@ -103,7 +103,7 @@ class HeldMonitorsTest {
         }
     }
 
-    /** Each class, with threads of each kind that this Java has. */
+    /** Combines each class with each kind of thread that this Java version has. */
     static Stream<Arguments> kinds() {
         return Stream.of("Modifiers", "Blocks", "Retried", "Parts", "Durables")
                 .flatMap(kind -> Stream.of(false, true)
@@ -113,7 +113,7 @@ class HeldMonitorsTest {
 
     @ParameterizedTest
     @MethodSource("kinds")
-    void callerHasTheMonitor_othersWaitAndItGoesOn(String kind, boolean isVirtual) throws Exception {
+    void callerHoldsTheMonitor_proceedsWhileOthersWait(String kind, boolean isVirtual) throws Exception {
         Account account = account(kind, "a");
         Other other;
         synchronized (account) {
@@ -133,7 +133,7 @@ class HeldMonitorsTest {
 
     @ParameterizedTest
     @MethodSource("kinds")
-    void transfersBothWays_oneIsToldAndTakenBack(String kind, boolean isVirtual) throws Exception {
+    void transfersInBothDirections_oneFailsAndRollsBack(String kind, boolean isVirtual) throws Exception {
         Account one = account(kind, "one");
         Account two = account(kind, "two");
         CyclicBarrier both = new CyclicBarrier(2);
@@ -162,7 +162,7 @@ class HeldMonitorsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"Modifiers", "Parts", "Durables"})
-    void callAwaitsANotification_anotherCallGivesIt(String kind) throws Exception {
+    void callAwaitsANotification_anotherCallCanNotifyIt(String kind) throws Exception {
         Account account = account(kind, "a");
         Other other = new Other(false, () -> account.await(3));
         other.awaitState(Thread.State.WAITING);
@@ -177,7 +177,7 @@ class HeldMonitorsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"Modifiers", "Blocks", "Retried", "Parts", "Durables"})
-    void eightThreads_withAndWithoutTheMonitor_nobodyIsToldOfADeadlock(String kind) throws Exception {
+    void eightThreadsWithAndWithoutTheMonitor_reportNoDeadlock(String kind) throws Exception {
         Account account = account(kind, "a");
         int rounds = (kind.equals("Durables") ? 10 : 100) * (Boolean.getBoolean("reknit.slow") ? 5 : 1);
         List<Other> others = new ArrayList<>();

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** A class beside the state that a journaled method calls asks the journal for the time, or it is told why not. */
+/** A helper class that a journaled method calls gets its time from the journal, or the weaver reports why it cannot. */
 class HelpersTest {
     private static final String DIARY = "dev/reknit/weaver/durable/Diary";
     private static final String DATES = "dev/reknit/weaver/durable/Dates";
@@ -23,7 +23,7 @@ class HelpersTest {
     private final Weaver weaver = Weaver.standard().with(TrackingDecisions.ofAll(index));
 
     @Test
-    void helperThatComesLater_isRewritten() {
+    void helperLoadedLater_isRewritten() {
         assertThat(problems(weaver)).isEmpty();
 
         assertThat(weaver.letPass(DATES)).isFalse();
@@ -39,7 +39,7 @@ class HelpersTest {
     }
 
     @Test
-    void inABuild_theOrderIsNoMatter() {
+    void inABuild_classOrderDoesNotMatter() {
         Survey survey = Objects.requireNonNull(weaver.survey(index));
         survey.add(bytes(DATES));
         survey.add(bytes(DIARY));
@@ -50,12 +50,12 @@ class HelpersTest {
     }
 
     @Test
-    void withoutJournaledMethods_itStaysAsItIs() {
+    void withoutJournaledMethods_helperIsUnchanged() {
         assertThat(weaver.weave(bytes(DATES), index).classFile()).isNull();
     }
 
     @Test
-    void helperThatWasLoadedBefore_isTold() {
+    void helperThatWasAlreadyLoaded_isReported() {
         assertThat(weaver.letPass(DATES)).isTrue();
 
         assertThat(problems(weaver))
@@ -66,7 +66,7 @@ class HelpersTest {
     }
 
     @Test
-    void helperOfAnotherBuild_isTold() {
+    void helperOfAnotherBuild_isReported() {
         Weaver ofModule = Weaver.standard().with(new TrackingDecisions(index, DIARY::equals));
 
         assertThat(problems(ofModule))

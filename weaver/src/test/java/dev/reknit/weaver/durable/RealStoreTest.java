@@ -16,7 +16,9 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Classes that outlive the process, woven, with the runtime and a folder: a new class loader and environment stand for a new process. */
+/**
+ * Woven durable classes with the real runtime and a folder. A new class loader and environment simulate a new process.
+ */
 class RealStoreTest {
     @TempDir
     private Path folder;
@@ -73,7 +75,7 @@ class RealStoreTest {
     }
 
     @Test
-    void checkpoint_hasWhatNoJournalHas() throws Exception {
+    void checkpoint_containsUnjournaledChanges() throws Exception {
         String then;
         try (World world = new World()) {
             Book book = world.book();

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What cannot be saved is not changed either: the call throws, and says what helps. */
+/** An object that cannot be saved is not changed either: the call throws an exception with the remedy. */
 class RefusedChangesTest {
     private static final ClassIndex INDEX = ClassIndex.of(RefusedChangesTest.class.getClassLoader());
 
@@ -44,7 +44,7 @@ class RefusedChangesTest {
         binding.close();
     }
 
-    /** Of every kind of method that may change something. */
+    /** Has every kind of method that may change state. */
     @Checkpointed
     public static class Ledger {
         private final Map<String, Long> balances = new HashMap<>();
@@ -71,7 +71,7 @@ class RefusedChangesTest {
         }
     }
 
-    /** One of its methods is run where no journal can follow. */
+    /** One of its methods runs where the journal cannot record it. */
     @Checkpointed
     public static class Hasty {
         private long count;
@@ -116,7 +116,7 @@ class RefusedChangesTest {
     }
 
     @Test
-    void classThatWasLetPass_isNotConstructed() {
+    void classLoadedUnwoven_cannotBeConstructed() {
         Weaver weaver = Weaver.standard().with(TrackingDecisions.ofAll(INDEX));
         weaver.letPass(name(Ledger.class));
         assertThatThrownBy(() -> made(weaver.weave(bytes(Ledger.class), INDEX), Ledger.class))
@@ -127,7 +127,7 @@ class RefusedChangesTest {
     }
 
     @Test
-    void journaledMethodWithAPolicyThatKeepsItFromThat_throws() throws Throwable {
+    void journaledMethodWithAConflictingPolicy_throws() throws Throwable {
         Weaver weaver = Weaver.standard().with(TrackingDecisions.ofAll(INDEX));
         Weaving weaving = weaver.weave(bytes(Hasty.class), INDEX);
         assertThat(weaving.report().problems()).isNotEmpty();
@@ -138,7 +138,7 @@ class RefusedChangesTest {
                         Hasty.class.getName() + ".book() was not called, since its changes would not be saved");
     }
 
-    /** As a program begins: loaded before those that are nested in it. */
+    /** Like a main class, it is loaded before its nested classes. */
     static final class Program {
         private Program() {}
 

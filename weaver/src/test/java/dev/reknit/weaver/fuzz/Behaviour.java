@@ -8,8 +8,8 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * Runs a {@link Program} as it was, and woven with a first attempt that fails: the outcome must be the same, since the
- * program is retried; and with a form that has state, a call that fails in the end leaves the object as it was.
+ * Runs a {@link Program} unwoven, and woven with a failing first attempt. The outcomes must match, because the program
+ * is retried. In a form with state, a call that finally fails must leave the object unchanged.
  */
 final class Behaviour {
     private Behaviour() {}
@@ -22,7 +22,7 @@ final class Behaviour {
      */
     private record Outcome(boolean failed, String value, int state) {}
 
-    /** What differs; null if nothing does. */
+    /** Returns the difference, or null if there is none. */
     static String complaint(Sample program, Engine.Named engine) throws ReflectiveOperationException {
         byte[] woven = engine.engine().weave(program.classFile(), ClassIndex.of(Behaviour.class.getClassLoader()));
         if (woven == null) {
@@ -40,8 +40,8 @@ final class Behaviour {
     }
 
     /**
-     * A method that returns with a monitor it took is failed by the JVM when its frame is gone, and no code in
-     * it can see that; where the body is a method of its own, its caller can.
+     * The JVM fails a method that returns with a held monitor after its frame is gone, so the method itself cannot
+     * catch that. If the body is a separate method, its caller can.
      */
     private static boolean failsAfterItsEnd(Outcome expected, Engine.Named engine) {
         return engine.name().startsWith("loaded")

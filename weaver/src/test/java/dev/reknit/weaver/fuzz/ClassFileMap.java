@@ -5,22 +5,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Where things stand in a class file: so that a mutation can hit one thing and leave the rest as it was. Of valid class
- * files only.
- */
+/** The offsets of the structures in a valid class file, so that a mutation can change one and leave the rest intact. */
 final class ClassFileMap {
-    /** An entry of the constant pool: a tag and what follows it. */
+    /** An entry of the constant pool: a tag and its data. */
     record Entry(int at, int tag, int size) {}
 
-    /** A field or a method; the flags, name and descriptor stand at its beginning. */
+    /** A field or a method, which starts with its flags, name and descriptor. */
     record Member(int at, boolean isMethod, List<Attribute> attributes) {
         Optional<Attribute> code() {
             return attributes.stream().filter(each -> each.code != null).findFirst();
         }
     }
 
-    /** An attribute: its name's number, its length, and what it holds. */
+    /** An attribute: its name index, its length, and its contents. */
     record Attribute(int at, int end, Code code) {
         int lengthAt() {
             return at + 2;
@@ -31,9 +28,9 @@ final class ClassFileMap {
         }
     }
 
-    /** What a Code attribute holds. */
+    /** The contents of a Code attribute. */
     record Code(int at, int end, List<Integer> instructions, int handlersAt, int handlers, List<Attribute> attributes) {
-        /** Where an instruction ends. */
+        /** The end offset of an instruction. */
         int endOf(int instruction) {
             return instruction + 1 < instructions.size() ? instructions.get(instruction + 1) : end;
         }
@@ -76,12 +73,12 @@ final class ClassFileMap {
         attributes = readAttributes();
     }
 
-    /** How many numbers there are for entries of the constant pool. */
+    /** The number of slots in the constant pool. */
     int poolSize() {
         return poolSize;
     }
 
-    /** All attributes, wherever they stand. */
+    /** All attributes, at any level. */
     List<Attribute> allAttributes() {
         List<Attribute> all = new ArrayList<>(attributes);
         for (Member each : members) {

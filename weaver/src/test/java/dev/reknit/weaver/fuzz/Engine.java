@@ -10,9 +10,9 @@ import dev.reknit.weaver.track.TrackingDecisions;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A way in which a class file is changed, for a trial to hold against its promises. */
+/** A transformation of class files, whose guarantees a trial checks. */
 interface Engine {
-    /** Of all kinds, and one of them for every method. */
+    /** Rules of all kinds, one of which matches every method. */
     String RULES = """
             execution(@java.lang.Deprecated * *..*(..)) || @annotation(org.assertj.core.util.CheckReturnValue) => Timeout(500)
             execution(* java.util.Collection+.*(..)) && args(Object, ..) && !within(java.util..*) => Bulkhead(1000000)
@@ -22,10 +22,10 @@ interface Engine {
     /** The weaver without rules. */
     Named STANDARD = new Named("standard", (classFile, index) -> result(Weaver.standard(), classFile, index, false));
 
-    /** The changed class; null if it stays as it is. */
+    /** Returns the transformed class, or null if it is unchanged. */
     byte[] weave(byte[] classFile, ClassIndex index);
 
-    /** Every way there is, by name. */
+    /** Returns all engines, by name. */
     static List<Named> all() {
         List<Named> all = new ArrayList<>();
         for (Form form : Form.values()) {

@@ -8,15 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What a rule puts on every method of a class. */
+/** The policies that a rule applies to every method of a class. */
 enum Form {
-    /** Nothing: the class's own annotations count. */
+    /** None; only the class's own annotations apply. */
     OWN,
-    /** A policy that a call which succeeds at once does not meet. */
+    /** A policy that an immediately successful call bypasses. */
     RETRY,
     /** Four policies that every call passes. */
     SLOTS,
-    /** Attempts and state, with the arguments. */
+    /** Retries and rollback, including the arguments. */
     STATE;
 
     private static final AnnotationModel TWICE = new AnnotationModel("Ldev/reknit/Retry;", Map.of("jitter", 0L));

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Feeds an engine after the other with class files of one kind, watches that each is done with in time, and collects what
- * is wrong. A mutant that was the cause is left in {@code target/fuzz}, to be kept among the test's resources.
+ * Feeds class files of one kind to each engine, enforces a time limit, and collects the failures. A mutant that causes
+ * one is saved in {@code target/fuzz}, to be added to the test resources.
  */
 final class Fuzz {
     private static final long LONGEST_SECONDS = 60;
@@ -31,17 +31,17 @@ final class Fuzz {
         this.engines = engines;
     }
 
-    /** What is wrong so far. */
+    /** The failures so far. */
     List<String> complaints() {
         return complaints;
     }
 
-    /** What was done, in numbers. */
+    /** The statistics of the run. */
     String counts() {
         return trial.counts().toString();
     }
 
-    /** Every sample with every engine. */
+    /** Examines every sample with every engine. */
     void samples(List<Sample> samples) throws IOException {
         for (Sample each : samples) {
             for (Engine.Named engine : engines) {
@@ -50,7 +50,7 @@ final class Fuzz {
         }
     }
 
-    /** A number of samples, each with an engine drawn. */
+    /** Examines a number of samples, each with a random engine. */
     void drawn(List<Sample> samples, int count) throws IOException {
         for (int i = 0; i < count; i++) {
             examine(samples.get(random.nextInt(samples.size())), List.of(any()));
@@ -64,7 +64,7 @@ final class Fuzz {
         }
     }
 
-    /** A number of changed copies of real class files. */
+    /** Examines a number of mutated copies of real class files. */
     void mutants(List<Path> places, int count) throws IOException {
         List<Sample> originals = Sources.draw(Math.min(2_000, 50 + count / 10), random, places);
         for (int i = 0; i < count; i++) {
@@ -77,7 +77,7 @@ final class Fuzz {
         }
     }
 
-    /** A number of programs, which are run, too. */
+    /** Examines and runs a number of generated programs. */
     void programs(int count) throws IOException {
         for (int i = 0; i < count; i++) {
             Sample program = Program.of(random.nextLong());
@@ -95,7 +95,7 @@ final class Fuzz {
         return engines.get(random.nextInt(engines.size()));
     }
 
-    /** Returns whether nothing is wrong. */
+    /** Returns whether there was no failure. */
     boolean examine(Sample sample, List<Engine.Named> by) throws IOException {
         return timed(sample, () -> trial.complaints(sample, by));
     }

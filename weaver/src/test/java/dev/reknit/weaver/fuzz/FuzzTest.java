@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * The weaver fed with class files that no compiler wrote. The seed is printed, {@code -Dreknit.fuzz.seed=} repeats it; what
- * was found is kept in the folder {@code fuzz} of the test's resources. The slow profile takes far more of each kind.
+ * Feeds the weaver class files that no compiler would write. The seed is printed, and {@code -Dreknit.fuzz.seed=}
+ * repeats it. Past findings are in the test resource folder {@code fuzz}. The slow profile uses far more samples.
  */
 @Tag("integration")
 class FuzzTest {
@@ -29,7 +29,7 @@ class FuzzTest {
     private final Fuzz fuzz = new Fuzz(SEED, Engine.all());
 
     @Test
-    void classFilesOfOddCode_areWovenOrRefused() throws IOException {
+    void classFilesWithUnusualCode_areWovenOrRejected() throws IOException {
         if (SIZE > 1) {
             fuzz.samples(OddCode.samples());
             fuzz.samples(OddMethods.samples());
@@ -41,7 +41,7 @@ class FuzzTest {
     }
 
     @Test
-    void classFilesOfOddShapes_areWovenOrRefused() throws IOException {
+    void classFilesWithUnusualShapes_areWovenOrRejected() throws IOException {
         if (SIZE > 1) {
             fuzz.samples(OddShapes.samples());
         } else {
@@ -52,13 +52,13 @@ class FuzzTest {
 
     @Test
     @EnabledIfSystemProperty(named = "reknit.fuzz.size", matches = "\\d\\d+")
-    void classFilesOfGreatSize_areWovenOrRefused() throws IOException {
+    void hugeClassFiles_areWovenOrRejected() throws IOException {
         fuzz.samples(OddSizes.samples());
         assertNothingWrong();
     }
 
     @Test
-    void classFilesOfOddAnnotations_areWovenOrRefused() throws IOException {
+    void classFilesWithUnusualAnnotations_areWovenOrRejected() throws IOException {
         if (SIZE > 1) {
             fuzz.samples(OddAnnotations.samples());
         } else {
@@ -68,7 +68,7 @@ class FuzzTest {
     }
 
     @Test
-    void everyAttributeWithAValueOfTheWrongType_isWovenOrRefused() throws IOException {
+    void everyAttributeWithAValueOfTheWrongType_isWovenOrRejected() throws IOException {
         for (Sample each : OddAnnotations.mistyped()) {
             fuzz.examine(each, List.of(Engine.STANDARD));
         }
@@ -76,22 +76,22 @@ class FuzzTest {
     }
 
     @Test
-    void changedClassFiles_areWovenOrRefused() throws IOException {
+    void mutatedClassFiles_areWovenOrRejected() throws IOException {
         List<Path> places = Sources.places(System.getProperty("reknit.fuzz.more", ""));
-        // What is compiled here changes from build to build, and with it what is drawn.
+        // The compiled classes change between builds, and so do the drawn samples.
         List<Path> lasting = places.stream().filter(Files::isRegularFile).toList();
         fuzz.mutants(SIZE == 1 ? lasting : places, SIZE == 1 ? 25 : 300 * SIZE);
         assertNothingWrong();
     }
 
     @Test
-    void randomPrograms_doWhatTheyDidWhenAnAttemptFails() throws IOException {
+    void randomPrograms_behaveTheSameAfterAFailedAttempt() throws IOException {
         fuzz.programs(SIZE == 1 ? 20 : 60 * SIZE);
         assertNothingWrong();
     }
 
     @Test
-    void whatWasFoundBefore_isWovenOrRefused() throws IOException, URISyntaxException {
+    void pastFindings_areWovenOrRejected() throws IOException, URISyntaxException {
         fuzz.samples(kept());
         assertNothingWrong();
     }

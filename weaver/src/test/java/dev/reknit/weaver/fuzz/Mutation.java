@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 
-/** One kind of damage, or of oddity, done to a valid class file. */
+/** One kind of corruption or anomaly, applied to a valid class file. */
 enum Mutation {
     BYTES {
         @Override
@@ -269,10 +269,12 @@ enum Mutation {
             "serialVersionUID",
             "loadClass");
 
-    /** Makes the change in a copy of the class file, or a copy of another size; may change nothing where nothing is to change. */
+    /**
+     * Applies the change to a copy of the class file, which may change its size. Does nothing if there is no target.
+     */
     abstract byte[] change(ClassFileMap map, byte[] copy, Random random);
 
-    /** One to three random changes of a class file, each of which keeps the others' places if it can. */
+    /** Applies one to three random changes, each of which preserves the offsets of the others if it can. */
     static byte[] apply(byte[] classFile, Random random) {
         byte[] changed = classFile;
         for (int i = random.nextInt(6) / 4; i >= 0; i--) {

@@ -18,13 +18,13 @@ final class OddClass {
         this.writer = writer;
     }
 
-    /** A class with a constructor, of which the frames are computed. */
+    /** A class with a constructor and computed frames. */
     static OddClass of(String name) {
         return of(name, Opcodes.V17, Opcodes.ACC_PUBLIC | Opcodes.ACC_SUPER, "java/lang/Object")
                 .constructor();
     }
 
-    /** A class of which the frames are computed if its version has frames. */
+    /** A class whose frames are computed if its version has frames. */
     static OddClass of(String name, int version, int access, String superName, String... interfaces) {
         boolean frames = (version & 0xFFFF) >= Opcodes.V1_7;
         return plain(
@@ -36,7 +36,7 @@ final class OddClass {
                 interfaces);
     }
 
-    /** A class of which what is not written is not there. */
+    /** A class with only what is explicitly written. */
     static OddClass plain(String name, int version, int access, String superName, int compute, String... interfaces) {
         ClassWriter writer = new ClassWriter(compute) {
             @Override
@@ -71,7 +71,9 @@ final class OddClass {
         return method(access, name, descriptor, visitor -> {}, body, 0, 0);
     }
 
-    /** A method with annotations or whatever stands before the code, and with sizes, where they are not computed. */
+    /**
+     * A method with annotations or other attributes before its code, and with explicit sizes unless they are computed.
+     */
     OddClass method(
             int access,
             String name,

@@ -224,7 +224,7 @@ final class OddCode {
         code.visitInsn(IRETURN);
     }
 
-    /** Dead code with a frame of its own, which needs more stack than anything that is reached. */
+    /** Dead code with its own frame, which needs more stack than any reachable code. */
     private static Sample deadCode() {
         return OddClass.plain("odd/Dead", V17, ACC_PUBLIC | ACC_SUPER, "java/lang/Object", 0)
                 .method(
@@ -246,7 +246,7 @@ final class OddCode {
                 .sample("dead code that needs most of the stack");
     }
 
-    /** Frames that name an object that is not constructed yet, at an instruction that stays where it is. */
+    /** Frames that refer to an uninitialized object, created at an instruction that does not move. */
     private static Sample uninitializedLoop() {
         Label created = new Label();
         Label test = new Label();
@@ -273,7 +273,7 @@ final class OddCode {
                 .sample("frame with an object under construction");
     }
 
-    /** The handler is the first instruction, which a jump leads over. */
+    /** The handler is the first instruction, and a jump skips it. */
     private static Sample handlerAtStart() {
         Label handler = new Label();
         Label start = new Label();
@@ -321,7 +321,7 @@ final class OddCode {
                 .sample("subroutines, version " + version);
     }
 
-    /** The one argument of its bootstrap method, at the end of the class file, is made the constant itself. */
+    /** The constant is made the only argument of its own bootstrap method, at the end of the class file. */
     private static Sample selfReferringConstant() {
         byte[] classFile = OddClass.of("odd/Self")
                 .method(

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import net.bytebuddy.jar.asm.Label;
 
-/** Methods near the largest that there may be. */
+/** Methods close to the maximum size. */
 final class OddMethods {
     private OddMethods() {}
 

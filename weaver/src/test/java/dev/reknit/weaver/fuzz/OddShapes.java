@@ -175,7 +175,7 @@ final class OddShapes {
         return all;
     }
 
-    /** A class with something for every check that looks at superclasses. */
+    /** A class that triggers every check of superclasses. */
     private static OddClass guardedChild(String name, String superName, String... interfaces) {
         return OddClass.of(name, V17, ACC_PUBLIC | ACC_SUPER, superName, interfaces)
                 .field(0, "list", "Ljava/util/List;")

@@ -8,7 +8,7 @@ import net.bytebuddy.jar.asm.ClassWriter;
 import net.bytebuddy.jar.asm.Label;
 import net.bytebuddy.jar.asm.MethodVisitor;
 
-/** Classes near the largest that there may be, or beyond once they are woven. */
+/** Classes close to the size limits, or beyond them once they are woven. */
 final class OddSizes {
     private static final String OBJECT = "java/lang/Object";
 
@@ -44,7 +44,7 @@ final class OddSizes {
         return all;
     }
 
-    /** Members that share names and descriptors, so that there may be more than constants. */
+    /** Members that share names and descriptors, so that they can outnumber the constants. */
     private static void members(ClassWriter writer, int count, boolean methods) {
         int side = 256;
         for (int i = 0; i < count; i++) {

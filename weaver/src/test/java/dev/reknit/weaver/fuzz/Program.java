@@ -34,7 +34,7 @@ final class Program {
         this.nextLocal = y + 3;
     }
 
-    /** A program, the same for the same seed. */
+    /** Returns a program that depends only on the seed. */
     static Sample of(long seed) {
         Random random = new Random(seed);
         boolean isStatic = random.nextInt(3) == 0;
@@ -58,7 +58,7 @@ final class Program {
         switch (result) {
             case "I" -> code.visitInsn(IRETURN);
             case "Z" -> {
-                code.visitInsn(ICONST_1); // of what is neither 0 nor 1, each way of boxing makes something else
+                code.visitInsn(ICONST_1); // Boxing variants differ for values other than 0 and 1.
                 convert(IAND, IRETURN);
             }
             case "J" -> convert(I2L, LRETURN);
@@ -270,7 +270,7 @@ final class Program {
         code.visitLabel(after);
     }
 
-    /** What the field of an object holds before a call. */
+    /** The value of an object's field before a call. */
     static int stateBefore() {
         return STATE;
     }

@@ -5,9 +5,9 @@ import java.util.Map;
 /**
  * A class file that is fed to the weaver.
  *
- * @param name where it comes from, for messages
- * @param isMutant whether it was made from a class file by changes that know nothing of its meaning
- * @param others class files that it names and that only it can find, by internal names
+ * @param name its origin, for messages
+ * @param isMutant whether it results from blind mutation of a class file
+ * @param others the class files that only this one refers to, by internal name
  */
 record Sample(String name, byte[] classFile, boolean isMutant, Map<String, byte[]> others) {
     Sample(String name, byte[] classFile) {

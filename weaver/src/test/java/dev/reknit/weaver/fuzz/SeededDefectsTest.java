@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The fuzz can fail: a weaver that does one thing wrong in what it writes does not come through. */
+/** The fuzzer detects a weaver that makes one mistake in its output. */
 @Tag("integration")
 class SeededDefectsTest {
     private static final int API = Opcodes.ASM9;
@@ -82,7 +82,7 @@ class SeededDefectsTest {
 
     @ParameterizedTest
     @EnumSource
-    void wrapperWithADefect_isFound(Defect defect) throws IOException {
+    void defectiveWrapper_isDetected(Defect defect) throws IOException {
         Fuzz fuzz = new Fuzz(1, List.of(new Engine.Named("new, RETRY", (classFile, index) -> {
             byte[] woven = Form.RETRY.weaver().weave(classFile, index).classFile();
             return woven == null ? null : defect.in(woven);
@@ -92,7 +92,7 @@ class SeededDefectsTest {
     }
 
     @Test
-    void weaverThatThrowsOrReadsWithoutEnd_isFound() throws IOException {
+    void weaverThatThrowsOrReadsEndlessly_isDetected() throws IOException {
         Fuzz throwing = new Fuzz(1, List.of(new Engine.Named("throwing", (classFile, index) -> {
             throw new IllegalArgumentException("seeded");
         })));

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
-/** Real class files to change: of the JDK, and of folders and jars. */
+/** Real class files to mutate, from the JDK, folders and jars. */
 final class Sources {
     private Sources() {}
 
@@ -50,7 +50,7 @@ final class Sources {
         List<Path> files;
         try (Stream<Path> all = Files.walk(folder)) {
             files = all.filter(each -> each.toString().endsWith(".class")
-                            // nobody but the JVM may define classes there
+                            // Only the JVM may define classes there.
                             && !folder.relativize(each).toString().startsWith("java/"))
                     .sorted()
                     .toList();

@@ -17,22 +17,21 @@ import net.bytebuddy.jar.asm.ClassWriter;
 import net.bytebuddy.utility.OpenedClassReader;
 
 /**
- * Feeds class files to engines and holds what comes out against what was promised: no exception but a
- * {@link ClassFileException} where ASM itself cannot copy the class or it would be too large, no end of reading other
- * classes, and no class that does not verify though the original does (and, for mutants, though what ASM makes of the
- * original does). For one thread.
+ * Feeds class files to engines, and checks their guarantees. The only permitted exception is a
+ * {@link ClassFileException}, if ASM cannot copy the class or the result would be too large. Reading other classes must
+ * terminate. The result must verify if the original does (for mutants, if ASM's copy of it does). Not thread-safe.
  */
 final class Trial {
     private static final int MAX_READINGS = 20_000;
 
     private final Map<String, Integer> counts = new TreeMap<>();
 
-    /** How often what was done. */
+    /** Counts the outcomes. */
     Map<String, Integer> counts() {
         return counts;
     }
 
-    /** What is wrong, a line for each; empty if nothing is. */
+    /** Returns one line for each violation. */
     List<String> complaints(Sample sample, List<Engine.Named> engines) {
         List<String> complaints = new ArrayList<>();
         try {
@@ -83,13 +82,13 @@ final class Trial {
         counts.merge(what, 1, Integer::sum);
     }
 
-    /** A loaded class that is refused stays as it was; of mutants, Byte Buddy may say so where ASM would not. */
+    /** A rejected loaded class stays unchanged. Byte Buddy may reject mutants that ASM accepts. */
     private static boolean mayBeRefused(Sample sample, Engine.Named engine) {
         return copy(sample.classFile()) == null
                 || (sample.isMutant() && engine.name().startsWith("loaded"));
     }
 
-    /** The JVM overlooks some damage until somebody who reads the class as it is meant writes it again. */
+    /** The JVM overlooks some corruption until a tool parses and rewrites the class. */
     private static boolean copyVerifies(Sample sample) {
         byte[] copy = copy(sample.classFile());
         return copy != null && Verified.failure(copy, sample.others()) == null;
@@ -98,7 +97,7 @@ final class Trial {
     private static byte[] copy(byte[] classFile) {
         try {
             ClassReader reader = OpenedClassReader.of(classFile);
-            ClassWriter writer = new ClassWriter(0); // not of the reader: that would copy methods unread
+            ClassWriter writer = new ClassWriter(0); // Sharing the reader would copy methods unread.
             reader.accept(writer, 0);
             return writer.toByteArray();
         } catch (RuntimeException | Error unreadable) {

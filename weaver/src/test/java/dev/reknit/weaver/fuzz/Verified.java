@@ -2,7 +2,7 @@ package dev.reknit.weaver.fuzz;
 
 import java.util.Map;
 
-/** Loads a class file in a class loader of its own and has the JVM link and verify it, without running its initializer. */
+/** Loads a class file in its own class loader, and has the JVM link and verify it without running its initializer. */
 final class Verified extends ClassLoader {
     private final Map<String, byte[]> others;
 
@@ -11,10 +11,10 @@ final class Verified extends ClassLoader {
         this.others = others;
     }
 
-    /** Why a class does not load or verify; null if it does. */
+    /** Returns why a class fails to load or verify, or null if it succeeds. */
     static Throwable failure(byte[] classFile, Map<String, byte[]> others) {
         try {
-            // Reflection links what it looks at; constructors name fewer types than methods do.
+            // Reflection links the types that it inspects, and constructors name fewer types than methods.
             var unused = load(classFile, others).getDeclaredConstructors();
             return null;
         } catch (Throwable failure) {

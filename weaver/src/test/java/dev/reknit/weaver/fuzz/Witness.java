@@ -1,13 +1,13 @@
 package dev.reknit.weaver.fuzz;
 
-/** What generated programs call: it makes the first attempt of a call fail where that is planned. Per thread. */
+/** Called by generated programs, to make a first attempt fail at a planned step. Its state is per thread. */
 public final class Witness {
     private static final ThreadLocal<Witness> OF_THREAD = ThreadLocal.withInitial(Witness::new);
 
     private int steps;
     private int failing;
 
-    /** A failure on purpose. */
+    /** A deliberate failure. */
     public static final class Planned extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -18,13 +18,13 @@ public final class Witness {
 
     private Witness() {}
 
-    /** Plans a failure at a step of what comes next; 0 for none. */
+    /** Plans a failure at a step of the next call; 0 plans none. */
     static void plan(int failing) {
         OF_THREAD.get().steps = 0;
         OF_THREAD.get().failing = failing;
     }
 
-    /** How many steps were made. */
+    /** Returns the number of executed steps. */
     static int steps() {
         return OF_THREAD.get().steps;
     }

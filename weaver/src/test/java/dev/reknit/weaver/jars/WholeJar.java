@@ -35,13 +35,13 @@ final class WholeJar {
 
     /** How classes are woven. */
     enum Form {
-        /** Before they are loaded, attempts only: no method has a reason to refuse. */
+        /** Before loading, with retries only, so no method can be rejected. */
         NEW(false, false),
-        /** Before they are loaded, attempts and state where the state can be captured. */
+        /** Before loading, with retries, and with rollback where the state can be captured. */
         NEW_WITH_STATE(false, true),
-        /** As those that are loaded already, attempts only. */
+        /** As already loaded classes, with retries only. */
         LOADED(true, false),
-        /** As those that are loaded already, attempts and state. */
+        /** As already loaded classes, with retries and rollback. */
         LOADED_WITH_STATE(true, true);
 
         private final boolean loaded;
@@ -182,7 +182,7 @@ final class WholeJar {
         }
     }
 
-    /** Fields that cannot be captured are counted by why not, not by their paths. */
+    /** Uncapturable fields are counted by reason, not by path. */
     private static String reason(String message) {
         Matcher field = NOT_CAPTURED.matcher(message);
         return field.matches() ? "the state includes something " + field.group(1) : message;

@@ -48,7 +48,7 @@ class ClassFilterTest {
     }
 
     @Test
-    void patternThatFitsNoClass_isToldByName() {
+    void patternThatMatchesNoClass_isReportedByName() {
         ClassFilter filter = new ClassFilter(List.of("com.acme.*", "com.acmee.*"), List.of("com.acme.Gone"));
         assertThat(filter.matches("com/acme/A.class")).isTrue();
         assertThat(filter.unmatched())

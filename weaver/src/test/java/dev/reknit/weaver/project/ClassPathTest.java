@@ -17,7 +17,7 @@ class ClassPathTest {
     private Path directory;
 
     @Test
-    void directoriesAndJars_areAskedInOrder() throws IOException {
+    void directoriesAndJars_areSearchedInOrder() throws IOException {
         Path jar = directory.resolve("a.jar");
         try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar))) {
             out.putNextEntry(new ZipEntry("it/A.class"));

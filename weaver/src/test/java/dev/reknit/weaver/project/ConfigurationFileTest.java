@@ -22,7 +22,7 @@ class ConfigurationFileTest {
     }
 
     @Test
-    void whatMayMeanSomethingElse_isAWarning() throws IOException {
+    void ambiguousSetting_isAWarning() throws IOException {
         assertThat(problems("Timeout/value = 1.000", "Retry/on = prüfe"))
                 .allMatch(each -> each.severity() == Severity.WARNING)
                 .extracting(Problem::line)
@@ -32,7 +32,7 @@ class ConfigurationFileTest {
     }
 
     @Test
-    void whatMeansNothing_isAnError() throws IOException {
+    void invalidSetting_isAnError() throws IOException {
         assertThat(problems("Timeout/value = soon"))
                 .singleElement()
                 .extracting(Problem::severity)

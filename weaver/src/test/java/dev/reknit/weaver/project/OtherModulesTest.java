@@ -44,7 +44,7 @@ class OtherModulesTest {
     }
 
     @Test
-    void annotatedClassAsTheCompilerLeftIt_isWarnedOf() throws IOException {
+    void unwovenAnnotatedClass_causesAWarning() throws IOException {
         write(Guarded.class, INDEX.read(file(Guarded.class)));
         write(Plain.class, INDEX.read(file(Plain.class)));
         assertThat(OtherModules.unwoven(List.of(module), INDEX))
@@ -54,7 +54,7 @@ class OtherModulesTest {
     }
 
     @Test
-    void wovenClass_isNot() throws IOException {
+    void wovenClass_causesNoWarning() throws IOException {
         write(
                 Guarded.class,
                 Weaver.standard().weave(INDEX.read(file(Guarded.class)), INDEX).classFile());
@@ -62,13 +62,13 @@ class OtherModulesTest {
     }
 
     @Test
-    void declarationsOfTheRuntime_areNotWarnedOf() throws IOException {
+    void declarationsOfTheRuntime_causeNoWarning() throws IOException {
         write(Delivered.class, INDEX.read(file(Delivered.class)));
         assertThat(OtherModules.unwoven(List.of(module), INDEX)).isEmpty();
     }
 
     @Test
-    void jar_isLookedThroughToo() throws IOException {
+    void jar_isSearchedToo() throws IOException {
         Path jar = module.resolve("core.jar");
         try (OutputStream out = Files.newOutputStream(jar);
                 JarOutputStream entries = new JarOutputStream(out)) {
@@ -79,7 +79,7 @@ class OtherModulesTest {
     }
 
     @Test
-    void fileThatIsNoArchive_isPassedOver() throws IOException {
+    void fileThatIsNotAnArchive_isSkipped() throws IOException {
         Path pom = Files.writeString(module.resolve("core.pom"), "<project/>");
         assertThat(OtherModules.unwoven(List.of(pom), INDEX)).isEmpty();
     }

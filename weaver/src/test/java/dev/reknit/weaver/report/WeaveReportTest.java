@@ -166,12 +166,12 @@ class WeaveReportTest {
     }
 
     @Test
-    void text_is_as_documented() throws Exception {
+    void textReport_matchesTheDocumentation() throws Exception {
         assertThat(example().text()).isEqualTo(block("text"));
     }
 
     @Test
-    void json_is_as_documented() throws Exception {
+    void jsonReport_matchesTheDocumentation() throws Exception {
         WeaveReport report = new WeaveReport();
         List<PolicyInPlan> plan = List.of(policy(dev.reknit.Retry.class, "class", "maxRetries", 5));
         Problem problem = new Problem(
@@ -181,14 +181,14 @@ class WeaveReportTest {
     }
 
     @Test
-    void json_has_everything() throws Exception {
+    void jsonReport_containsAllFields() throws Exception {
         try (InputStream all = getClass().getResourceAsStream("example.json")) {
             assertThat(example().json()).isEqualTo(new String(all.readAllBytes(), StandardCharsets.UTF_8));
         }
     }
 
     @Test
-    void json_is_read_by_another_parser() throws Exception {
+    void jsonReport_isReadableByAnotherParser() throws Exception {
         JsonNode json = new ObjectMapper().readTree(example().json());
 
         assertThat(json.at("/version").intValue()).isEqualTo(1);
@@ -203,7 +203,7 @@ class WeaveReportTest {
     }
 
     @Test
-    void json_of_any_text_is_read_back_the_same() throws Exception {
+    void anyString_roundTripsThroughJson() throws Exception {
         StringBuilder every = new StringBuilder("\uD83D\uDE00");
         for (char c = 0; c < 0x180; c++) {
             every.append(c);
@@ -215,18 +215,18 @@ class WeaveReportTest {
     }
 
     @Test
-    void half_of_a_surrogate_pair_is_escaped() {
+    void unpairedSurrogate_isEscaped() {
         assertThat(Json.indented("a\uD83Db\uDE00")).isEqualTo("\"a\\ud83db\\ude00\"\n");
     }
 
     @Test
-    void numbers_that_json_has_not_are_texts() {
+    void numbersThatJsonCannotRepresent_becomeStrings() {
         assertThat(Json.indented(List.of(Double.NaN, 1.5, Long.MAX_VALUE, true)))
                 .isEqualTo("[\n  \"NaN\",\n  1.5,\n  9223372036854775807,\n  true\n]\n");
     }
 
     @Test
-    void nothing_woven_is_one_line() {
+    void nothingWoven_printsOneLine() {
         WeaveReport report = new WeaveReport();
         report.add(new ClassReport("com.acme.Plain", List.of(), List.of()));
 
@@ -236,7 +236,7 @@ class WeaveReportTest {
     }
 
     @Test
-    void class_woven_again_replaces_its_report() {
+    void classWovenAgain_replacesItsReport() {
         WeaveReport report = example();
         report.add(new ClassReport("com.acme.Orders", List.of(), List.of()));
 
@@ -244,7 +244,7 @@ class WeaveReportTest {
     }
 
     @Test
-    void problem_of_a_class_that_is_found_with_each_method_is_told_once() {
+    void classProblemFoundForEachMethod_isReportedOnce() {
         Problem problem = new Problem(Severity.ERROR, "com.acme.A", "", "Retry.delay", "-1", "0 or more", "no");
 
         assertThat(new ClassReport("com.acme.A", List.of(), List.of(problem, problem)).problems())
@@ -252,7 +252,7 @@ class WeaveReportTest {
     }
 
     @Test
-    void classes_added_by_many_threads_are_all_there() throws Exception {
+    void classesAddedConcurrently_areAllListed() throws Exception {
         WeaveReport report = new WeaveReport();
         ExecutorService threads = Executors.newFixedThreadPool(4);
         for (int i = 0; i < 1000; i++) {

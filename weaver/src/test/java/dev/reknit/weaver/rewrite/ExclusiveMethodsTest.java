@@ -13,7 +13,7 @@ import net.bytebuddy.jar.asm.ClassReader;
 import org.junit.jupiter.api.Test;
 
 class ExclusiveMethodsTest {
-    /** Those whose names begin with {@code yes} do all they do with the monitor. */
+    /** The methods whose names begin with {@code yes} hold the monitor for their whole body. */
     @SuppressWarnings({"unused", "EmptySynchronizedStatement"})
     private static class Cases {
         private final Object lock = new Object();
@@ -222,7 +222,7 @@ class ExclusiveMethodsTest {
     }
 
     @Test
-    void methodsThatDoAllWithTheMonitor_areFound() {
+    void methodsThatHoldTheMonitorThroughout_areFound() {
         String name = Cases.class.getName().replace('.', '/');
         byte[] bytes = ClassIndex.of(Cases.class.getClassLoader()).read(name);
         ClassReader classFile = new ClassReader(bytes);

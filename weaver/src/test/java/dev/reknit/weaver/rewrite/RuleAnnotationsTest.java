@@ -20,10 +20,10 @@ class RuleAnnotationsTest {
         final void method(Object... many) {}
     }
 
-    /** JUnit 4 takes the first annotation that an override has, too, for a reason to look at no other. */
+    /** JUnit 4 stops examining annotations at the first one that an override also has. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void rule_addsAnnotationsBehindThoseOfTheMethod(boolean loaded) {
+    void rule_addsAnnotationsAfterThoseOfTheMethod(boolean loaded) {
         AnnotationModel retry = new AnnotationModel("Ldev/reknit/Retry;", Map.of("maxRetries", 1));
         Weaver weaver = Weaver.standard()
                 .with((Rules) (type, classFile) -> method -> List.of(new Rules.Added(retry, "a rule")));

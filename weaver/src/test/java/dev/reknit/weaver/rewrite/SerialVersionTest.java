@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Ours beside the JDK's own computation. */
+/** Compares the weaver's computation with the JDK's. */
 @SuppressWarnings("serial")
 class SerialVersionTest {
     public abstract static class Rich implements Comparator<String>, Serializable {
@@ -65,13 +65,13 @@ class SerialVersionTest {
 
     @ParameterizedTest
     @ValueSource(classes = {Rich.class, Inner.class, WithInitializer.class})
-    void computed_isWhatTheJdkComputes(Class<?> type) {
+    void computedUid_matchesTheJdk(Class<?> type) {
         assertThat(SerialVersion.compute(model(type)))
                 .isEqualTo(ObjectStreamClass.lookup(type).getSerialVersionUID());
     }
 
     @Test
-    void kept_onlyWhereWeavingWouldChangeIt() throws IOException {
+    void uid_isPinnedOnlyIfWeavingWouldChangeIt() throws IOException {
         ClassIndex index = index();
         assertThat(SerialVersion.toKeep(plan(Rich.class), index)).isNotNull();
         assertThat(SerialVersion.toKeep(plan(Inner.class), index)).isNotNull();
@@ -82,7 +82,7 @@ class SerialVersionTest {
     }
 
     @Test
-    void superclassUnknown_isKept() {
+    void unknownSuperclass_pinsTheUid() {
         ClassIndex blind = new ClassIndex(name -> null);
         assertThat(SerialVersion.toKeep(plan(Inner.class), blind)).isNotNull();
     }

@@ -152,7 +152,7 @@ class MatchingTest {
         for (Class<?> each : TYPES) {
             selected(rules, classFile(each)).forEach(selected -> found.add(selected.replace(" r:1", "")));
         }
-        // A compiler's bridges are executions, too; they are passed over later.
+        // Bridge methods are executions too; they are skipped later.
         assertThat(found).isEqualTo(Stream.of(methods.split(" ")).collect(Collectors.toCollection(TreeSet::new)));
     }
 
@@ -182,7 +182,7 @@ class MatchingTest {
                 "execution(* com.acme.Missing+.*(com.acme.Other, ..))",
                 "args(com.acme.Missing)"
             })
-    void typeThatIsNotThere_selectsNothingAndLeavesTheRestInPlace(String missing) {
+    void missingType_selectsNothingAndLeavesTheRestInEffect(String missing) {
         Rules rules = book(missing + " || execution(* call()) => Timeout(5)").in(INDEX);
         byte[] classFile = classFile(Heir.class);
         assertThat(rules.of(ClassModelReader.whole(classFile), classFile).failure())
@@ -191,7 +191,7 @@ class MatchingTest {
     }
 
     @Test
-    void severalRules_areTakenInTheirOrder() {
+    void severalRules_areAppliedInOrder() {
         Rules rules = book("within(*..Heir) => Timeout(5)", "execution(* call()) => Retry, Timeout(6)")
                 .in(INDEX);
         assertThat(selected(rules, classFile(Heir.class)))
@@ -199,7 +199,7 @@ class MatchingTest {
                 .containsSubsequence("Heir.call r:1", "Heir.call r:2", "Heir.call r:2");
     }
 
-    /** The test of names against the matcher alone, over many classes: it may let too many through, never too few. */
+    /** Compares the name prefilter with the full matcher on many classes. It may pass too many, but never too few. */
     @Test
     @Tag("integration")
     void nameTest_neverHidesAMatch() throws IOException {
@@ -257,7 +257,7 @@ class MatchingTest {
     }
 
     @Test
-    void manyThreads_findTheSame() throws IOException {
+    void concurrentMatching_givesTheSameResults() throws IOException {
         Rules rules = book("within(*..MatchingTest.*) && execution(* find(..)) => Timeout(5)")
                 .in(INDEX);
         List<CompletableFuture<Collection<String>>> runs = new ArrayList<>();
@@ -277,7 +277,7 @@ class MatchingTest {
         "within(com.acme.*) || within(java.util.*) && execution(* identity()), false",
         "within(com.acme.*) || within(java.util.function.*) && execution(* identity()), true"
     })
-    void platformClass_isNamedByWithinOnly(String pointcut, boolean selected) throws IOException {
+    void jdkClass_isSelectedOnlyByWithin(String pointcut, boolean selected) throws IOException {
         RuleBook book = book("within(java.util.List) => Retry", pointcut + " => Timeout(5)")
                 .ofPlatform();
         byte[] classFile = ClassIndex.of(null).read("java/util/function/Function");
@@ -291,7 +291,7 @@ class MatchingTest {
     }
 
     @Test
-    void rulesThatSelectedNothing_areNamed() {
+    void rulesThatSelectedNothing_areReported() {
         RuleBook book = book("within(a.B) => Retry", "", "within(a.C) => Timeout(5)");
         assertThat(book.unmatched(List.of("r:1")))
                 .extracting(Problem::line)

@@ -49,7 +49,7 @@ class RuleFileTest {
     }
 
     @Test
-    void valuesOfAllKinds_areThoseOfClassFiles() {
+    void valuesOfAllKinds_matchThoseOfClassFiles() {
         assertThat(values("Retry(maxRetries = -1, delay = 1_000L, jitter=20, delayUnit = SECONDS, on = \"a \\\"b\\\"\","
                         + " retryOn = {java.io.IOException, RuntimeException.class}, abortOn = java.util.Map$Entry)"))
                 .containsExactlyInAnyOrderEntriesOf(Map.of(
@@ -114,7 +114,7 @@ class RuleFileTest {
             pointcut a: within(b)                      | is not the form of a named pointcut
             pointcut a(int b): args(b)                 | is not the form of a named pointcut
             """)
-    void mistake_isNamedWithItsLineAndTheCure(String line, String message) {
+    void mistake_isReportedWithItsLineAndTheRemedy(String line, String message) {
         RuleFile file = parse("", "within(a.B) => Timeout(5)", line);
         assertThat(file.errors())
                 .extracting(Problem::line)
@@ -134,7 +134,7 @@ class RuleFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void fileWithAMark_isReadInTheEncodingThatItTells(String encoding) {
+    void fileWithAByteOrderMark_isReadInThatEncoding(String encoding) {
         byte[] content = "\uFEFFwithin(com.größe.*) => Timeout(5)\r\n".getBytes(Charset.forName(encoding));
         RuleFile file = RuleFile.parse("my.rules", content);
         assertThat(file.errors()).isEmpty();
@@ -142,7 +142,7 @@ class RuleFileTest {
     }
 
     @Test
-    void otherEncoding_isReadAsJavaDoesAndToldOfWhereItMatters() {
+    void nonUtf8File_isReadAsLatin1_andReportedWhereItMatters() {
         RuleFile inComment = RuleFile.parse("my.rules", "# für alle\nwithin(a.*) => Timeout(5)".getBytes(ISO_8859_1));
         assertThat(inComment.rules()).hasSize(1);
         assertThat(inComment.warnings()).isEmpty();
@@ -155,7 +155,7 @@ class RuleFileTest {
     }
 
     @Test
-    void namedPointcut_mayNameThoseAboveOnly() {
+    void namedPointcut_mayReferOnlyToEarlierOnes() {
         assertThat(parse(
                                 "pointcut a(): within(x.Y)",
                                 "pointcut b(): a() || within(x.Z)",
@@ -172,7 +172,7 @@ class RuleFileTest {
     }
 
     @Test
-    void severalMistakes_areAllTold() {
+    void severalMistakes_areAllReported() {
         assertThat(parse("call(* *(..)) => Retry", "within(a) => Retri", "within(a) => Retry")
                         .errors())
                 .hasSize(2);

@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What is configured beside a class is held against it while it is woven. */
+/** The configuration of a class is validated while the class is woven. */
 class ConfiguredTest {
     private static final String MIRROR = ConfiguredTest.class.getName() + "$Mirror";
 
@@ -149,7 +149,7 @@ class ConfiguredTest {
     }
 
     @Test
-    void classThatIsNotThere_isAnError() throws IOException {
+    void missingClass_isAnError() throws IOException {
         assertThat(problems(Mirror.class, "Retry/retryOn=com.acme.Missing"))
                 .containsExactly(MIRROR + ".fetch(String): @Retry.retryOn: Retry/retryOn = \"com.acme.Missing\""
                         + " (reknit.properties:1): there is no class com.acme.Missing; allowed: binary names of subclasses"
@@ -157,7 +157,7 @@ class ConfiguredTest {
     }
 
     @Test
-    void keysThatMeanNothing_areProblemsOfTheFile() {
+    void unknownKeys_areProblemsOfTheFile() {
         assertThat(Configured.of(settings("Rety/delay=1", "Retry/dealy=1", "Retry/enabled=perhaps"))
                         .problems())
                 .extracting(Problem::line)

@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What retries of retries come to is told. */
+/** The total number of attempts of nested retries is reported. */
 class MultipliedTest {
     private static final String CURE = " for one call, unless settings change maxRetries;"
             + " remove @Retry from one of them, or put one on the class for both";
@@ -120,7 +120,7 @@ class MultipliedTest {
     }
 
     @Test
-    void methodsWithTheirOwn_multiply() throws IOException {
+    void methodsWithTheirOwnRetries_multiplyTheAttempts() throws IOException {
         assertThat(warnings(Own.class))
                 .containsExactly(
                         "place(): @Retry: calls check(), which also retries: up to 32" + CURE,
@@ -132,7 +132,7 @@ class MultipliedTest {
     }
 
     @Test
-    void oneOfTheClass_countsOnce() throws IOException {
+    void classLevelRetry_countsOnce() throws IOException {
         assertThat(warnings(OfClass.class))
                 .containsExactly("own(): @Retry: calls load(), which also retries: up to 8" + CURE);
     }

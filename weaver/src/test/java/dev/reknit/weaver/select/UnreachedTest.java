@@ -17,7 +17,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Policies that never act, since the timeout of the same method ends attempts before. */
+/** Policies that never act, because the method's timeout ends each attempt first. */
 class UnreachedTest {
     static class Late {
         @Timeout(80)
@@ -80,7 +80,7 @@ class UnreachedTest {
     }
 
     @Test
-    void durationThatIsNeverReached_isWarnedOf() throws IOException {
+    void durationThatIsNeverReached_causesAWarning() throws IOException {
         assertThat(warnings(Late.class))
                 .containsExactly(
                         "hedge(): @Hedge.delay = 100: is 100ms, and @Timeout ends attempts after 80ms, so no"
@@ -95,12 +95,12 @@ class UnreachedTest {
     }
 
     @Test
-    void durationsWithinTheLimit_areNot() throws IOException {
+    void durationsWithinTheLimit_causeNoWarning() throws IOException {
         assertThat(warnings(InTime.class)).isEmpty();
     }
 
     @Test
-    void numbersOfAConfiguration_areNamedWithTheirPlace() throws IOException {
+    void configuredValues_areReportedWithTheirSource() throws IOException {
         String name = InTime.class.getName();
         Setting shorter = new Setting(name + "/hedge/Timeout/value", "50", "reknit.properties:1");
         assertThat(warnings(InTime.class, shorter))

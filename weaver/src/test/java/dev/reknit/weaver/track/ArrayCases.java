@@ -139,7 +139,7 @@ final class ArrayCases {
             return returned;
         }
 
-        /** May be overridden by whom nobody knows. */
+        /** May be overridden by unknown code. */
         void hook(int[] array) {
             array[0] = 4;
         }

@@ -29,7 +29,7 @@ import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 
-/** Classes that are compiled from source, and woven together as a build has it. */
+/** Classes that are compiled from source, and woven together as in a build. */
 final class Build {
     private static final Pattern NAME = Pattern.compile("package (\\S+);.*?(?:class|interface) (\\w+)", Pattern.DOTALL);
     private static final ClassLoader PARENT = Build.class.getClassLoader();
@@ -90,7 +90,7 @@ final class Build {
         return this;
     }
 
-    /** Weaves all classes, in an order of chance: in place. */
+    /** Weaves all classes in place, in random order. */
     Build weave() {
         ClassIndex index = index();
         Weaver weaver = Weaver.standard().with(new TrackingDecisions(index, scope()));
@@ -153,7 +153,7 @@ final class Build {
         return Objects.requireNonNull(classes.get(name), name);
     }
 
-    /** Changes what is left of a class after weaving. */
+    /** Edits a class file after weaving. */
     Build replace(String name, byte[] classFile) {
         classes.put(name, classFile);
         return this;
@@ -183,7 +183,7 @@ final class Build {
         }
     }
 
-    /** Takes the compiled classes, and gives those that were compiled before. */
+    /** Adopts the newly compiled classes, and returns the previous ones. */
     private final class InMemory extends ForwardingJavaFileManager<JavaFileManager> {
         InMemory(JavaFileManager next) {
             super(next);

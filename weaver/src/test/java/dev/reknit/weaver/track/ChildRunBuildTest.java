@@ -56,7 +56,7 @@ class ChildRunBuildTest {
     }
 
     @Test
-    void lambdaThatGoesOnAfterItsCall_isRejected() {
+    void lambdaThatOutlivesItsCall_isRejected() {
         for (String each : List.of("Scaled", "Tested", "Followed")) {
             assertThat(problems(each)).singleElement().asString().contains("goes on after its call");
         }

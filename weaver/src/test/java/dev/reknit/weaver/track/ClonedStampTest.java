@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** A clone is an object that nobody has saved, whoever made it. */
+/** A clone starts without any saved state, whichever thread created it. */
 class ClonedStampTest {
     private static final String BASE = """
             package a;
@@ -18,7 +18,9 @@ class ClonedStampTest {
             }
             """;
 
-    /** Has a clone made by another thread while a call that has changed the original goes on, and changes that. */
+    /**
+     * While a call that has changed the original is running, another thread clones it, and the call changes the clone.
+     */
     private static final String HEIR = """
             package a;
             public class Heir extends Base implements Runnable {

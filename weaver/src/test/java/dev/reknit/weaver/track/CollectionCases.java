@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Collections that are created as such that log their changes, and others. */
+/** Collections that are replaced by tracked ones at their creation, and others. */
 @SuppressWarnings({"unused", "serial"})
 final class CollectionCases {
     private CollectionCases() {}
@@ -52,7 +52,7 @@ final class CollectionCases {
         }
     }
 
-    /** A class that extends a collection is none that is tracked. */
+    /** A subclass of a collection is not tracked. */
     static final class Names extends HashSet<String> {
         private int added;
 

@@ -145,14 +145,14 @@ class ConstructorDirtyFlagsTest {
                 ByTheSuperclass.class,
                 ByAnotherConstructor.class
             })
-    void writeAfterTheObjectWasGivenAway_isReported(Class<?> type) throws Exception {
+    void writeAfterTheObjectHasEscaped_isReported(Class<?> type) throws Exception {
         Object made = construct(type);
 
         assertThat(written.reported()).containsExactly(made);
     }
 
     @Test
-    void objectThatNobodyElseHas_isNotChecked() throws Exception {
+    void objectThatHasNotEscaped_isNotChecked() throws Exception {
         byte[][] file = new byte[1][];
         Class<?> unused = new TrackedLoader(bytes -> file[0] = bytes, ConstructorDirtyFlagsTest.class)
                 .loadClass(Hidden.class.getName());

@@ -25,7 +25,7 @@ class CreationsTest {
     }
 
     @Test
-    void classesThatExtendOnes_keepTheirSuperclass() throws Exception {
+    void subclassesOfCollections_keepTheirSuperclass() throws Exception {
         Class<?> type = new TrackedLoader(CollectionCases.class).loadClass(CollectionCases.Names.class.getName());
         assertThat(type.getSuperclass()).isEqualTo(java.util.HashSet.class);
     }
@@ -35,7 +35,7 @@ class CreationsTest {
     }
 
     @Test
-    void linkedTypesForJava21_areThoseWithItsMethods() {
+    void linkedTypesForJava21_haveItsMethods() {
         assertThat(Creations.twin("java/util/LinkedHashMap", 21)).endsWith("/SequencedLinkedHashMap");
         assertThat(Creations.twin("java/util/LinkedHashSet", 25)).endsWith("/SequencedLinkedHashSet");
         assertThat(Creations.twin("java/util/LinkedHashMap", 20)).endsWith("/TrackedLinkedHashMap");
@@ -44,7 +44,7 @@ class CreationsTest {
 
     @ParameterizedTest
     @MethodSource("replaced")
-    void twin_isASubclassWithTheSameConstructors(String name) throws ClassNotFoundException {
+    void trackedType_isASubclassWithTheSameConstructors(String name) throws ClassNotFoundException {
         Class<?> type = Class.forName(name.replace('/', '.'));
         Class<?> twin = Class.forName(Creations.twin(name, 17).replace('/', '.'));
         assertThat(twin).isAssignableTo(type).isAssignableTo(TrackedCollection.class);

@@ -67,7 +67,7 @@ class DirtyFlagsTest {
         assertThat(written.keeps(clone)).isFalse();
     }
 
-    /** Gives a copy of itself. */
+    /** Returns a copy of itself. */
     public interface Copyable {
         Object copy() throws CloneNotSupportedException;
     }

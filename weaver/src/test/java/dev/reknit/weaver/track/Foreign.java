@@ -7,7 +7,7 @@ public class Foreign {
     protected int inherited = 1;
     public int[] kept = {};
 
-    /** Takes what it is given, and writes to it. */
+    /** Writes to its argument. */
     public Foreign() {}
 
     public Foreign(long one, int[] array, double other) {

@@ -53,7 +53,7 @@ class FrontFieldsTest {
     }
 
     @Test
-    void fieldOfAnotherThanThis_isRefused() {
+    void fieldOfAnotherInstance_isRejected() {
         ClassPlan plan = plan(Counter.class);
 
         assertThat(plan.replicas()).isNull();
@@ -67,7 +67,7 @@ class FrontFieldsTest {
     }
 
     @Test
-    void subclass_isRefused() {
+    void subclass_isRejected() {
         assertThat(plan(Heir.class).problems())
                 .singleElement()
                 .extracting(Problem::message)

@@ -19,11 +19,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Objects that are copied, have been met by a call, and come to an inner call on another object: if that fails and the
- * outer one goes on, they have again what the outer one gave them.
+ * Copied objects that an outer call has reached are passed to an inner call on another object. If the inner call fails,
+ * they return to the state that the outer call gave them.
  */
 class InnerCallsTest {
-    /** How they come to it. */
+    /** How the objects reach the inner call. */
     public enum Way {
         ARGUMENT,
         LATER_ARGUMENT,
@@ -40,7 +40,7 @@ class InnerCallsTest {
         TWO_CALLS_DEEP
     }
 
-    /** The outer call. Tells what it sees after the inner one. */
+    /** The outer call, which returns the state that it sees after the inner one. */
     public static final class Outer implements BiFunction<Way, Boolean, String> {
         private final Map<String, Date> dates = new HashMap<>();
         private final Inner inner = new Inner();
@@ -100,7 +100,7 @@ class InnerCallsTest {
         }
     }
 
-    /** The object of the inner calls, which all fail. */
+    /** The receiver of the inner calls, which all fail. */
     static final class Inner {
         private int calls;
 
@@ -173,13 +173,13 @@ class InnerCallsTest {
 
     @ParameterizedTest
     @EnumSource
-    void innerCallFails_outerSeesWhatItHadItself(Way way) throws Exception {
+    void innerCallFails_outerSeesItsOwnChanges(Way way) throws Exception {
         assertThat(outer().apply(way, false)).isEqualTo("2 2 2");
     }
 
     @ParameterizedTest
     @EnumSource
-    void outerFailsAfterIt_everythingIsAsItWas(Way way) throws Exception {
+    void outerFailsAfterwards_rollsBackEverything(Way way) throws Exception {
         BiFunction<Way, Boolean, String> outer = outer();
         assertThatThrownBy(() -> outer.apply(way, true)).hasMessage("2 2 2").hasNoSuppressedExceptions();
         assertThat(outer).hasToString("1 1 1");

@@ -17,7 +17,7 @@ import net.bytebuddy.jar.asm.Opcodes;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Linked collections that code creates which was compiled and woven for Java 17, on whatever Java runs the test. */
+/** Linked collections created by code that was compiled and woven for Java 17, on whichever Java runs the test. */
 class LinkedCreationsTest {
     /** Creates them in all ways. */
     @SuppressWarnings("unused")
@@ -55,7 +55,7 @@ class LinkedCreationsTest {
     @ValueSource(
             strings = {"field", "map", "sized", "by access", "copy", "reference", "set", "copied set", "set reference"})
     @SuppressWarnings("unchecked")
-    void createdByCodeForJava17_isRightTheOtherWayRound(String how) throws Exception {
+    void collectionCreatedByJava17Code_hasACorrectReversedView(String how) throws Exception {
         Class<?> type = new TrackedLoader(LinkedCreationsTest.class).loadClass(Creator.class.getName());
         Object creator = type.getConstructor().newInstance();
         Object created = type.getMethod("create", String.class).invoke(creator, how);
@@ -83,7 +83,7 @@ class LinkedCreationsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"HashMap", "LinkedHashMap", "HashSet", "LinkedHashSet"})
-    void factoriesOfJava19_areThoseOfTrackedCollections(String kind) {
+    void factoriesOfJava19_createTrackedCollections(String kind) {
         List<String> called = new ArrayList<>();
         Creations creations = new Creations(
                 new MethodVisitor(Opcodes.ASM9) {

@@ -6,7 +6,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What others see of a class. */
+/** The members of a class that other code can see. */
 @SuppressWarnings({"unused", "serial"})
 final class MemberCases {
     private MemberCases() {}

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The scenarios can fail: code in which one kind of barrier is missing does not come through. */
+/** The scenarios detect code in which one kind of barrier is missing. */
 @Tag("integration")
 class MissingBarrierTest {
     @ParameterizedTest
@@ -51,7 +51,7 @@ class MissingBarrierTest {
                 "constructor: all",
                 "constructor: arraycopy"
             })
-    void barrierMissing_isFound(String defect) throws Exception {
+    void missingBarrier_isDetected(String defect) throws Exception {
         TrackedLoader loader = new TrackedLoader(bytes -> without(defect, bytes), TrackingTest.ROOTS);
         List<String> wrong = new ArrayList<>();
         for (Class<?> each : TrackingTest.scenarios()) {
@@ -87,7 +87,7 @@ class MissingBarrierTest {
         return writer.toByteArray();
     }
 
-    /** Holds each barrier back until it is seen what follows. */
+    /** Buffers each barrier until the next instruction is known. */
     private static final class Defect extends MethodVisitor {
         private final String defect;
         private String owner;

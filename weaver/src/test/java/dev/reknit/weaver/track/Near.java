@@ -7,7 +7,9 @@ import dev.reknit.weaver.report.StateField.Handling;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** A class with fields that are neither private nor public, one that is checkpointed and has it, and one that writes them. */
+/**
+ * A class with package-private and protected fields, a checkpointed class that holds it, and a class that writes them.
+ */
 final class Near {
     static final String CELL = """
             package a;
@@ -53,7 +55,7 @@ final class Near {
 
     private Near() {}
 
-    /** Holds an object against what it was before each call that fails. */
+    /** Checks that each failed call restores an object to its previous state. */
     static void restored(Runnable owner) throws Throwable {
         owner.run();
         for (int i = 0; i < 2; i++) {
@@ -71,7 +73,7 @@ final class Near {
         }
     }
 
-    /** The fields of a class that are not copied. */
+    /** Returns the fields of a class that are not copied. */
     static Set<String> tracked(Build build, String name) {
         return build.report(name).state().stream()
                 .filter(each -> each.handling() == Handling.TRACKED || each.handling() == Handling.SHARED)

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Fields that other classes write are tracked if these can be woven, in this build or an earlier one; else they are
- * copied.
+ * Fields that other classes write are tracked if those classes can be woven, in this build or an earlier one. Otherwise
+ * they are copied.
  */
 @Tag("integration")
 class NearBuildsTest {
@@ -67,7 +67,7 @@ class NearBuildsTest {
     }
 
     @Test
-    void ownerCompiledAgainAlone_isAnError() {
+    void ownerRecompiledAlone_isAnError() {
         Build build = Build.of(CELL, OWNER, WRITER).weave().compile(CELL).weave();
         assertThat(build.report("a/Cell").problems())
                 .extracting(Problem::line)
@@ -78,7 +78,7 @@ class NearBuildsTest {
     }
 
     @Test
-    void ownerCompiledAgainThatIsNoLongerOwned_isAnErrorToo() {
+    void recompiledOwnerThatIsNoLongerOwned_isAnErrorToo() {
         Build build = Build.of(CELL, OWNER, WRITER).weave();
         build.compile(CELL, OWNER.replace("@dev.reknit.Checkpointed", "")).weave();
         assertThat(build.report("a/Cell").problems())
@@ -87,7 +87,7 @@ class NearBuildsTest {
     }
 
     @Test
-    void writerCompiledAgainAlone_isWovenForTheOwner() throws Throwable {
+    void writerRecompiledAlone_isWovenForTheOwner() throws Throwable {
         Build build = Build.of(CELL, OWNER, WRITER).weave();
         build.compile(WRITER.replace("cell.share += 2", "cell.share -= 7")).weave();
         assertThat(build.report("a/Writer").problems()).isEmpty();
@@ -95,7 +95,7 @@ class NearBuildsTest {
     }
 
     @Test
-    void writerCompiledAgainThatCannotBeWoven_isAnError() {
+    void recompiledWriterThatCannotBeWoven_isAnError() {
         Build build = Build.of(CELL, OWNER, WRITER).weave();
         StringBuilder much = new StringBuilder("package a; class Writer { void write(Cell cell) {");
         for (int i = 0; i < 5_000; i++) {
@@ -132,7 +132,7 @@ class NearBuildsTest {
     }
 
     @Test
-    void classThatOnlyReadsNumbers_staysAsItIs() {
+    void classThatOnlyReadsNumbers_isUnchanged() {
         String reader = "package a; class Reader { int read(Cell cell) { return cell.count; } }";
         Build build = Build.of(CELL, OWNER, WRITER, reader).weave();
         assertThat(tracked(build, "a/Cell")).contains("count");
@@ -141,7 +141,7 @@ class NearBuildsTest {
     }
 
     @Test
-    void anyOrderOfTheClasses_givesTheSame() {
+    void anyClassOrder_givesTheSameResult() {
         String part = """
                 package a;
                 class Part {

@@ -12,7 +12,7 @@ import dev.reknit.weaver.report.StateField;
 import dev.reknit.weaver.report.StateField.Handling;
 import org.junit.jupiter.api.Test;
 
-/** In a build, fields are tracked, too, that classes of the same package or subclasses write. */
+/** A build also tracks fields that subclasses or classes of the same package write. */
 class NearFieldsTest {
     @Test
     void fieldsWrittenByAnotherClassOfThePackage_areTracked() throws Throwable {
@@ -145,7 +145,7 @@ class NearFieldsTest {
             """;
 
     @Test
-    void linkedStructure_costsWhatIsChanged() throws Throwable {
+    void linkedStructure_costsOnlyItsChanges() throws Throwable {
         Runnable table = Build.of(TABLE, ENTRY, FILLER).weave().create("a.Table");
         restored(table);
         Object entry = table.getClass().getMethod("first").invoke(table);
@@ -155,7 +155,7 @@ class NearFieldsTest {
     }
 
     @Test
-    void withoutTheBuild_itIsRestoredAsWell() throws Throwable {
+    void writerOutsideTheBuild_stateIsCopiedAndRestored() throws Throwable {
         Build build = Build.of(TABLE, ENTRY, FILLER).without("a/Filler").weave();
         assertThat(tracked(build, "a/Entry")).containsExactly("key");
         assertThat(build.report("a/Table").state())
@@ -204,7 +204,7 @@ class NearFieldsTest {
         Build build = Build.of(user, base, writing, own);
         byte[] plain = build.classFile("b/Own");
         build.without("b/Own");
-        // Shown to this build as what it is, the subclass opens the fields.
+        // When the build sees the subclass as unwoven, its superclass's fields become untracked.
         build.weave();
         restored(build.create("b.User"));
         assertThat(tracked(build, "a/Base")).isEmpty();

@@ -12,7 +12,7 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 import org.junit.jupiter.api.Test;
 
-/** Arrays that a class of a nest reads of another one, as compilers before Java 11 wrote that: by a method made for it. */
+/** Arrays that one class of a nest reads from another through a synthetic accessor, as before Java 11. */
 class NestAccessorsTest {
     private static final String TABLES = """
             package a;
@@ -40,7 +40,7 @@ class NestAccessorsTest {
         assertThat(tables).hasToString("0 4");
     }
 
-    /** The methods of a class that save whole arrays. */
+    /** Returns the methods of a class that copy whole arrays. */
     private static List<String> copying(byte[] woven) {
         List<String> found = new ArrayList<>();
         new ClassReader(woven)

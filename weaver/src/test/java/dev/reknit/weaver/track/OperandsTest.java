@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OperandsTest {
     private int checked;
 
-    /** Wherever code goes on into a frame, the frame says how much there is on the stack. */
+    /** Wherever code falls through into a frame, the frame gives the expected stack height. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -31,7 +31,7 @@ class OperandsTest {
                 "java.util.Formatter",
                 "java.util.concurrent.ConcurrentHashMap"
             })
-    void heightOfTheStack_isThatOfTheFrames(String name) throws IOException {
+    void stackHeight_matchesTheFrames(String name) throws IOException {
         String file = "/" + name.replace('.', '/') + ".class";
         try (InputStream in = Object.class.getResourceAsStream(file)) {
             new ClassReader(in)

@@ -2,7 +2,7 @@ package dev.reknit.weaver.track;
 
 import java.util.function.Supplier;
 
-/** Code beside the woven classes that is not woven. */
+/** Unwoven code next to the woven classes. */
 public final class Outside {
     private Outside() {}
 

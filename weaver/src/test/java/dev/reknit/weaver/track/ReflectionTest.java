@@ -23,7 +23,7 @@ class ReflectionTest {
     }
 
     @Test
-    void durableClassThatLeadsToAWriter_isWarnedOf() {
+    void durableClassThatReachesAReflectiveWriter_causesAWarning() {
         ClassIndex index = ClassIndex.of(Patched.class.getClassLoader());
         Weaver weaver = Weaver.standard().with(TrackingDecisions.ofAll(index));
         byte[] classFile =
@@ -50,7 +50,7 @@ class ReflectionTest {
         "org/springframework/beans/BeanUtils, copyProperties, false",
         "org/apache/commons/lang3/reflect/FieldUtils, writeDeclaredField, true"
     })
-    void writer_isToldFromItsNeighbours(String owner, String method, boolean writes) {
+    void reflectiveWriter_isDistinguishedFromItsNeighbours(String owner, String method, boolean writes) {
         assertThat(Reflection.writes(owner, method)).isEqualTo(writes);
     }
 }

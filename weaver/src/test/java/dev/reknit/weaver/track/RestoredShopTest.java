@@ -30,7 +30,7 @@ class RestoredShopTest {
         for (int i = 0; i < 3; i++) {
             int amount = i;
             assertThatThrownBy(() -> add.invoke(order, amount, true)).hasCauseInstanceOf(IllegalStateException.class);
-            // The inner call is the checkpointed one: what the override wrote before stays.
+            // Only the inner call is checkpointed, so the override's earlier write stays.
             assertThat(order).hasToString(before.substring(0, before.length() - 1) + (i + 2));
         }
         var logged = type.getSuperclass().getDeclaredMethod("logged");

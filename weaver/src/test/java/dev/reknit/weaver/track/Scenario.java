@@ -2,9 +2,9 @@ package dev.reknit.weaver.track;
 
 /** A class that changes its own state in some way. */
 public interface Scenario {
-    /** Changes the state; {@link #state} must tell. */
+    /** Changes the state in a way that {@link #state} reveals. */
     void change() throws Exception;
 
-    /** All of the state, without changing it. */
+    /** Returns the whole state, without changing it. */
     String state();
 }

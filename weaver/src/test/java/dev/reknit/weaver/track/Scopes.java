@@ -11,7 +11,7 @@ final class Scopes {
 
     private Scopes() {}
 
-    /** What may throw. */
+    /** Code that may throw. */
     interface Body {
         void run() throws Throwable;
     }
@@ -33,7 +33,7 @@ final class Scopes {
         }
     }
 
-    /** How much a call writes into the log. */
+    /** Returns how much a call writes to the undo log. */
     static int logged(Object self, Body body) throws Throwable {
         Scope scope = GATE.open(self, null);
         try {

@@ -9,7 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Set;
 
-/** Classes beside {@link Shop} that are shown to a weaver one after the other. */
+/** Presents the classes around {@link Shop} to a weaver one at a time. */
 final class Shown {
     static final String TRACKED = "dev/reknit/runtime/state/tracked/bytebuddy/MockAccess";
 
@@ -30,7 +30,7 @@ final class Shown {
                 : weaver.weave(file("Shop"), INDEX); // nothing to weave
     }
 
-    /** Those of some classes that log their changes, when they come in this order. */
+    /** Returns which of the classes are tracked when they are loaded in this order. */
     Set<String> tracked(String... names) {
         Set<String> tracked = new LinkedHashSet<>();
         for (String each : names) {

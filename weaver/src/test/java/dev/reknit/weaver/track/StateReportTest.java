@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** What the report says of each field of the state. */
+/** How the report describes each field of the state. */
 class StateReportTest {
     private static final ClassIndex INDEX = ClassIndex.of(Shop.class.getClassLoader());
 
@@ -27,7 +27,7 @@ class StateReportTest {
     }
 
     @Test
-    void report_saysWhatBecomesOfEachField() {
+    void report_showsTheTreatmentOfEachField() {
         show("Order");
         assertThat(show("Order").report().state())
                 .extracting(each -> each.handling().name().toLowerCase(Locale.ROOT) + " " + each.name()

@@ -30,7 +30,7 @@ import net.bytebuddy.jar.asm.ClassWriter;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
-/** Takes classes of some names for tracked, whoever owns them. */
+/** Treats the classes with given names as tracked, regardless of their owner. */
 final class TestNests {
     private static final int NOT_JOURNALED =
             Opcodes.ACC_STATIC | Opcodes.ACC_ABSTRACT | Opcodes.ACC_NATIVE | Opcodes.ACC_SYNTHETIC;
@@ -45,7 +45,7 @@ final class TestNests {
         this.tracked = tracked;
     }
 
-    /** A class with barriers. */
+    /** Weaves a class with barriers. */
     byte[] rewritten(String name) {
         byte[] original = index.read(name);
         ClassReader reader = new ClassReader(original);
@@ -59,7 +59,7 @@ final class TestNests {
         return writer.toByteArray();
     }
 
-    /** A class of which the objects outlive the process, with all calls of its methods written to a journal. */
+    /** Weaves a class as durable, with all its methods journaled. */
     byte[] durable(String name) {
         byte[] original = index.read(name);
         ClassModel type = ClassModelReader.whole(original);
@@ -99,8 +99,8 @@ final class TestNests {
             known = nestOf(name);
             NestMembers kin = NestMembers.of(type, classFile, index);
             if (kin != null) {
-                // While it is decided, none of its classes is saved: those of two nests may extend each other both
-                // ways.
+                // While a nest is being decided, none of its classes counts as saved, because two nests may extend each
+                // other.
                 saved(kin, known);
                 LibraryClasses libraries = new LibraryClasses(index, any -> true);
                 libraries.addApplication(name);

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** All classes of a library get barriers, as if it were all one owner's, and outlive the process; every class loads and verifies. */
+/**
+ * Weaves all classes of a library with barriers and as durable, as if they had one owner. Every class must load and
+ * verify.
+ */
 class TrackedJarTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -66,7 +69,7 @@ class TrackedJarTest {
         return classes;
     }
 
-    /** Why a class does not load or verify: reflection links it. */
+    /** Returns why a class fails to load or verify; reflection links it. */
     private static Throwable failure(String name, ClassLoader loader) {
         try {
             var unused = Class.forName(name, false, loader).getDeclaredMethods();

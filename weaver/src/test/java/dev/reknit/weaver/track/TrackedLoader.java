@@ -6,7 +6,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Loads some classes anew, each with those nested in it, and has their code log what it changes. */
+/** Reloads some classes and their nested classes, woven so that they log their changes. */
 final class TrackedLoader extends ClassLoader {
     private final Set<String> roots;
     private final TestNests nests;
@@ -16,7 +16,7 @@ final class TrackedLoader extends ClassLoader {
         this(UnaryOperator.identity(), roots);
     }
 
-    /** With something done to each class file afterwards. */
+    /** Also applies a transformation to each woven class file. */
     TrackedLoader(UnaryOperator<byte[]> afterwards, Class<?>... roots) {
         super(TrackedLoader.class.getClassLoader());
         this.roots =

@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Which classes are tracked depends on annotations, types of fields, nests, and on what came first. */
+/** Which classes are tracked depends on annotations, field types, nests and the loading order. */
 class TrackingDecisionsTest {
     private static final ClassIndex INDEX = ClassIndex.of(Shop.class.getClassLoader());
 
@@ -58,22 +58,22 @@ class TrackingDecisionsTest {
     }
 
     @Test
-    void otherSubclassesOfASuperclass_areNot() {
+    void otherSubclassesOfASuperclass_areNotTracked() {
         assertThat(tracked("Order", "Supplier")).containsExactly("Order");
     }
 
     @Test
-    void enumsRecordsInterfacesAndWhatIsNoState_areNot() {
+    void enumsRecordsInterfacesAndNonStateClasses_areNotTracked() {
         assertThat(tracked("Order", "Vat", "Money", "Shape", "Guard")).containsExactly("Order");
     }
 
     @Test
-    void ownedClassThatCameBeforeItsOwner_isNot() {
+    void ownedClassLoadedBeforeItsOwner_isNotTracked() {
         assertThat(tracked("Line", "Order", "Line")).containsExactly("Order");
     }
 
     @Test
-    void superclassThatCameBefore_isNotAndItsSubclassIsAlone() {
+    void superclassLoadedEarlier_isNotTracked_butItsSubclassIs() {
         show("Order");
         assertThat(tracked("Round", "Wheel")).containsExactly("Round", "Wheel");
 
@@ -105,7 +105,7 @@ class TrackingDecisionsTest {
     }
 
     @Test
-    void nest_isTrackedWhole() {
+    void nest_isTrackedAsAWhole() {
         TrackedNest nest = nest("Outer$Inner");
         assertThat(nest.members()).containsOnlyKeys("com/acme/Outer", "com/acme/Outer$Inner");
         assertThat(tracked("Outer", "Outer$Kind", "Outer$Pair", "Outer$Face")).containsExactly("Outer");
@@ -113,7 +113,7 @@ class TrackingDecisionsTest {
     }
 
     @Test
-    void nestOfWhichAMemberCameBefore_isNot() {
+    void nestWithAMemberLoadedEarlier_isNotTracked() {
         assertThat(tracked("Outer", "Outer$Inner", "Outer")).isEmpty();
         assertThat(show("Outer$Inner").classFile()).as("woven without").isNotNull();
         assertThat(show("Outer$Inner").report().state())
@@ -122,17 +122,17 @@ class TrackingDecisionsTest {
     }
 
     @Test
-    void memberThatCameBefore_andMadeNoUseOfTheOthers_isTakenForOneOutside() {
+    void earlierMemberWithoutNestAccess_countsAsOutsideTheNest() {
         assertThat(tracked("Around", "Around$Core", "Around$Other")).containsExactly("Around$Core", "Around$Other");
     }
 
     @Test
-    void memberThatCameBefore_andWritesFieldsOfTheOthers_leavesAllUntracked() {
+    void earlierMemberThatWritesFieldsOfItsNest_leavesAllUntracked() {
         assertThat(tracked("Around$Other", "Around$Core", "Around")).isEmpty();
     }
 
     @Test
-    void nestOfWhichAMemberIsExcluded_isNot() {
+    void nestWithAnExcludedMember_isNotTracked() {
         TrackingDecisions narrow = new TrackingDecisions(INDEX, new TrackingDecisions.Scope() {
             @Override
             public boolean covers(String name) {
@@ -151,7 +151,7 @@ class TrackingDecisionsTest {
     }
 
     @Test
-    void nestThatCannotBeWoven_isNotAndThatIsSaid() {
+    void nestThatCannotBeWoven_isNotTrackedAndIsReported() {
         TrackingDecisions.Plans plans = new TrackingDecisions.Plans() {
             @Override
             public List<MethodModel> checkpointed(ClassModel type, byte[] classFile) {
@@ -225,7 +225,7 @@ class TrackingDecisionsTest {
     }
 
     @Test
-    void decision_isTheSameWhenAskedAgain() {
+    void repeatedQuery_givesTheSameDecision() {
         assertThat(show("Order").classFile()).isEqualTo(show("Order").classFile());
     }
 
@@ -283,7 +283,7 @@ class TrackingDecisionsTest {
     }
 
     @Test
-    void classThatIsLoaded_isNeverTracked() {
+    void alreadyLoadedClass_isNeverTracked() {
         byte[] woven = Objects.requireNonNull(
                 shown.weaver.weaveLoaded(file("Order"), INDEX).classFile());
         assertThat(ClassModelReader.outline(woven).interfaces()).isEmpty();

@@ -32,7 +32,7 @@ class TrackingTest {
 
     @ParameterizedTest
     @MethodSource("scenarios")
-    void outsideScopes_isAsItWas(Class<?> type) throws Exception {
+    void outsideScopes_behavesAsUnwoven(Class<?> type) throws Exception {
         Scenario plain = (Scenario) type.getConstructor().newInstance();
         Scenario tracked = tracked(type);
         plain.change();
@@ -42,7 +42,7 @@ class TrackingTest {
 
     @ParameterizedTest
     @MethodSource("scenarios")
-    void scopeThatCommits_isAsItWas(Class<?> type) throws Exception {
+    void scopeThatCommits_behavesAsUnwoven(Class<?> type) throws Exception {
         Scenario plain = (Scenario) type.getConstructor().newInstance();
         Scenario tracked = tracked(type);
         plain.change();
@@ -71,7 +71,7 @@ class TrackingTest {
         Scenario tracked = tracked(type);
         Scenario other = tracked(FieldCases.Primitives.class);
         if (dev.reknit.runtime.state.CopyRules.isCopied(tracked)) {
-            return; // it is not part of the other's state, and does not log
+            return; // It is not part of the other object's state, and logs nothing.
         }
         tracked.change();
         String before = tracked.state();
@@ -81,7 +81,7 @@ class TrackingTest {
 
     @ParameterizedTest
     @MethodSource("scenarios")
-    void nestedScopes_eachTakesBackItsOwn(Class<?> type) throws Exception {
+    void nestedScopes_eachRollsBackItsOwnChanges(Class<?> type) throws Exception {
         Scenario tracked = tracked(type);
         String before = tracked.state();
         Scopes.rolledBack(tracked, () -> {

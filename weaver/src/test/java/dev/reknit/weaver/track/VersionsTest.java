@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Class files of each version, and ones that have no room. */
+/** Class files of each version, and class files at the size limits. */
 class VersionsTest {
     /** Does nothing that needs a newer class file. */
     public static final class Plain implements Scenario {
@@ -111,7 +111,7 @@ class VersionsTest {
     }
 
     @Test
-    void methodWithAllParametersThereCanBe_isRefused() {
+    void methodWithTheMaximumNumberOfParameters_isRejected() {
         byte[] full = withMethod("(" + "J".repeat(127) + ")V", 1);
         assertThatThrownBy(() -> tracked(full))
                 .isInstanceOfSatisfying(
@@ -120,12 +120,12 @@ class VersionsTest {
     }
 
     @Test
-    void methodThatHasNoRoomForItsBarriers_isRefused() {
+    void methodTooLargeForItsBarriers_isRejected() {
         byte[] large = withMethod("()V", 10_000);
         assertThatThrownBy(() -> tracked(large)).isInstanceOf(MethodTooLargeException.class);
     }
 
-    /** A class with a method that writes a field so many times. */
+    /** Returns a class with a method that writes a field a given number of times. */
     private static byte[] withMethod(String descriptor, int times) {
         ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
         writer.visit(52, Opcodes.ACC_PUBLIC | Opcodes.ACC_SUPER, "Large", null, "java/lang/Object", null);

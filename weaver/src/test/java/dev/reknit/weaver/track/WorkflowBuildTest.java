@@ -165,7 +165,7 @@ class WorkflowBuildTest {
     }
 
     @Test
-    void entity_isRefusedUnlessItHasACodec() {
+    void entity_isRejectedUnlessItHasACodec() {
         Build build = Build.of("package jakarta.persistence; public @interface Entity {}", """
                 package a;
                 class Finder { @dev.reknit.Step java.util.Optional<Customer> find() { return null; } }

@@ -21,7 +21,7 @@ final class Written extends Keeper {
     private final Set<Object> met = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Map<Marked, List<Object>> before = new IdentityHashMap<>();
 
-    /** Watches all that can be reached from an object by now. */
+    /** Watches everything that is currently reachable from an object. */
     void watch(Object root) throws IllegalAccessException {
         reported.clear();
         met.clear();
@@ -50,7 +50,7 @@ final class Written extends Keeper {
         return false;
     }
 
-    /** The objects that handed out what cannot tell by itself. */
+    /** The objects that have exposed untracked parts. */
     Set<Object> met() {
         return met;
     }
@@ -59,7 +59,7 @@ final class Written extends Keeper {
         return reported;
     }
 
-    /** The objects of which a field has another value than when they were watched. */
+    /** Returns the objects whose fields have changed since watching began. */
     Set<Object> changed() throws IllegalAccessException {
         Set<Object> changed = Collections.newSetFromMap(new IdentityHashMap<>());
         for (Map.Entry<Marked, List<Object>> each : before.entrySet()) {

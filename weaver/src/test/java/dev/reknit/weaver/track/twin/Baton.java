@@ -2,7 +2,7 @@ package dev.reknit.weaver.track.twin;
 
 import java.util.List;
 
-/** Lets two threads go on by turns, as a list of numbers has it. */
+/** Lets two threads take turns, in an order that a list of numbers determines. */
 final class Baton {
     private final List<Integer> order;
     private int at;
@@ -13,7 +13,7 @@ final class Baton {
         this.order = order;
     }
 
-    /** Waits until it is this thread's turn, and draws whose is next. */
+    /** Waits for this thread's turn, and draws the next one. */
     synchronized void await(int me) {
         while (turn != me && !gone[turn]) {
             try {

@@ -2,7 +2,7 @@ package dev.reknit.weaver.track.twin;
 
 import java.util.Arrays;
 
-/** A part of a world that knows nothing of checkpoints. */
+/** A part of a world, without any annotations. */
 final class Node {
     private final int id;
     private int value;

@@ -6,13 +6,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 
-/** Runs programs in a universe, and tells what was seen. */
+/** Runs programs in a universe, and returns their observations. */
 final class Programs {
     private static final Executor THREADS = task -> new Thread(task, "player").start();
 
     private Programs() {}
 
-    /** One world that knows another one, which it is part of. */
+    /** Runs one world that refers to another, of which it is a part. */
     static String alone(Universe universe, List<Integer> code) {
         Player world = universe.world();
         Player other = universe.world();
@@ -23,7 +23,7 @@ final class Programs {
         return trace + "\n" + world.describe();
     }
 
-    /** Two worlds on two threads by turns. */
+    /** Runs two worlds on two threads that take turns. */
     static String byTurns(Universe universe, List<Integer> one, List<Integer> other, List<Integer> order) {
         Baton baton = new Baton(order);
         List<CompletableFuture<String>> players = new ArrayList<>();

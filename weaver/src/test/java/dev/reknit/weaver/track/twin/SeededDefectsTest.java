@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The programs of {@link TwinTest} find defects that are put into the runtime, or into woven code. */
+/** The programs of {@link TwinTest} detect defects seeded into the runtime or into woven code. */
 @Tag("integration")
 class SeededDefectsTest {
     private static final int MOST_PROGRAMS = 3_000;
@@ -26,7 +26,7 @@ class SeededDefectsTest {
     private static final String NODE = "dev.reknit.weaver.track.twin.Node";
     private static final String STATE = "dev/reknit/runtime/state/";
 
-    /** What goes wrong, as a call that is left out: in which class, of which method. */
+    /** Each defect is an omitted call, identified by its class and method. */
     private enum Defect {
         EPOCH_FORGOTTEN("dev.reknit.runtime.state.UndoLog", STATE + "ScopeIds", "next"),
         FIELD_WITHOUT_BARRIER("dev.reknit.weaver.track.twin.Node", "dev/reknit/weaver/track/twin/Node", "reknit$touch"),
@@ -52,7 +52,7 @@ class SeededDefectsTest {
 
     @ParameterizedTest
     @EnumSource
-    void callLeftOut_isFound(Defect defect) {
+    void omittedCall_isDetected(Defect defect) {
         assertThat(programsUntilFound(leavingOut(defect)))
                 .as(defect + ", seed " + SEED)
                 .isLessThan(MOST_PROGRAMS);
@@ -60,15 +60,15 @@ class SeededDefectsTest {
 
     @ParameterizedTest
     @EnumSource
-    void inverseForgotten_isFound(Collected collected) {
+    void omittedInverseOperation_isDetected(Collected collected) {
         assertThat(programsUntilFound(collected.withoutEntries()))
                 .as(collected + ", seed " + SEED)
                 .isLessThan(MOST_PROGRAMS);
     }
 
-    /** An object that was put back says that it is saved. */
+    /** A rolled-back object still claims to be logged. */
     @Test
-    void stampKept_isFound() {
+    void staleStamp_isDetected() {
         assertThat(programsUntilFound((name, classFile) -> name.equals(NODE) ? keepingStamps(classFile) : classFile))
                 .as("seed " + SEED)
                 .isLessThan(MOST_PROGRAMS);
@@ -92,7 +92,7 @@ class SeededDefectsTest {
                         });
     }
 
-    /** What tracked collections are made of, each of which once logs nothing; by the beginning of its name. */
+    /** The name prefixes of the classes behind tracked collections; each in turn is made to log nothing. */
     private enum Collected {
         TrackedArrayList,
         LinkedNodes,
@@ -114,7 +114,7 @@ class SeededDefectsTest {
             return (name, classFile) -> name.startsWith(beginning) ? deaf(classFile) : classFile;
         }
 
-        /** Its methods find no log. */
+        /** Makes the methods of a class find no undo log. */
         private static byte[] deaf(byte[] classFile) {
             return rewrite(classFile, (next, method) -> new MethodVisitor(OpenedClassReader.ASM_API, next) {
                 @Override
@@ -155,7 +155,7 @@ class SeededDefectsTest {
                 if (!owner.equals(defect.owner) || !name.equals(defect.method)) {
                     super.visitMethodInsn(opcode, owner, name, descriptor, ofInterface);
                 } else if (descriptor.endsWith("J")) {
-                    // The number of the scope stays what it was.
+                    // The scope number stays unchanged.
                     visitInsn(Opcodes.POP);
                     visitVarInsn(Opcodes.ALOAD, 0);
                     visitFieldInsn(Opcodes.GETFIELD, STATE + "UndoLog", "epoch", "J");

@@ -2,7 +2,7 @@ package dev.reknit.weaver.track.twin;
 
 import java.util.List;
 
-/** The program: numbers that a {@link Player} reads one after the other and takes for what it likes. */
+/** A program: a sequence of numbers that a {@link Player} reads and interprets. */
 public final class Tape {
     private final List<Integer> code;
     private final Runnable turn;

@@ -18,8 +18,8 @@ import net.jqwik.api.lifecycle.PropertyExecutor;
 import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 
 /**
- * Random programs leave the same state, and see the same on their way, whether changes are logged or
- * everything is copied. How many: {@code jqwik.tries.default}, which the profile {@code slow} sets to 100,000.
+ * Random programs observe and leave the same state, whether changes are logged or everything is copied. The property
+ * {@code jqwik.tries.default} sets their number, which is 100,000 in the profile {@code slow}.
  */
 @AddLifecycleHook(value = TwinTest.Seeded.class, propagateTo = PropagationMode.ALL_DESCENDANTS)
 @Tag("integration")
@@ -35,7 +35,7 @@ class TwinTest {
         assertThat(Programs.alone(BUILT, code)).isEqualTo(copied);
     }
 
-    /** An object that an inner call had copied, and gave up, is changed by the outer one. */
+    /** The outer call changes an object that a failed inner call had copied. */
     @Example
     void copiedAnewForTheOuterCall_isPutBack() {
         List<Integer> code =
@@ -45,7 +45,7 @@ class TwinTest {
         assertThat(Programs.alone(BUILT, code)).isEqualTo(copied);
     }
 
-    /** An array logs a change, is then copied as part of something else, and all that is given up, twice. */
+    /** An array logs a change, and is then copied as part of another object. All this is rolled back, twice. */
     @Example
     void copiedAfterItLogged_isPutBack() {
         List<Integer> code = List.of(0, 144, 9349, 0, 0, 3, 0, 0, 3, 0, 0, 3, 0, 0, 3, 0, 0, 232, 4, 0, 12, 1, 2);

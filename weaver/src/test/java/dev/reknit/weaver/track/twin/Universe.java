@@ -12,8 +12,8 @@ import java.util.Objects;
 import java.util.function.BiFunction;
 
 /**
- * Loads worlds, woven, with a runtime of their own, so that a defect can be put into either. The
- * woven classes are loaded after their owner, as an agent would have it.
+ * Loads woven worlds with their own runtime, so that a defect can be seeded into either. The woven classes are loaded
+ * after their owner, as with the agent.
  */
 final class Universe extends ClassLoader {
     private static final String WORLDS = Universe.class.getPackageName();
@@ -29,32 +29,32 @@ final class Universe extends ClassLoader {
         this.defect = defect;
     }
 
-    /** One in which changes are logged. */
+    /** Returns a universe that logs changes. */
     static Universe tracked() {
         return withDefect((name, classFile) -> classFile);
     }
 
-    /** The naive twin: one in which everything is copied when a scope opens. */
+    /** Returns the reference universe, which copies everything when a scope opens. */
     static Universe copied() {
         return new Universe(index(), Weaver.standard(), (name, classFile) -> classFile);
     }
 
     /**
-     * One in which changes are logged, almost.
+     * Returns a logging universe with a seeded defect.
      *
-     * @param defect changes class files, of the runtime and woven ones, by their names
+     * @param defect transforms runtime and woven class files, by name
      */
     static Universe withDefect(BiFunction<String, byte[], byte[]> defect) {
         ClassIndex index = index();
         return new Universe(index, Weaver.standard().with(TrackingDecisions.ofAll(index)), defect);
     }
 
-    /** One in which changes are logged, by classes that were all known to the weaver before the first was woven. */
+    /** Returns a logging universe whose classes the weaver has all surveyed before weaving the first. */
     static Universe built() {
         return builtWithDefect((name, classFile) -> classFile);
     }
 
-    /** The same, almost. */
+    /** The same, with a seeded defect. */
     static Universe builtWithDefect(BiFunction<String, byte[], byte[]> defect) {
         ClassIndex index = index();
         Weaver weaver = Weaver.standard().with(new TrackingDecisions(index, new Closed()));

@@ -31,7 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
-/** State of every kind, and everything that can be done to it. */
+/** State of every kind, with all operations on it. */
 public final class World extends Base implements Player {
     private static final int SCOPE = 0;
     private static final int END = 1;
@@ -83,7 +83,7 @@ public final class World extends Base implements Player {
     private final Map<String, Date> dates = new HashMap<>();
     private final Inner inner = new Inner();
 
-    /** Writes fields of its own and of the world around it. */
+    /** Writes its own fields and those of the enclosing world. */
     final class Inner {
         private int count;
 
@@ -166,7 +166,7 @@ public final class World extends Base implements Player {
         return true;
     }
 
-    /** An inner call may be given what this one has in hand. */
+    /** An inner call may receive the objects that this one holds. */
     private void enter(World on, int how, Tape tape, StringBuilder trace, int depth) {
         Node node = nodes.get(how % nodes.size());
         Date held = node.held() instanceof Date at ? at : how % 2 == 0 ? date : dates.get("d" + how % 4);

@@ -1,5 +1,5 @@
 /**
- * Runs the same random programs over tracked state and over the copying twin. Start reading at
- * {@link dev.reknit.weaver.track.twin.TwinTest}; the programs are what {@code World.step} can do.
+ * Runs the same random programs on tracked state and on fully copied state. Start reading at
+ * {@link dev.reknit.weaver.track.twin.TwinTest}; {@code World.step} defines the operations.
  */
 package dev.reknit.weaver.track.twin;
