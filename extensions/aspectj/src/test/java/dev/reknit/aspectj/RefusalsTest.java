@@ -38,7 +38,7 @@ class RefusalsTest {
     }
 
     @Test
-    void rulesOnTheClassPath_areToldToHaveNoEffect() throws Exception {
+    void rulesOnTheClassPath_areReportedAsIneffective() throws Exception {
         Files.writeString(directory.resolve("reknit.rules"), "within(com.acme..*) => Retry\n");
         assertThat(toldOfRules())
                 .containsExactly("reknit.rules is for Reknit's weaver and not read where AspectJ weaves; annotate the"
@@ -56,7 +56,7 @@ class RefusalsTest {
     }
 
     @Test
-    void objectsThatOutliveTheProcess_areRefused() throws Exception {
+    void durableClasses_areRejected() throws Exception {
         for (String each : List.of("written", "covered")) {
             assertThat(Refusals.reason(Durable.class.getDeclaredMethod(each)))
                     .hasValueSatisfying(
@@ -66,7 +66,7 @@ class RefusalsTest {
     }
 
     @Test
-    void noRules_nothingIsTold() throws Exception {
+    void noRules_nothingIsReported() throws Exception {
         assertThat(toldOfRules()).isEmpty();
     }
 }

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** In the machine's time. */
+/** Runs in real time. */
 @Timeout(60)
 class ReknitAspectTest {
     private final Subject subject = new Subject();
@@ -42,7 +42,7 @@ class ReknitAspectTest {
     }
 
     @Test
-    void twoTiers_retryFromTheStateThatTheCallFound() {
+    void twoTiers_retryFromTheOriginalState() {
         assertThat(subject.restored()).isEqualTo(1);
     }
 
@@ -55,7 +55,7 @@ class ReknitAspectTest {
     }
 
     @Test
-    void redundantFieldOfNoInterface_isLeftAndTold() {
+    void redundantFieldOfAClassType_isLeftUnsetAndReported() {
         List<String> told = toldBy(() -> assertThat(subject.notAnInterface()).isNull());
         assertThat(told)
                 .containsExactly("Subject.notAnInterface: Redundant on Subject.notAnInterface: the type of the"
@@ -63,7 +63,7 @@ class ReknitAspectTest {
     }
 
     @Test
-    void wrongValue_runsUnguardedAndIsTold() {
+    void invalidValue_runsUnguardedAndIsReported() {
         List<String> told = toldBy(() -> assertThatThrownBy(subject::wrong).isInstanceOf(IllegalStateException.class));
         assertThat(subject.attempts).isEqualTo(1);
         assertThat(told)
@@ -72,7 +72,7 @@ class ReknitAspectTest {
     }
 
     @Test
-    void whatAspectJCannot_isToldWhenTheClassIsFirstUsed() {
+    void unsupportedFeature_isReportedOnFirstUseOfTheClass() {
         Subject.Refused refused = new Subject.Refused() {
             @Override
             int bodiless() {

@@ -10,9 +10,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 
-/** What an application writes; woven by ajc. */
+/** An application class, woven by ajc. */
 class Subject {
-    /** How many attempts were begun. */
+    /** The number of started attempts. */
     @Ephemeral
     int attempts;
 
@@ -107,6 +107,6 @@ class Subject {
         }
     }
 
-    /** A stage that Reknit cannot make. */
+    /** A stage type that Reknit cannot create. */
     static final class Own extends CompletableFuture<String> {}
 }

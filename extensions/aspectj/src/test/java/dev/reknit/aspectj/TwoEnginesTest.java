@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A class that both engines come by is guarded by the one that came first, and once. */
+/** A class that both weavers process is guarded once, by the first of them. */
 @Tag("integration")
 class TwoEnginesTest {
     private static final String SOURCE = """
@@ -68,7 +68,7 @@ class TwoEnginesTest {
     }
 
     @Test
-    void ajcFirst_reknitLeavesTheClassAndSaysSo() throws Exception {
+    void ajcFirst_reknitSkipsTheClassAndReportsIt() throws Exception {
         byCompiler();
         assertThat(aspectCalls(Files.readAllBytes(file))).isTrue();
         Weaving second = byReknit();
@@ -91,7 +91,7 @@ class TwoEnginesTest {
     }
 
     @Test
-    void ajcFirstAndObjectsThatOutliveTheProcess_bothSayThatNothingIsSaved() throws Exception {
+    void ajcFirstOnADurableClass_bothReportThatNothingIsSaved() throws Exception {
         compile("@dev.reknit.Checkpointed public class Tried { private int count; }");
         assertThat(compiledWithWarnings())
                 .containsExactly("the class is @Checkpointed, but none of its objects will be saved: that needs members"
@@ -105,7 +105,7 @@ class TwoEnginesTest {
     }
 
     @Test
-    void policiesOfAnInterface_ajcSaysThatClassesAreNotGuarded() throws Exception {
+    void policiesOfAnInterface_ajcWarnsThatClassesAreNotGuarded() throws Exception {
         compile("@dev.reknit.Retry public interface Tried { void run(); }");
         assertThat(compiledWithWarnings())
                 .containsExactly(
@@ -114,13 +114,13 @@ class TwoEnginesTest {
     }
 
     @Test
-    void policiesOfAnAnnotation_areNoMatter() throws Exception {
+    void policiesOnAnAnnotationType_causeNoWarning() throws Exception {
         compile("@dev.reknit.Retry public @interface Tried {}");
         assertThat(compiledWithWarnings()).isEmpty();
     }
 
     @Test
-    void policiesOfAnAbstractMethod_ajcSaysThatTheyGuardNothing() throws Exception {
+    void policiesOfAnAbstractMethod_ajcWarnsThatTheyGuardNothing() throws Exception {
         compile("public abstract class Tried { @dev.reknit.Retry abstract void run(); void twice() { run(); } }");
         assertThat(compiledWithWarnings())
                 .containsExactly(
@@ -130,7 +130,7 @@ class TwoEnginesTest {
 
     /** Its superclass may have been left to Reknit's weaver. */
     @Test
-    void classThatAContainerMade_isNotSaidToBeLost() throws Exception {
+    void containerGeneratedClass_causesNoWarning() throws Exception {
         String made = "Tried$$SpringCGLIB$$0";
         compile("public class Tried {} @dev.reknit.Checkpointed class " + made + " {}");
         Path from = Files.createDirectories(directory.resolve("in"));

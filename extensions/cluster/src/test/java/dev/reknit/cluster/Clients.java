@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Two clients for each member, who add to one number and read it while something goes wrong. */
+/** Two clients for each member, which add to one number and read it during a fault. */
 final class Clients {
     /** The maximum number of calls of one client. */
     private static final int MAX_CALLS = 60;
@@ -24,7 +24,7 @@ final class Clients {
     private final int maxPauseMillis;
     private volatile boolean over;
 
-    /** Adds an amount through a member, or with 0 reads; gives the sum. */
+    /** Adds an amount through a member, or reads if it is 0; returns the sum. */
     interface Through {
         int ask(String member, int amount);
     }
@@ -70,7 +70,7 @@ final class Clients {
         }
     }
 
-    /** Ends them when each member answers again, and gives what they have seen. */
+    /** Stops the clients once each member responds again, and returns their history. */
     History end() throws Exception {
         readAll();
         over = true;

@@ -82,7 +82,7 @@ class DroppedPacketsTest {
     }
 
     @Test
-    void answers_areThoseOfOneObject() throws Exception {
+    void history_isLinearizable() throws Exception {
         int failed = 0;
         for (int round = 0; round < ROUNDS; round++) {
             Partition partition = Partition.values()[round / 2 % Partition.values().length];

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Clients of three members in one JVM see one object, whatever the network does. {@link KilledMembersTest} is the long form. */
+/**
+ * The clients of three members in one JVM see a linearizable object under any network fault. {@link KilledMembersTest}
+ * is the long form.
+ */
 @Tag("integration")
 @Timeout(300)
 class HistoryTest {
@@ -57,7 +60,7 @@ class HistoryTest {
     }
 
     @Test
-    void leaderCutOff_answersAreThoseOfOneObject() throws Exception {
+    void leaderCutOff_historyIsLinearizable() throws Exception {
         String leader = cluster.member("a").leader();
         Clients clients = new Clients(
                 TestCluster.NAMES,
@@ -76,7 +79,7 @@ class HistoryTest {
 
     @ParameterizedTest
     @EnumSource
-    void seededDefect_isFound(Defect defect) throws Exception {
+    void seededDefect_isDetected(Defect defect) throws Exception {
         String leader = cluster.member("a").leader();
         String apart = leader.equals("c") ? "b" : "c";
         boolean reads = defect == Defect.READ_WITHOUT_ASKING;

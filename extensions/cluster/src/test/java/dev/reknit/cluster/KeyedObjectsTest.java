@@ -362,7 +362,7 @@ class KeyedObjectsTest {
                 }
                 return found;
             } catch (IOException | UncheckedIOException deletedMeanwhile) {
-                // Looks again.
+                // List the files again.
             }
         }
     }

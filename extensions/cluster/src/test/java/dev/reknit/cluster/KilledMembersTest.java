@@ -43,7 +43,7 @@ class KilledMembersTest {
     private final Map<String, MemberProcess> running = new ConcurrentHashMap<>();
     private Network network;
 
-    /** With its weight. Starting a process takes most of the time. */
+    /** Each fault has a weight, because starting a process takes most of the time. */
     private enum Fault {
         KILL(12),
         KILL_ALL(1),
@@ -72,7 +72,7 @@ class KilledMembersTest {
     }
 
     @Test
-    void answers_areThoseOfOneObject() throws Exception {
+    void history_isLinearizable() throws Exception {
         System.out.println("reknit.seed=" + seed + ", logs in " + folder);
         network = new Network(NAMES);
         restart(NAMES);

@@ -24,9 +24,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A member that is a process of its own, and answers lines of its parent, several at a time. */
+/** A member in a separate process, which answers its parent's request lines concurrently. */
 final class MemberProcess implements AutoCloseable {
-    /** Begins an article that is a keyed object of its own. */
+    /** The prefix of an article that is a separate keyed object. */
     static final String KEYED = "cart-";
 
     private static final String PRLIMIT = "/usr/bin/prlimit";
@@ -52,7 +52,7 @@ final class MemberProcess implements AutoCloseable {
         this(List.of(), main, List.of(option), name, members, folder, settings);
     }
 
-    /** The same behind a {@code launcher}, a command that executes its arguments. */
+    /** The same through a {@code launcher}, a command that executes its arguments. */
     MemberProcess(
             List<String> launcher,
             Class<?> main,
@@ -179,7 +179,7 @@ final class MemberProcess implements AutoCloseable {
         return member.set(Arrays.copyOfRange(arguments, 3, arguments.length));
     }
 
-    /** Ends with its parent. */
+    /** Exits with its parent. */
     static void serve(Program program) {
         ExecutorService threads = Executors.newCachedThreadPool();
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
@@ -223,7 +223,7 @@ final class MemberProcess implements AutoCloseable {
         return ask(article, amount, 0);
     }
 
-    /** The same, but a call is made beside so many others. */
+    /** The same, but concurrently with a given number of other calls. */
     int ask(String article, int amount, int beside) {
         String answer = ask(article + " " + amount + " " + beside);
         if (answer.startsWith(REFUSED) || (answer.equals(UNKNOWN) && amount == 0)) {

@@ -18,7 +18,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** A proxy on loopback before each member. It tells who is at the other end by the id that each request has, so single links can be cut or slowed. */
+/**
+ * A loopback proxy in front of each member. It identifies the peer by the id in each request, so that single links can
+ * be cut or slowed.
+ */
 final class Network implements AutoCloseable {
     private static final Pattern ID = Pattern.compile("([a-z])~\\p{XDigit}{8}-");
 
@@ -50,7 +53,7 @@ final class Network implements AutoCloseable {
         return "127.0.0.1:" + ports.get(name);
     }
 
-    /** Nothing gets from one member to another; the way back stays. */
+    /** Blocks traffic from one member to another, but not the reverse direction. */
     synchronized void cut(String from, String to) {
         cut.add(from + to);
     }
@@ -62,12 +65,12 @@ final class Network implements AutoCloseable {
         }
     }
 
-    /** What goes to a member or comes from it is late by up to so much. */
+    /** Delays traffic to and from a member by up to the given time. */
     void delay(String name, int millis) {
         delays.put(name, millis);
     }
 
-    /** Ends all faults. What was held arrives now, or is lost with its connection. */
+    /** Ends all faults. Held data is delivered now, or lost with its connection. */
     synchronized void heal(boolean lost) {
         if (lost) {
             links.stream()
@@ -147,7 +150,7 @@ final class Network implements AutoCloseable {
                     to.getOutputStream().write(bytes, 0, length);
                 }
             } catch (IOException | InterruptedException ended) {
-                // So does the other way.
+                // The other direction ends too.
             }
             close();
         }

@@ -4,7 +4,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
-/** Keeps calls from going on in all members, until it is let go. */
+/** Blocks calls in all members until it is released. */
 public final class Pace {
     private static volatile CountDownLatch held = new CountDownLatch(0);
 
@@ -30,7 +30,7 @@ public final class Pace {
         held.countDown();
     }
 
-    /** Waits for an interrupt, and goes on as if there was none. */
+    /** Waits for an interrupt, and then ignores it. */
     public static void linger() {
         if (LINGERING.compareAndSet(Thread.currentThread(), null)) {
             while (!Thread.interrupted()) {

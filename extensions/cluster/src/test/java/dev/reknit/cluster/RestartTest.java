@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Members that end, and come back. */
+/** Members that stop and restart. */
 @Timeout(300)
 @Tag("integration")
 class RestartTest {
@@ -62,7 +62,7 @@ class RestartTest {
     }
 
     @Test
-    void memberWithoutMajority_refuses_butForReadsOfAStatedAge() throws Exception {
+    void memberWithoutMajority_rejectsCalls_exceptReadsWithAStalenessBound() throws Exception {
         cluster.object("a").put("nut", 1);
         cluster.close();
         Stock alone = cluster.start("a", "patience", "1s");
@@ -104,7 +104,7 @@ class RestartTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"snapshot\\.\\d+_\\d+", "log_.*"})
-    void memberWithDamagedFiles_isMadeAnewFromTheOthers(String which) throws Exception {
+    void memberWithDamagedFiles_isRebuiltFromTheOthers(String which) throws Exception {
         cluster.object("a").put(which, 7);
         cluster.awaitAll().end("c");
         try (Stream<Path> files = Files.walk(cluster.folder("c"))) {
@@ -128,7 +128,7 @@ class RestartTest {
         cluster.object("b").put("cog", 1);
         cluster.member("c").make(Stock.class, "Inventory", "of c").put("cog", 8);
         cluster.member("b").make(Stock.class, "Inventory", "of b").put("cog", 9);
-        cluster.end("c"); // Nobody that runs has made the call.
+        cluster.end("c"); // No running member has executed the call.
         assertThat(operator.backUp()).isGreaterThan(first);
         cluster.object("a").put("cog", 1);
         cluster.close();

@@ -91,7 +91,7 @@ class RollingUpdatesTest {
     }
 
     @Test
-    void answers_areThoseOfOneObject() throws Exception {
+    void history_isLinearizable() throws Exception {
         startAll(THIS_BUILD);
         update(UPDATES, update -> THIS_BUILD);
     }
@@ -99,7 +99,7 @@ class RollingUpdatesTest {
     /** Goes from an earlier release to this build and back, and upgrades again. The property is a class path of its jars. */
     @Test
     @EnabledIfSystemProperty(named = RELEASE, matches = ".+")
-    void upgradeOfReknit_keepsTheAnswersThoseOfOneObject() throws Exception {
+    void upgradeOfReknit_keepsTheHistoryLinearizable() throws Exception {
         String release = Stream.concat(
                         Stream.of(System.getProperty(RELEASE)),
                         Stream.of(THIS_BUILD.split(File.pathSeparator))

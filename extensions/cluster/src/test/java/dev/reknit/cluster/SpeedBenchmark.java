@@ -42,8 +42,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Calls a second beside Ratis used by hand, and the time from the leader's death to the next answer. Each of three processes has a member and a plain server of Ratis with the same
- * settings, which are measured in turns: {@code mvn test -pl extensions/cluster -Dtest=SpeedBenchmark}.
+ * Measures calls per second, compared with plain Ratis, and the time from the leader's death to the next answer. Each
+ * of three processes has a member and a plain server of Ratis with the same settings, which are measured alternately:
+ * {@code mvn test -pl extensions/cluster -Dtest=SpeedBenchmark}.
  */
 class SpeedBenchmark {
     private static final int TURNS = Integer.getInteger("reknit.turns", 7);
@@ -154,7 +155,7 @@ class SpeedBenchmark {
         return all * 1e9 / (System.nanoTime() - began);
     }
 
-    /** In the leader a call goes straight to the server, which is the fastest way; elsewhere by the blocking client. */
+    /** On the leader, a call goes directly to the server, which is fastest; other members use the blocking client. */
     private static Callable<Integer> byHand(String name, Path folder) throws IOException {
         RaftGroup group = RaftGroup.valueOf(
                 RaftGroupId.valueOf(new UUID(1, 1)),

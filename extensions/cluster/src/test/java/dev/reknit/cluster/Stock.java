@@ -3,56 +3,56 @@ package dev.reknit.cluster;
 import java.util.List;
 import java.util.Map;
 
-/** What the tests do with an object that several members have. */
+/** The interface of a replicated test object. */
 public interface Stock {
-    /** Adds to what there is; how much there is then. */
+    /** Adds an amount, and returns the new count. */
     int put(String article, int amount);
 
-    /** Takes something away; throws an {@link IllegalStateException} if there is too little. */
+    /** Removes an amount; throws an {@link IllegalStateException} if there is too little. */
     int take(String article, int amount);
 
-    /** Adds several amounts at once; how much there is then. */
+    /** Adds several amounts at once, and returns the new count. */
     int putAll(String article, List<Long> amounts);
 
-    /** How much there is. */
+    /** Returns the count. */
     int left(String article);
 
-    /** How many calls have changed it. */
+    /** Returns the number of calls that have changed it. */
     int changes();
 
-    /** A list that has one element more each time. */
+    /** Returns a list that grows by one element with each call. */
     List<String> note(String text);
 
-    /** When the last call was made, and a number by chance. */
+    /** Returns the time of the last call, and a random number. */
     Map<String, Long> moment();
 
-    /** Adds one, at its own {@link Pace}, and is tried again and again. */
+    /** Adds one, at its own {@link Pace}, and is retried repeatedly. */
     int slowly(String article);
 
     /** Changes something in a method that is not journaled. */
     void spoil();
 
-    /** The list of notes itself. */
+    /** Returns the live list of notes. */
     List<String> notes();
 
-    /** A copy of it, made with scratch objects. */
+    /** Returns a copy of that list, built with temporary objects. */
     List<String> sortedNotes();
 
-    /** Keeps what it is given. */
+    /** Stores its arguments. */
     void keep(List<String> list, byte[] bytes);
 
-    /** That list itself. */
+    /** Returns the stored list itself. */
     List<String> keptList();
 
-    /** Those bytes themselves. */
+    /** Returns the stored bytes themselves. */
     byte[] keptBytes();
 
     /** Changes them, or a date, in a method that is not journaled. */
     void spoilPart(boolean date);
 
-    /** Calls itself without end. */
+    /** Recurses infinitely. */
     int overflow();
 
-    /** Adds one, and is tried again since its first result is late. */
+    /** Adds one, and is retried because its first result is late. */
     Object late();
 }

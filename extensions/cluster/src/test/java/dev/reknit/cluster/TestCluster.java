@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Members in this JVM, each with a folder of its own and the same object. */
+/** Members in this JVM, each with its own folder and a replica of the same object. */
 public final class TestCluster implements AutoCloseable {
     static final List<String> NAMES = List.of("a", "b", "c");
 
@@ -37,7 +37,7 @@ public final class TestCluster implements AutoCloseable {
         return this;
     }
 
-    /** Starts a member, with more settings: a word, its value, and so on. */
+    /** Starts a member with additional settings, as alternating keys and values. */
     public Stock start(String name, String... more) throws Exception {
         TestMember member = new TestMember(name, members, folder.resolve(name));
         settings.accept(member);

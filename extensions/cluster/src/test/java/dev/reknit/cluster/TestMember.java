@@ -44,7 +44,7 @@ import net.bytebuddy.dynamic.ClassFileLocator;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.io.grpc.Context;
 
-/** A program in this JVM that has an environment and classes of its own, as another process has them. */
+/** A member in this JVM with its own environment and classes, like a separate process. */
 public final class TestMember implements AutoCloseable {
     private static final String PACKAGE = "dev.reknit.cluster.woven.";
     private static final String WOVEN_AT = "woven.classes";
@@ -52,7 +52,7 @@ public final class TestMember implements AutoCloseable {
             System.getProperty(WOVEN_AT) == null ? weave() : Path.of(System.getProperty(WOVEN_AT));
     private static final Set<Integer> PORTS = ConcurrentHashMap.newKeySet();
 
-    /** Of all members, since each class is reported once per JVM. */
+    /** Shared by all members, because each class is reported once per JVM. */
     static final List<Event> LOST_WRITES = new CopyOnWriteArrayList<>();
 
     private final String name;
@@ -78,17 +78,17 @@ public final class TestMember implements AutoCloseable {
         set("members", members);
         set("member", name);
         set("folder", folder.toString());
-        // Machines that build are busy at times.
+        // Build machines are sometimes busy.
         set("leaderTimeout", "10s");
         set("patience", "60s");
     }
 
-    /** A program that has no others. */
+    /** Creates a standalone application. */
     static TestMember alone(Path folder) {
         return new TestMember("a", "a=7001", folder);
     }
 
-    /** Takes a word, its value, and so on. */
+    /** Takes alternating keys and values. */
     TestMember set(String... settings) {
         for (int i = 0; i < settings.length; i += 2) {
             environment.configuration().set("reknit.store.default." + settings[i], settings[i + 1]);
@@ -96,17 +96,17 @@ public final class TestMember implements AutoCloseable {
         return this;
     }
 
-    /** Spares another process the weaving. */
+    /** Returns the option that lets another process reuse the woven classes. */
     static String wovenOption() {
         return "-D" + WOVEN_AT + "=" + WOVEN;
     }
 
-    /** Addresses of members that nobody else uses, as they are configured. */
+    /** Returns unused addresses for members, in the format of the setting. */
     public static String members(String... names) {
         return Stream.of(names).map(each -> each + "=127.0.0.1:" + freePort()).collect(Collectors.joining(","));
     }
 
-    /** One below those that the system gives away, so that it stays free while its member is down. */
+    /** Returns a port below the ephemeral range, so that it stays free while its member is down. */
     static int freePort() {
         while (true) {
             try (ServerSocket free = new ServerSocket(
@@ -115,7 +115,7 @@ public final class TestMember implements AutoCloseable {
                     return free.getLocalPort();
                 }
             } catch (BindException taken) {
-                // Another one, then.
+                // Try another port.
             } catch (IOException e) {
                 throw new AssertionError(e);
             }
@@ -127,7 +127,7 @@ public final class TestMember implements AutoCloseable {
         return in(() -> Cluster.of("default"));
     }
 
-    /** As JMX finds it. */
+    /** Returns the member as JMX shows it. */
     Cluster cluster() {
         return environment.states().all(Cluster.class).get(0).state();
     }
@@ -142,7 +142,7 @@ public final class TestMember implements AutoCloseable {
         return found.get(0);
     }
 
-    /** How many calls have followed another one within an entry. */
+    /** Returns how many calls have followed another call within one entry. */
     long batched() {
         return store().state().batched();
     }
@@ -182,7 +182,7 @@ public final class TestMember implements AutoCloseable {
         return events(type).get(0);
     }
 
-    /** A new object of one of the woven classes, as something that all loaders know. */
+    /** Creates an object of a woven class, typed by an interface that all loaders share. */
     <T> T make(Class<T> type, String name, String key) throws Exception {
         return in(() -> type.cast(classes.loadClass(PACKAGE + name)
                 .getDeclaredConstructor(String.class)
@@ -335,7 +335,7 @@ public final class TestMember implements AutoCloseable {
         }
     }
 
-    /** As the build leaves the classes that weaves a program. */
+    /** Weaves the classes as an application's build would. */
     private static Path weave() {
         try {
             Path classes = Path.of(TestMember.class

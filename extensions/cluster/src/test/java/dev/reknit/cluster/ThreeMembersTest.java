@@ -79,7 +79,7 @@ class ThreeMembersTest {
         MEMBERS.parallelStream().forEach(TestMember::close);
     }
 
-    /** One object, as the members have it. */
+    /** Returns each member's instance of one object. */
     private static List<Stock> inventory(TestInfo test) throws Exception {
         List<Stock> all = new ArrayList<>();
         for (TestMember each : MEMBERS) {

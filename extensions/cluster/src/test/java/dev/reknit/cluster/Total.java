@@ -1,17 +1,17 @@
 package dev.reknit.cluster;
 
-/** What the tests do with an object whose class says nothing of clusters. */
+/** The interface of a test object whose class has no cluster annotations. */
 public interface Total {
-    /** The sum after an amount was added. */
+    /** Adds an amount, and returns the sum. */
     long add(int amount);
 
-    /** The same; what is negative is added by an alternate, without its sign. */
+    /** The same, but an alternate adds the absolute value of a negative amount. */
     long addAnyway(int amount);
 
     /** A getter of a superclass. */
     long sum();
 
-    /** Only reads, with arguments; throws an {@link ArithmeticException} for no parts. */
+    /** Only reads, with arguments; throws an {@link ArithmeticException} for zero parts. */
     double share(long parts, double... extra);
 
     /** Only reads, within a policy. */

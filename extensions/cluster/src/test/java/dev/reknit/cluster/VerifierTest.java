@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** The verifier tells good histories from bad ones. */
+/** The verifier distinguishes linearizable histories from others. */
 class VerifierTest {
     private final History history = new History();
 
     @Test
-    void answersInTheirOrder_areGood() throws Exception {
+    void consistentAnswers_areAccepted() throws Exception {
         history.get(() -> 0);
         history.add(1, () -> 1);
         history.add(2, () -> history.add(3, () -> 4) + 2); // One within the other: both orders are possible.
@@ -18,21 +18,21 @@ class VerifierTest {
     }
 
     @Test
-    void readOfThePast_isBad() throws Exception {
+    void staleRead_isRejected() throws Exception {
         history.add(1, () -> 1);
         history.get(() -> 0);
         assertThat(history.isLinearizable()).isFalse();
     }
 
     @Test
-    void callThatIsMadeTwice_isBad() throws Exception {
+    void callAppliedTwice_isRejected() throws Exception {
         history.add(1, () -> 1);
         history.add(2, () -> 5);
         assertThat(history.isLinearizable()).isFalse();
     }
 
     @Test
-    void unansweredCall_isMadeOnceAtAnyTimeOrNever() throws Exception {
+    void unansweredCall_takesEffectOnceAtAnyTimeOrNever() throws Exception {
         history.unanswered(5, history.moment());
         history.get(() -> 0);
         assertThat(history.isLinearizable()).isTrue();

@@ -5,7 +5,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Waits for what members do by themselves, in real time as Ratis has it. */
+/** Waits for the background work of members, in real time because Ratis uses it. */
 public final class Waiting {
     private static final long LIMIT_NANOS = TimeUnit.MINUTES.toNanos(2);
 
@@ -38,7 +38,7 @@ public final class Waiting {
         }
     }
 
-    /** For the length of a fault, and the pace of clients. */
+    /** Sleeps for the duration of a fault, or to pace clients. */
     public static void pass(long millis) {
         new CompletableFuture<Void>()
                 .completeOnTimeout(null, millis, TimeUnit.MILLISECONDS)

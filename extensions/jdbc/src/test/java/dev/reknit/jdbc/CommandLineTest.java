@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** Durable objects in a database, as the command line shows and copies them. */
+/** How the command line shows and copies durable objects in a database. */
 @ReknitTest
 @Tag("integration")
 class CommandLineTest {
@@ -75,7 +75,7 @@ class CommandLineTest {
     }
 
     @Test
-    void sharedStore_isShownAsOne(Environment environment) throws Exception {
+    void sharedStore_isShownAsOneStore(Environment environment) throws Exception {
         Stores.of(environment).close();
         environment.configuration().set("reknit.store.default.shared", "on");
         environment.configuration().set("reknit.store.default.name", "carts");
@@ -149,7 +149,7 @@ class CommandLineTest {
     }
 
     @Test
-    void missingStore_isSaidWithThoseThatThereAre() {
+    void missingStore_isReportedWithTheExistingOnes() {
         assertThat(run(3, "list", url + "#shop"))
                 .contains("There is no store shop in jdbc:h2:mem:", "There are: default.");
     }

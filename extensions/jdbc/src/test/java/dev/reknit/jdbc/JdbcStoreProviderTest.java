@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is configured, and what is said if it is wrong. */
+/** The settings of a JDBC store, and the errors for invalid ones. */
 @ReknitTest
 class JdbcStoreProviderTest {
     private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
@@ -49,20 +49,20 @@ class JdbcStoreProviderTest {
     }
 
     @Test
-    void urlMissing_isSaid() {
+    void missingUrl_isReported() {
         assertThatThrownBy(this::open)
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContainingAll("reknit.store.default.url is missing", "jdbc:postgresql:", "DataSources");
     }
 
     @Test
-    void urlOfNoDatabase_isRefused() {
+    void urlOfNoDatabase_isRejected() {
         set("url", "localhost:5432");
         assertThatThrownBy(this::open).hasMessageContaining("allowed: a url that begins with jdbc:");
     }
 
     @Test
-    void driverMissing_isNamed() {
+    void missingDriver_isNamed() {
         set("url", "jdbc:oracle:thin:@//localhost/shop?password=secret");
         assertThatThrownBy(this::open)
                 .hasMessageContaining(
@@ -73,14 +73,14 @@ class JdbcStoreProviderTest {
     }
 
     @Test
-    void leaseOutOfRange_isRefused() {
+    void leaseOutOfRange_isRejected() {
         set("url", url);
         set("lease", "10ms");
         assertThatThrownBy(this::open).hasMessageContaining("allowed: 1s to 1h");
     }
 
     @Test
-    void wrongPassword_isSaid(@TempDir Path folder) {
+    void wrongPassword_isReported(@TempDir Path folder) {
         set("url", "jdbc:h2:" + folder.resolve("shop"));
         set("user", "shop");
         set("password", "one");

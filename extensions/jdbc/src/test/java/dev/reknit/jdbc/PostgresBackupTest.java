@@ -40,7 +40,7 @@ class PostgresBackupTest {
     }
 
     @Test
-    void store_comesBackAsAWholeAndByOneObject(@TempDir Path above, Environment environment) throws Exception {
+    void store_isRestoredCompletelyOrByObject(@TempDir Path above, Environment environment) throws Exception {
         Path backups = above.resolve("backups");
         try (PostgresServer server = new PostgresServer();
                 Stores stores = Stores.of(environment)) {

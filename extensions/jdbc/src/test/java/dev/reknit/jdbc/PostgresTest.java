@@ -56,7 +56,7 @@ import org.postgresql.ds.PGConnectionPoolDataSource;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** What is different with a real server. */
+/** Behaviour that needs a real PostgreSQL server. */
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
 @Timeout(300)
 @Tag("integration")
@@ -277,7 +277,7 @@ class PostgresTest {
     }
 
     @Test
-    void atomicMethod_mayChangeTheSchema_butNotGoOnAfterAFailedStatement() {
+    void atomicMethod_mayChangeTheSchema_butNotContinueAfterAFailedStatement() {
         DataSource database = newSchema();
         Program.createLedger(database);
         try (Program program = new Program(new SimulatedDisk().open(), database)) {
@@ -318,7 +318,7 @@ class PostgresTest {
                     Stores stores = Stores.of(environment)) {
                 List<Integer> found = numbers(stores.named("default"));
                 assertThat(found).startsWith(acknowledged.toArray(new Integer[0]));
-                acknowledged = new ArrayList<>(found); // The last one may be there, too.
+                acknowledged = new ArrayList<>(found); // The last record may be present too.
             }
         }
     }
@@ -350,7 +350,10 @@ class PostgresTest {
         return numbers;
     }
 
-    /** A server may acknowledge before anything is on the disk, if it is told to; it loses what it had in memory when it is killed. */
+    /**
+     * A server can be configured to acknowledge before it writes to disk, and then loses buffered data when it is
+     * killed.
+     */
     @Test
     @Tag("smoke")
     void killedServer_keepsAcknowledgedRecords_andTheStoreResumes() throws Exception {
@@ -391,7 +394,7 @@ class PostgresTest {
         }
     }
 
-    /** Its locks would keep the next one from the lease for as long as its connection is there. */
+    /** Its database locks would block the next holder for as long as its connection stays open. */
     @Test
     void holderThatIsPausedWithinATransaction_isReplaced() throws Exception {
         TestDatabase database = database();

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 
-/** A program that keeps the same sum in a durable object and in a database, from its start to its end. */
+/** One run of an application that keeps the same sum in a durable object and in a database. */
 public final class Program implements AutoCloseable {
     /** Most of the time of a test would go into filling a segment with zeros. */
     private static final FolderStoreSettings SMALL =
@@ -88,7 +88,7 @@ public final class Program implements AutoCloseable {
         run(database, "create table if not exists ledger (amount bigint not null check (amount < 1000))");
     }
 
-    /** Executes a statement on a connection of its own. */
+    /** Executes a statement on a separate connection. */
     public static void run(DataSource database, String sql) {
         try (Connection connection = database.getConnection()) {
             run(connection, sql);
@@ -103,12 +103,12 @@ public final class Program implements AutoCloseable {
         }
     }
 
-    /** Writes a row, as a part of whatever goes on. */
+    /** Writes a row in the current transaction, if any. */
     public void enter(long amount) {
         run(database, "insert into ledger values (" + amount + ")");
     }
 
-    /** Adds to rows and object in an atomic method. */
+    /** Adds to the rows and the object in an atomic method. */
     public void pay(long amount) {
         till.atomically(() -> {
             enter(amount);
@@ -121,7 +121,7 @@ public final class Program implements AutoCloseable {
                 .run(body::run);
     }
 
-    /** Whether anybody else would be refused that lock. */
+    /** Returns whether that lock is unavailable to others. */
     public boolean isLocked() {
         try {
             Lease.without(() -> locked(() -> {}));
@@ -131,7 +131,7 @@ public final class Program implements AutoCloseable {
         }
     }
 
-    /** The sum of all rows that are committed. */
+    /** Returns the sum of all committed rows. */
     public static long sum(DataSource database) {
         try (Connection connection = database.getConnection();
                 Statement statement = connection.createStatement();
@@ -143,7 +143,7 @@ public final class Program implements AutoCloseable {
         }
     }
 
-    /** Ends in good order. */
+    /** Shuts down cleanly. */
     @Override
     public void close() {
         if (!ended) {
@@ -152,7 +152,7 @@ public final class Program implements AutoCloseable {
         }
     }
 
-    /** Ends without a word, as a process that is killed does. */
+    /** Stops abruptly, like a killed process. */
     public void vanish() {
         if (!ended) {
             ended = true;

@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A process that has a store open, and appends each number that it is given. Says what became of that. */
+/** A process that keeps a store open, appends each number of its input, and prints the outcome. */
 public final class StoreUser implements AutoCloseable {
     private final Process process;
     private final BufferedReader answers;
@@ -28,7 +28,7 @@ public final class StoreUser implements AutoCloseable {
         return start(StoreUser.class, url, name, lease);
     }
 
-    /** Another program that answers each number by a line. */
+    /** Starts another process that answers each number with a line. */
     public static StoreUser start(Class<?> main, String... arguments) throws IOException {
         return launch("", main, arguments);
     }
@@ -51,7 +51,7 @@ public final class StoreUser implements AutoCloseable {
         return new StoreUser(process);
     }
 
-    /** Its part in the other process. */
+    /** The code that runs in the child process. */
     public static void main(String[] arguments) throws IOException {
         configure(Environment.system(), arguments[0], arguments[1], arguments[2]);
         Store store = Stores.of(Environment.system()).named("default");
@@ -74,13 +74,13 @@ public final class StoreUser implements AutoCloseable {
         environment.configuration().set("reknit.store.default.lease", lease);
     }
 
-    /** Has it append a number, and waits for what it says. */
+    /** Makes it append a number, and waits for its answer. */
     public String append(int number) throws IOException {
         begin(number);
         return answers.readLine();
     }
 
-    /** Has it append a number. */
+    /** Makes it append a number. */
     void begin(int number) throws IOException {
         process.getOutputStream().write((number + "\n").getBytes(StandardCharsets.UTF_8));
         process.getOutputStream().flush();

@@ -14,7 +14,7 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 
-/** A database for one test. Its time, and that of the processes which use it, passes only when the test says so. */
+/** A database for one test. Its clock, and those of the processes that use it, advance only on request. */
 public final class TestDatabase {
     public static final long LEASE_MILLIS = 9_000;
 
@@ -33,7 +33,7 @@ public final class TestDatabase {
         run("create table test_time (ms bigint not null)", "insert into test_time values (1000000)");
     }
 
-    /** One in this JVM, which is empty. */
+    /** Creates an empty database in this JVM. */
     public static TestDatabase inMemory() {
         return new TestDatabase(emptyInMemory());
     }
@@ -59,12 +59,12 @@ public final class TestDatabase {
         }
     }
 
-    /** Lets time pass in the database, and in no process. */
+    /** Advances the time in the database only. */
     public void pass(Duration by) {
         run("update test_time set ms = ms + " + by.toMillis());
     }
 
-    /** As a process connects to it. */
+    /** Connects as a process would. */
     public Database connect() {
         try (Environment.Binding bound = environment.bind()) {
             return Database.of(Connections.borrowed(wire), "jdbc:test", 30_000, null)
@@ -73,7 +73,7 @@ public final class TestDatabase {
         }
     }
 
-    /** As a process opens its store. */
+    /** Opens a store as a process would. */
     public JdbcFolder open() {
         return JdbcFolder.open(connect(), "test", LEASE_MILLIS);
     }

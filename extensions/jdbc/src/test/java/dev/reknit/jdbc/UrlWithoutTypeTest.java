@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class UrlWithoutTypeTest {
     @Test
-    void store_saysThatItIsInAFolder(@TempDir Path folder) {
+    void urlWithoutType_reportsThatTheStoreIsInAFolder(@TempDir Path folder) {
         Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
         RecordedEvents events = new RecordedEvents();
         environment.add(events);

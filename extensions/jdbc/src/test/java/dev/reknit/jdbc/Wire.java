@@ -15,9 +15,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
 
-/** The way to a database, which can be cut at each message. */
+/** A connection path to a database that can be cut at any message. */
 public final class Wire implements DataSource {
-    /** What a connection says that has broken. */
+    /** The error of a broken connection. */
     private static final String BROKEN = "08006";
 
     private final DataSource database;
@@ -48,7 +48,7 @@ public final class Wire implements DataSource {
         return bytesRead.get();
     }
 
-    /** How many messages were sent so far. */
+    /** Returns the number of messages sent so far. */
     public int messages() {
         return messages.get();
     }
@@ -57,23 +57,23 @@ public final class Wire implements DataSource {
      * Breaks a connection.
      *
      * @param message the number of the message that gets no answer
-     * @param behind whether the database did what it said
+     * @param behind whether the database has executed that message
      */
     public void cutAt(int message, boolean behind) {
         cutBehind = behind;
         cutAt = message;
     }
 
-    /** Ends the process at its next messages: none from that number on gets through. */
+    /** Simulates the end of the process: all messages from that number on are blocked. */
     public void endAt(int message) {
         cutForGood = true;
         cutAt(message, false);
     }
 
     /**
-     * The same, before or behind that message.
+     * The same, before or after that message.
      *
-     * @param atEnd what ends then, too
+     * @param atEnd runs when the process ends
      */
     public void endAt(int message, boolean behind, Runnable atEnd) {
         this.atEnd = atEnd;
@@ -81,7 +81,7 @@ public final class Wire implements DataSource {
         cutAt(message, behind);
     }
 
-    /** Has something done before a message is sent. */
+    /** Runs a task before a message is sent. */
     public void before(int message, Runnable task) {
         before = task;
         beforeMessage = message;
@@ -92,14 +92,14 @@ public final class Wire implements DataSource {
         beforeCommit.set(task);
     }
 
-    /** From now on, or not any more, no message gets through. */
+    /** Blocks or unblocks all messages. */
     public void setDown(boolean is) {
         down = is;
         cutForGood = false;
         cutAt = 0;
     }
 
-    /** Gives no connection the next few times. */
+    /** Rejects the next few connection requests. */
     public void exhaust(int times) {
         exhausted = times;
     }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import net.bytebuddy.build.Plugin;
 import net.bytebuddy.dynamic.ClassFileLocator;
 
-/** Loads the classes of a package as the build leaves them that weaves a program. */
+/** Loads the classes of a package, woven as in an application's build. */
 public final class WovenClasses extends URLClassLoader {
     private static final String PACKAGE = "dev.reknit.jdbc.woven.";
     static final Path WOVEN = weave();
@@ -28,7 +28,7 @@ public final class WovenClasses extends URLClassLoader {
         this.edit = edit;
     }
 
-    /** An object of one of them, as something that all loaders know; of classes of its own, as another process has them. */
+    /** Creates an object from a separate copy of the classes, as in another process, typed by a shared interface. */
     public static <T> T make(Class<T> type, String name) {
         try {
             return type.cast(load(name).getDeclaredConstructor().newInstance());
@@ -50,7 +50,7 @@ public final class WovenClasses extends URLClassLoader {
         }
     }
 
-    /** Before the loader above it, which has them as they were compiled. */
+    /** Takes precedence over the parent loader, which has the unwoven classes. */
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
         synchronized (getClassLoadingLock(name)) {

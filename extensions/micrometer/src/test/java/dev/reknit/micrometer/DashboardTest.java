@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Dashboard and alerts ask for series that a program has, with the tags and the values that they name. */
+/** The dashboard and the alerts query only series, tags and values that an application exports. */
 @ReknitTest
 @org.junit.jupiter.api.Timeout(60)
 class DashboardTest {
@@ -82,7 +82,10 @@ class DashboardTest {
         }
     }
 
-    /** A call with all policies; the meters of pools, objects, backups and clusters, for which it would take woven classes and servers. */
+    /**
+     * Makes a call with all policies, and registers the meters of pools, objects, backups and clusters directly,
+     * because real ones would need woven classes and servers.
+     */
     private static Object run() throws IOException {
         Guard guard = Guard.of(
                 "fetch",
@@ -109,7 +112,9 @@ class DashboardTest {
                 ClusterMeters.of(metrics, "default", any -> 1));
     }
 
-    /** Whether a line has the name, and for each tag one of the values; a variable of the dashboard stands for any. */
+    /**
+     * Returns whether a line has the name, and one of the values for each tag. A dashboard variable matches any value.
+     */
     private static boolean has(String scrape, String name, String tags) {
         return scrape.lines()
                 .filter(line -> line.startsWith(name + "{"))

@@ -53,7 +53,7 @@ class ReknitMetersTest {
     }
 
     @Test
-    void calls_areScrapedByTheNamesOfTheDocuments(VirtualTime time) throws Exception {
+    void calls_areScrapedUnderTheDocumentedNames(VirtualTime time) throws Exception {
         PrometheusMeterRegistry registry =
                 bound(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT), Tag.of("team", "shop"));
 

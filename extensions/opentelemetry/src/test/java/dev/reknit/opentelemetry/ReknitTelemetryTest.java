@@ -162,7 +162,7 @@ class ReknitTelemetryTest {
     }
 
     @Test
-    void spanOfTheCall_saysHowItEnded() {
+    void spanOfTheCall_recordsItsOutcome() {
         Guard broken = Guard.of("broken", policy(CircuitBreaker.class).with(CircuitBreaker::requestVolumeThreshold, 1));
         Guard.Body<Integer, RuntimeException> fails = () -> Integer.parseInt("none");
         assertThatThrownBy(() -> broken.call(fails)).isInstanceOf(NumberFormatException.class);

@@ -25,7 +25,7 @@ class PublishersTest {
     private final List<Object> signals = new ArrayList<>();
 
     @Test
-    void guard_subscribesAnew() {
+    void guard_resubscribesForEachAttempt() {
         Iterator<String> answers = List.of("busy", "1", "busy", "2").iterator();
         Mono<Integer> server = Mono.fromSupplier(answers::next).map(Integer::valueOf);
 

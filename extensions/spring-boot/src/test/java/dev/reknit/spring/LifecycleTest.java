@@ -214,7 +214,7 @@ class LifecycleTest {
         assertThat(output).doesNotContain("POLICY_WITHOUT_EFFECT");
     }
 
-    /** Loads the application anew, as DevTools does. */
+    /** Reloads the application, as DevTools does. */
     private static final class RestartLoader extends OverridingClassLoader implements SmartClassLoader {
         RestartLoader() {
             super(LifecycleTest.class.getClassLoader());

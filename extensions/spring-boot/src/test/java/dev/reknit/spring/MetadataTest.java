@@ -220,7 +220,7 @@ class MetadataTest {
         return java.lang.invoke.MethodType.methodType(type).wrap().returnType().getName();
     }
 
-    /** Durations are shown without a unit by the annotation, so nothing is said of theirs. */
+    /** Returns the default to show. Durations have none, because the annotation gives them without a unit. */
     private static Object value(Method attribute) {
         Object value = attribute.getDefaultValue();
         boolean plain = value instanceof Number || value instanceof Boolean || value instanceof Enum<?>;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** What applications give the runtime, and take back. */
+/** What applications register with the runtime, and remove when they close. */
 class ReknitApplicationTest {
     private static final String RETRIES = "reknit.overrides.retry.max-retries=";
 
@@ -51,7 +51,7 @@ class ReknitApplicationTest {
     }
 
     @Test
-    void settings_areThoseOfTheLatestApplicationThatLives() {
+    void settings_areThoseOfTheLatestRunningApplication() {
         application.withPropertyValues(RETRIES + 2).run(first -> {
             application
                     .withPropertyValues(RETRIES + 3)

@@ -57,7 +57,7 @@ import org.springframework.web.service.invoker.HttpServiceProxyFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** One application with an HTTP server, for all that does not need a second one. */
+/** One application with an HTTP server, for all tests that do not need a second one. */
 @Tag("integration")
 class ShopTest {
     private static final HttpClient CLIENT = HttpClient.newHttpClient();

@@ -21,13 +21,13 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** What an application says that does not start, or should not. */
+/** The messages of an application that fails to start, or should. */
 @ExtendWith(OutputCaptureExtension.class)
 class StartTest {
     @Retry
     interface Remote {}
 
-    /** Nobody weaves it. */
+    /** Is not woven. */
     static class Mirror implements Remote {
         String fetch() {
             return "";
@@ -57,7 +57,7 @@ class StartTest {
     }
 
     @Test
-    void wrongKeysAndValues_areNamedWithTheirLineAndWhatWasMeant(CapturedOutput output) {
+    void invalidKeysAndValues_areReportedWithTheirLineAndASuggestion(CapturedOutput output) {
         assertThat(starts("--spring.config.name=wrong")).isFalse();
 
         assertThat(output)
@@ -76,7 +76,7 @@ class StartTest {
     }
 
     @Test
-    void wrongValue_isNamedWithItsLineAndWhatIsAllowed(CapturedOutput output) {
+    void invalidValue_isReportedWithItsLineAndTheAllowedValues(CapturedOutput output) {
         assertThat(starts("--spring.config.name=wrongvalue")).isFalse();
 
         assertThat(output)
@@ -124,7 +124,7 @@ class StartTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"max-retries=-5", "abort-on=IllegalStateException"})
-    void valueThatAMethodRefuses_endsTheStart(String setting, CapturedOutput output) {
+    void valueThatAMethodRejects_failsTheStart(String setting, CapturedOutput output) {
         assertThat(starts("--reknit.defaults.retry." + setting)).isFalse();
 
         assertThat(output).contains("APPLICATION FAILED TO START", "reknit.defaults.retry." + setting.split("=")[0]);

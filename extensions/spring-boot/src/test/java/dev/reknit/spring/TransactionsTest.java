@@ -81,7 +81,7 @@ class TransactionsTest {
         }
     }
 
-    /** Notes what it is asked for. */
+    /** Records the calls that it receives. */
     private final class Transactions extends AbstractPlatformTransactionManager {
         private static final long serialVersionUID = 1;
 
@@ -140,7 +140,7 @@ class TransactionsTest {
     }
 
     @Test
-    void transactionsAreToBeAround_allAttemptsShareOne() throws Exception {
+    void transactionsConfiguredAround_allAttemptsShareOne() throws Exception {
         try (var context = context(OfClasses.class, "around")) {
             context.refresh();
 

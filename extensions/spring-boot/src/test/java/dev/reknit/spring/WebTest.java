@@ -134,7 +134,8 @@ class WebTest {
     }
 
     @Test
-    void servletApplication(CapturedOutput output) throws Exception {
+    void servletApplication_mapsRejectionsPropagatesContextAndServesActuatorEndpoints(CapturedOutput output)
+            throws Exception {
         start(
                 Servlet.class,
                 "spring.cloud.gateway.server.webflux.enabled=false",

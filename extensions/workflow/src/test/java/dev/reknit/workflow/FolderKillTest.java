@@ -36,7 +36,7 @@ class FolderKillTest extends KillSuite {
 
     @Test
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
-    void seededDefect_forgottenMessage() throws Exception {
+    void seededDefectThatForgetsAMessage_isDetected() throws Exception {
         seedDefect(
                 ENGINE + "execution.Waits", "received.add(Objects.requireNonNull(messageId(record.payload())));", "");
         assertThatThrownBy(this::killAtEachRecordOfAReceiver_losesAndRepeatsNoMessage)
@@ -45,21 +45,21 @@ class FolderKillTest extends KillSuite {
 
     @Test
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
-    void seededDefect_orderOfTheProcess() throws Exception {
+    void seededDefectThatIgnoresTheRecordedOrder_isDetected() throws Exception {
         seedDefect(ENGINE + "values.TableOrder", "keys.size() < 2", "keys.size() < 99");
         assertThatThrownBy(this::killsInLoopsOverSetsAndEnumKeyedMaps_changeNoOrder)
                 .hasMessageContaining("is blocked");
     }
 
     @Test
-    void seededDefect_noFencing() throws Exception {
+    void seededDefectWithoutFencing_isDetected() throws Exception {
         seedDefect(ENGINE + "FolderRunStore", "throw new FencedException(run);", "");
         assertThatThrownBy(this::ownerOfAnAbandonedRun_commitsNothing).hasMessageStartingWith("[balance of");
     }
 
     @Test
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
-    void seededDefect_recordBeforeTheEffect() throws Exception {
+    void seededDefectThatRecordsBeforeTheEffect_isDetected() throws Exception {
         seedDefect(
                 ENGINE + "execution.StepCall",
                 "staged = null;",
@@ -70,7 +70,7 @@ class FolderKillTest extends KillSuite {
 
     @Test
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
-    void seededDefect_skippedCompensationAfterARestart() throws Exception {
+    void seededDefectThatSkipsCompensationAfterARestart_isDetected() throws Exception {
         seedDefect(
                 ENGINE + "execution.StepCall",
                 "execution.undos.push(",

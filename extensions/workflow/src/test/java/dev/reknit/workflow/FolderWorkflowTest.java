@@ -61,7 +61,7 @@ class FolderWorkflowTest extends WorkflowSuite {
     }
 
     @Test
-    void atomicStepWithFallbackAndUndo_isRefused() {
+    void atomicStepWithFallbackAndUndo_isRejected() {
         Shelf shelf = new Shelf();
         script.code = () -> {
             throw new IllegalStateException("taken: " + shelf.take());

@@ -120,7 +120,7 @@ public abstract class WorkflowSuite extends StoreFixture {
     }
 
     @Test
-    public void restart_resumesUnasked() {
+    public void restart_resumesRunsAutomatically() {
         script.code = () -> script.pay("a") + script.pay("b");
         crash(1, true, this::run);
         restart();
@@ -131,7 +131,7 @@ public abstract class WorkflowSuite extends StoreFixture {
     }
 
     @Test
-    public void oneKeyFromManyThreads_runsOnce_andRefusesOtherArguments() throws Exception {
+    public void oneKeyFromManyThreads_runsOnce_andRejectsOtherArguments() throws Exception {
         script.code = () -> script.pay("a");
         ExecutorService pool = Executors.newFixedThreadPool(16);
         try {
@@ -234,7 +234,7 @@ public abstract class WorkflowSuite extends StoreFixture {
     }
 
     @Test
-    public void callsThatCannotBeRecorded_areRefused() {
+    public void callsThatCannotBeRecorded_areRejected() {
         Ledger ledger = new Ledger();
         assertThatThrownBy(() -> new Script().nap("k")).hasMessageContaining("Workflows.serve");
         assertThatThrownBy(() -> ledger.depositAnd(1, () -> script.nap("k"))).hasMessageContaining("Workflows.start");

@@ -24,7 +24,7 @@ public class Billing implements Bills {
 
     record Line(long cents, long gross) {}
 
-    /** Has a name of its own in events. */
+    /** Has its own name in events. */
     @Checkpointed
     public static class Harmless extends Billing {
         public Harmless(String name, int fee) {

@@ -32,7 +32,7 @@ public class Inventory implements Stock {
     private Date kept;
     private final Map<TimeUnit, Set<String>> inAnyOrder = new HashMap<>();
 
-    /** The one with a name. */
+    /** Creates the object with the given key. */
     public Inventory(String name) {
         this.name = name;
     }
@@ -171,7 +171,7 @@ public class Inventory implements Stock {
         return depth < 0 ? 0 : deeper(depth + 1) + 1;
     }
 
-    /** How many bolts there are, as far as this member knows. */
+    /** Returns the number of bolts in this member's local state. */
     @Override
     public String toString() {
         return String.valueOf(stock.getOrDefault("bolt", 0));

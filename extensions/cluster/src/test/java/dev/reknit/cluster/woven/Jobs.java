@@ -8,9 +8,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 
-/** Runs what it is given under a lock, if its program leads, or atomically. */
+/** Runs a task under a lock, on the leader only, or atomically. */
 public class Jobs implements Executor, Consumer<Runnable>, ToIntFunction<Stock> {
-    /** As the other classes, it takes a key. */
+    /** Takes a key, like the other classes. */
     public Jobs(String unused) {}
 
     @Override

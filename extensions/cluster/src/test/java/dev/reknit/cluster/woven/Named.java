@@ -2,7 +2,7 @@ package dev.reknit.cluster.woven;
 
 import dev.reknit.Checkpointed;
 
-/** A class that is not durable itself, so that its getter asks nobody. */
+/** A class that is not durable itself, so its getter does not consult the cluster. */
 public class Named {
     private final String name;
 
@@ -15,10 +15,10 @@ public class Named {
         return name;
     }
 
-    /** Is durable, with what it inherits. */
+    /** A durable class with inherited state. */
     @Checkpointed
     public static class Heir extends Named {
-        /** The one with a name. */
+        /** Creates the object with the given key. */
         public Heir(String name) {
             super(name);
         }

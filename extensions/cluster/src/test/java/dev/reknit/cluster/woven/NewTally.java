@@ -18,7 +18,7 @@ public class NewTally implements IntUnaryOperator {
     @FormerNames("sum")
     private int total;
 
-    /** The one with a name. */
+    /** Creates the object with the given key. */
     public NewTally(String name) {
         this.name = name;
     }

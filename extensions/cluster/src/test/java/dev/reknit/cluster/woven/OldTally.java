@@ -10,14 +10,14 @@ import java.util.function.IntUnaryOperator;
 /** A class before an update. */
 @Replicated
 @Checkpointed(name = "tally")
-@FormerNames("dev.reknit.cluster.woven.NewTally") // In a program, both have one name.
+@FormerNames("dev.reknit.cluster.woven.NewTally") // In a real application, both versions have the same name.
 public class OldTally implements IntUnaryOperator {
     @Key
     private final String name;
 
     private int sum;
 
-    /** The one with a name. */
+    /** Creates the object with the given key. */
     public OldTally(String name) {
         this.name = name;
     }

@@ -6,14 +6,14 @@ import dev.reknit.Redundant;
 import dev.reknit.Retry;
 import dev.reknit.cluster.Total;
 
-/** Is on several machines by the configuration alone. */
+/** Is replicated by configuration alone. */
 public class PlainTotal extends Sum implements Total {
     @Key
     private final String name;
 
     private int calls;
 
-    /** The one with a name. */
+    /** Creates the object with the given key. */
     public PlainTotal(String name) {
         this.name = name;
     }

@@ -8,7 +8,7 @@ import dev.reknit.Journaled;
 public abstract class Sum {
     private long sum;
 
-    /** The sum after that. */
+    /** Adds an amount, and returns the sum. */
     @Journaled
     public long plus(int amount) {
         sum += amount;

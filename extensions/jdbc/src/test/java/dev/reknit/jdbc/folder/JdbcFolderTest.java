@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A folder in a database: files, whose it is, and what becomes of it when connections break. */
+/** A folder in a database: its files, its ownership, and broken connections. */
 @Tag("integration")
 public class JdbcFolderTest {
     private final TestDatabase database = newDatabase();
@@ -44,7 +44,7 @@ public class JdbcFolderTest {
         return new JdbcFolderTest();
     }
 
-    /** How many messages are passed over. */
+    /** The number of messages that are skipped. */
     protected int step() {
         return Boolean.getBoolean("reknit.slow") ? 1 : 3;
     }
@@ -63,9 +63,9 @@ public class JdbcFolderTest {
         return FolderStore.open(database.open(), JdbcStoreContractTest.PLAIN);
     }
 
-    /** Against an array of bytes. */
+    /** Compares the file with a byte array. */
     @Test
-    void file_isWhatWasWrittenLast() throws IOException {
+    void file_containsTheLastWrittenBytes() throws IOException {
         Random random = new Random(7);
         byte[] twin = new byte[1 << 20];
         int size = 0;
@@ -125,7 +125,7 @@ public class JdbcFolderTest {
     }
 
     @Test
-    void openFolder_isRefusedToOthers() throws IOException {
+    void openFolder_isRejectedForOthers() throws IOException {
         try (Folder folder = database.open()) {
             assertThatThrownBy(database::open)
                     .isInstanceOf(StoreLockedException.class)
@@ -141,7 +141,7 @@ public class JdbcFolderTest {
     }
 
     @Test
-    void holderThatIsAlive_isFoundOutByItsRenewal() throws IOException {
+    void liveHolder_isRecognizedByItsRenewal() throws IOException {
         database.open();
         beAnother();
         database.environment.scheduler().schedule(TimeUnit.SECONDS.toNanos(3), () -> {
@@ -154,7 +154,7 @@ public class JdbcFolderTest {
     }
 
     @Test
-    void holderThatHasEnded_isWaitedFor() throws IOException {
+    void deadHolder_isWaitedFor() throws IOException {
         database.open();
         beAnother();
         Duration before = database.time.now();
@@ -180,7 +180,7 @@ public class JdbcFolderTest {
 
     /** Stores are open until the process is gone, so nobody closes them. */
     @Test
-    void programThatEndsInGoodOrder_isNotWaitedForLong() {
+    void cleanlyExitedProcess_isNotWaitedForLong() {
         Database connected = database.connect();
         LeaseKeeper keeper = new LeaseKeeper(new Leases(connected), TestDatabase.LEASE_MILLIS);
         JdbcFolder ending = JdbcFolder.open(connected, keeper, JdbcFolder.prefixed("test"), "test");
@@ -214,7 +214,7 @@ public class JdbcFolderTest {
         assertThat(database.events.codes()).contains("DATABASE_LEASE_LOST");
     }
 
-    /** A store is used, and each call that returns is counted. */
+    /** Uses a store, and counts each call that returns. */
     private int use(List<Integer> acknowledged) {
         try (Store store = open()) {
             for (int i = 0; i < 4; i++) {
@@ -231,7 +231,7 @@ public class JdbcFolderTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void connectionThatBreaksAtAnyMessage_isNotNoticed(boolean behind) {
+    void connectionThatBreaksAtAnyMessage_isTransparentToCallers(boolean behind) {
         int messages = another().use(new ArrayList<>());
         assertThat(messages).isGreaterThan(30);
         for (int message = 1; message <= messages; message += step()) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** The contract of a store, for stores in a database. */
+/** Runs the store contract on database stores. */
 @Tag("integration")
 public class JdbcStoreContractTest {
     public static final FolderStoreSettings PLAIN =
@@ -56,7 +56,7 @@ public class JdbcStoreContractTest {
             return JdbcStoreContractTest.open(database, settings);
         }
 
-        /** It does nothing more, and does not let go of the lease. */
+        /** It stops all activity, and does not release the lease. */
         @Override
         protected void kill(Store running) {}
 

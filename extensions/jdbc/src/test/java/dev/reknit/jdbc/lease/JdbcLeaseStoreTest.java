@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Locks in a database, as two programs see them. */
+/** Locks in a database, as two processes see them. */
 public class JdbcLeaseStoreTest {
     private static final Duration LENGTH = Duration.ofSeconds(10);
     private static final String LOCK = "lock report";
@@ -106,7 +106,7 @@ public class JdbcLeaseStoreTest {
     }
 
     @Test
-    void tokens_goOnAboveThoseOfAnotherPlace() {
+    void tokens_continueAboveThoseOfAnotherLockStore() {
         for (long above : new long[] {5_000_000, 7_000_000}) {
             assertThat(one.take(LOCK, above).token()).isEqualTo(above + 1);
             one.release(LOCK, above + 1);
@@ -149,7 +149,7 @@ public class JdbcLeaseStoreTest {
         }
     }
 
-    /** Programs take, renew and release a lock, or are paused, while time passes and connections break. */
+    /** Processes acquire, renew and release a lock, or are paused, while time passes and connections break. */
     @Test
     void randomSchedules_haveOneHolderAtATime_andATokenForEach() {
         long seed = Long.getLong("reknit.seed", new Random().nextLong());
@@ -203,7 +203,7 @@ public class JdbcLeaseStoreTest {
     }
 
     @Test
-    void databaseThatIsAway_isNamed() {
+    void unreachableDatabase_isNamed() {
         database.wire.setDown(true);
         assertThatThrownBy(() -> one.take(LOCK))
                 .isInstanceOf(IllegalStateException.class)
@@ -211,7 +211,7 @@ public class JdbcLeaseStoreTest {
                         "the locks in jdbc:test cannot be reached: connection refused. Start the server, or correct the url");
     }
 
-    /** As it is configured. */
+    /** Opens the locks from the configuration. */
     @ReknitTest
     static class ConfiguredTest {
         private static final Guard REPORT =
@@ -231,14 +231,14 @@ public class JdbcLeaseStoreTest {
         }
 
         @Test
-        void urlWithoutType_isSaid(Environment environment) {
+        void urlWithoutType_isReported(Environment environment) {
             environment.configuration().set("reknit.locks.url", "jdbc:h2:mem:");
             assertThatThrownBy(() -> REPORT.run(() -> {}))
                     .hasMessageContaining("has no effect without reknit.locks.type");
         }
 
         @Test
-        void wrongSettings_areSaid(Environment environment) {
+        void invalidSettings_areReported(Environment environment) {
             environment.configuration().set("reknit.locks.type", "jdbc");
             assertThatThrownBy(() -> REPORT.run(() -> {}))
                     .isInstanceOf(LockedException.class)

@@ -17,7 +17,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Scanner;
 
-/** A process that holds a lock until its input says 0. For each other number it writes to a store and, with its token, to a row, and says what got through. */
+/**
+ * A process that holds a lock until it reads 0. For any other number it writes to a store and, with its token, to a
+ * row, and prints which writes succeeded.
+ */
 public final class LockHolder {
     public static final Guard REPORT = Guard.of(
             "report", policy(Locked.class).with(Locked::value, "report").with(Locked::maxWait, 120));

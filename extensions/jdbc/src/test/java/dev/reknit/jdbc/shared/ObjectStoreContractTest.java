@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
-/** The contract of a store, for that of one object in a shared store. */
+/** Runs the store contract on one object of a shared store. */
 @Tag("integration")
 class ObjectStoreContractTest {
     private final TestDatabase database = TestDatabase.inMemory();

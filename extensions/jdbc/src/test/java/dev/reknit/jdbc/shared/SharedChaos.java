@@ -112,7 +112,7 @@ public abstract class SharedChaos {
 
     @Test
     @Timeout(900)
-    void killedAndPausedProcesses_loseAndDoubleNoUpdate() throws Exception {
+    void killedAndPausedProcesses_loseAndDuplicateNoUpdate() throws Exception {
         String url = newUrl();
         Random random = new Random(seed);
         while (servers.size() < 3) {

@@ -365,7 +365,7 @@ public class SharedObjectsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void connectionThatBreaksAtAnyStatement_losesAndDoublesNothing(boolean afterIt) {
+    void connectionThatBreaksAtAnyStatement_losesAndDuplicatesNothing(boolean afterIt) {
         one.pause().store();
         for (int step = 1, last = 1; step <= last; step++) {
             int before = one.wire.messages();

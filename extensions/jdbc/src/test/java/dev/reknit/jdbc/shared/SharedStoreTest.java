@@ -25,14 +25,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** Two programs and one store. */
+/** Two applications that share one store. */
 @Timeout(60)
 public class SharedStoreTest {
     private final String url = newUrl();
     private final Environment one = program("on");
     private final Environment other = program("on");
 
-    /** Of an empty database. */
+    /** The URL of an empty database. */
     protected String newUrl() {
         return "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
     }
@@ -60,7 +60,7 @@ public class SharedStoreTest {
     }
 
     @Test
-    void objectThatIsReleased_goesOnInAnotherProgram() throws Exception {
+    void releasedObject_continuesInAnotherProcess() throws Exception {
         LongBinaryOperator here = deposits();
         LongBinaryOperator there = deposits();
         for (int i = 0; i < 5; i++) {
@@ -71,7 +71,7 @@ public class SharedStoreTest {
     }
 
     @Test
-    void objectInUse_belongsToOneAndOthersAreFree() throws Exception {
+    void objectInUse_belongsToOneProcess_andOtherObjectsAreFree() throws Exception {
         LongUnaryOperator kept = WovenClasses.make(LongUnaryOperator.class, "Kept");
         in(one, () -> kept.applyAsLong(5));
         LongBinaryOperator there = deposits();
@@ -87,7 +87,7 @@ public class SharedStoreTest {
 
     @Test
     @Tag("integration")
-    void objectThatNobodyRefersTo_isFree() throws Exception {
+    void unreferencedObject_isFree() throws Exception {
         in(one, () -> WovenClasses.make(LongUnaryOperator.class, "Kept").applyAsLong(5));
         LongBinaryOperator there = deposits();
         long balance = 0;
@@ -104,7 +104,7 @@ public class SharedStoreTest {
 
     @Test
     @SuppressWarnings("unchecked")
-    void objects_areListedAndDeletedByEach() throws Exception {
+    void objects_areListedAndDeletedByEitherProcess() throws Exception {
         LongBinaryOperator here = deposits();
         in(one, () -> here.applyAsLong(1, 5));
         in(one, () -> here.applyAsLong(2, 5));
@@ -135,7 +135,7 @@ public class SharedStoreTest {
     }
 
     @Test
-    void programsThatDoNotAgree_areTold() throws Exception {
+    void processesThatDisagreeOnSharing_areRejected() throws Exception {
         LongBinaryOperator here = deposits();
         in(one, () -> here.applyAsLong(1, 5));
         Environment alone = program("off");

@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Programs that end at each operation on files and at each message to the database, before and behind it, and once more while they recover. Rows and objects
- * must be the same then, and have all that was acknowledged.
+ * Crashes applications before and after each file operation and database message, and again during recovery. Rows and
+ * objects must then agree, and contain everything that was acknowledged.
  */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 @Tag("integration")
@@ -41,35 +41,35 @@ public class AtomicCrashTest {
     private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
     private static final int UNUSED_TYPE = 99;
 
-    /** Whether programs have Jakarta's transactions. */
+    /** Whether the applications use Jakarta Transactions. */
     private boolean managed;
 
-    /** Whether messages get through when the disk has ended, as those do that are on their way. */
+    /** Whether messages still arrive after the disk has crashed, as in-flight messages do. */
     private boolean outlivesDisk;
 
     private int crashes;
 
-    /** An empty one. */
+    /** Creates an empty database. */
     protected DataSource newDatabase() {
         return TestDatabase.emptyInMemory();
     }
 
-    /** One of so many moments is tried. */
+    /** The sampling interval of crash points. */
     protected int step() {
         return SLOW ? 1 : 7;
     }
 
-    /** How the program ends. */
+    /** How the application ends. */
     private enum End {
         AT_A_FILE,
         BEFORE_A_MESSAGE,
         BEHIND_A_MESSAGE,
-        /** It goes on, without its connection. */
+        /** It continues without its connection. */
         CONNECTION_BEFORE_A_MESSAGE,
         CONNECTION_BEHIND_A_MESSAGE
     }
 
-    /** One machine: a disk and a database, which outlive the program. */
+    /** One machine: a disk and a database, which outlive the application. */
     private final class Machine implements AutoCloseable {
         final SimulatedDisk disk = new SimulatedDisk();
         final DataSource database = newDatabase();
@@ -77,7 +77,7 @@ public class AtomicCrashTest {
         Wire wire = new Wire(database);
         long acknowledged;
 
-        /** What the latest recovery took; nothing if it found no doubt. */
+        /** The number of operations of the latest recovery; 0 if nothing was in doubt. */
         int recoveryOperations;
 
         int recoveryMessages;
@@ -98,7 +98,7 @@ public class AtomicCrashTest {
             }
         }
 
-        /** What has ended it; null if it came to its end. */
+        /** Returns the failure that ended it, or null if it completed. */
         Throwable run() {
             AtomicReference<Program> running = new AtomicReference<>();
             try {
@@ -122,7 +122,7 @@ public class AtomicCrashTest {
                 return null;
             } catch (AssertionError wrong) {
                 if (wrong.getCause() instanceof InvocationTargetException) {
-                    return wrong.getCause().getCause(); // It ended when it constructed its objects.
+                    return wrong.getCause().getCause(); // It crashed while it constructed its objects.
                 }
                 throw wrong;
             } catch (Exception end) {
@@ -133,7 +133,7 @@ public class AtomicCrashTest {
                 }
                 disk.crash(crashes);
                 if (running.get() != null) {
-                    Stores.of(running.get().environment).close(); // Ends its threads.
+                    Stores.of(running.get().environment).close(); // Stops its threads.
                 }
             }
         }
@@ -179,7 +179,7 @@ public class AtomicCrashTest {
             }
         }
 
-        /** When the disk has ended, so has the program, and its connections. */
+        /** A crash of the disk also ends the application and its connections. */
         private <T> T endingWith(Class<T> type, T target) {
             Wire own = wire;
             return type.cast(Proxy.newProxyInstance(
@@ -240,20 +240,20 @@ public class AtomicCrashTest {
     }
 
     @Test
-    void programWithATransactionManager_leavesNoHalf() {
+    void crashWithATransactionManager_leavesNoPartialTransaction() {
         managed = true;
         tryAll(Defect.NONE, SLOW ? 1 : 2 * step(), End.values());
     }
 
     @Test
-    void programThatEndsAtAnyMoment_leavesNoHalf() {
+    void crashAtAnyMoment_leavesNoPartialTransaction() {
         tryAll(Defect.NONE, step(), End.values());
     }
 
     /**
-     * The next program begins while the last one stands still with its objects prepared; that goes on then.
+     * Starts the next application while the previous one is paused with prepared objects, and then resumes that one.
      *
-     * @param hasRow whether it stands before its commit, or before it writes that it decides
+     * @param hasRow whether it pauses before its commit, or before it inserts its decision row
      */
     private void recoverDuringACommit(Defect defect, boolean hasRow) throws Exception {
         Machine machine = new Machine(defect);
@@ -282,7 +282,7 @@ public class AtomicCrashTest {
                 long unused =
                         next.get().get(hasRow && defect != Defect.DOES_NOT_WAIT ? 300 : 60_000, TimeUnit.MILLISECONDS);
             } catch (InterruptedException | ExecutionException | TimeoutException waits) {
-                // As it should.
+                // Expected.
             }
         });
         try {
@@ -297,7 +297,7 @@ public class AtomicCrashTest {
     }
 
     @Test
-    void commitThatIsUnderWay_isWaitedFor() throws Exception {
+    void commitInProgress_isWaitedFor() throws Exception {
         recoverDuringACommit(Defect.NONE, true);
     }
 
@@ -307,19 +307,19 @@ public class AtomicCrashTest {
     }
 
     @Test
-    void defect_thatDeletesTheAbortRowEarly_isFound() {
+    void defectThatDeletesTheAbortRowEarly_isDetected() {
         assertThatThrownBy(() -> recoverDuringACommit(Defect.DELETES_THE_ABORT_ROW, false))
                 .hasMessageContaining("the object has what the rows have");
     }
 
     @Test
-    void defect_thatDoesNotWaitForACommit_isFound() {
+    void defectThatDoesNotWaitForACommit_isDetected() {
         assertThatThrownBy(() -> recoverDuringACommit(Defect.DOES_NOT_WAIT, true))
                 .hasMessageContaining("the object has what the rows have");
     }
 
     @Test
-    void defect_thatDecidesTooEarly_isFound() {
+    void defectThatDecidesTooEarly_isDetected() {
         assumeTrue(SLOW); // It takes many crashes.
         outlivesDisk = true;
         assertThatThrownBy(() -> tryAll(Defect.COMMITS_EARLY, 1, End.AT_A_FILE))
@@ -327,7 +327,7 @@ public class AtomicCrashTest {
     }
 
     @Test
-    void defect_thatDoesNotAsk_isFound() {
+    void defectThatDoesNotQueryTheOutcome_isDetected() {
         assumeTrue(SLOW || getClass() == AtomicCrashTest.class); // It is the same on each database.
         assertThatThrownBy(() -> tryAll(Defect.NEVER_ASKS, 1, End.BEHIND_A_MESSAGE))
                 .hasMessageContaining("the object has what the rows have");

@@ -45,7 +45,7 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Rows and durable objects that change together, as ordinary programs do it. */
+/** Rows and durable objects that change together in ordinary applications. */
 @Timeout(60)
 public class AtomicDataSourceTest {
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -53,7 +53,7 @@ public class AtomicDataSourceTest {
     private final Wire wire = new Wire(raw);
     private Program program = begin();
 
-    /** An empty one. */
+    /** Creates an empty database. */
     protected DataSource newDatabase() {
         return TestDatabase.emptyInMemory();
     }
@@ -89,7 +89,7 @@ public class AtomicDataSourceTest {
     // ---- an atomic method, and no transaction
 
     @Test
-    void methodThatReturns_keepsRowsAndObjects() {
+    void methodThatReturns_commitsRowsAndObjects() {
         program.till.atomically(() -> {
             pay(3);
             pay(4);
@@ -100,7 +100,7 @@ public class AtomicDataSourceTest {
     }
 
     @Test
-    void methodThatThrows_keepsNeither() {
+    void methodThatThrows_rollsBackBoth() {
         assertThatThrownBy(() -> program.till.atomically(() -> {
                     pay(3);
                     throw failure();
@@ -111,13 +111,13 @@ public class AtomicDataSourceTest {
     }
 
     @Test
-    void rowThatTheDatabaseRefuses_takesTheObjectBack() {
+    void rowThatTheDatabaseRejects_rollsTheObjectBack() {
         assertThatThrownBy(() -> program.till.atomically(() -> pay(1000))).hasStackTraceContaining("constraint");
         assertBoth(0);
     }
 
     @Test
-    void rowsAlone_andObjectsAlone() {
+    void onlyRowsOrOnlyObjects_areCommitted() {
         program.till.atomically(() -> program.enter(3));
         program.till.atomically(() -> {
             program.till.deposit(3);
@@ -129,7 +129,7 @@ public class AtomicDataSourceTest {
     // ---- a transaction within an atomic method
 
     @Test
-    void transactionWithin_takesEffectWithTheMethod() {
+    void innerTransaction_commitsWithTheMethod() {
         assertThatThrownBy(() -> program.till.atomically(() -> {
                     inTransaction(() -> pay(3), true);
                     throw failure();
@@ -145,7 +145,7 @@ public class AtomicDataSourceTest {
     }
 
     @Test
-    void transactionWithinThatIsRolledBack_takesTheMethodBack() {
+    void innerTransactionRollsBack_rollsTheMethodBack() {
         program.till.atomically(() -> inTransaction(() -> pay(3), false));
         program.till.atomically(() -> {
             inTransaction(() -> pay(3), false);
@@ -172,7 +172,7 @@ public class AtomicDataSourceTest {
     // ---- atomic methods within a transaction
 
     @Test
-    void transactionAround_decides() throws Exception {
+    void surroundingTransaction_decidesTheOutcome() throws Exception {
         try (Connection connection = program.database.getConnection()) {
             connection.setAutoCommit(false);
             program.till.atomically(() -> program.till.deposit(3));
@@ -190,7 +190,7 @@ public class AtomicDataSourceTest {
     }
 
     @Test
-    void transactionThatOnlyReads_andIsNotCommitted_keepsTheObjects() throws Exception {
+    void uncommittedTransactionThatOnlyReads_commitsTheObjects() throws Exception {
         program.till.atomically(() -> program.enter(3));
         try (Connection connection = program.database.getConnection()) {
             connection.setAutoCommit(false);
@@ -224,7 +224,7 @@ public class AtomicDataSourceTest {
     }
 
     @Test
-    void methodThatFailsWithoutRows_isTakenBackAlone() throws Exception {
+    void methodThatFailsWithoutRows_isRolledBackAlone() throws Exception {
         try (Connection connection = program.database.getConnection()) {
             connection.setAutoCommit(false);
             Program.run(connection, "insert into ledger values (3)");
@@ -240,7 +240,7 @@ public class AtomicDataSourceTest {
     }
 
     @Test
-    void methodThatFailsWithRows_leavesBothToTheTransaction_whichCanOnlyEnd() throws Exception {
+    void methodThatFailsWithRows_leavesBothToTheTransaction_whichRejectsFurtherAtomicCalls() throws Exception {
         try (Connection connection = program.database.getConnection()) {
             connection.setAutoCommit(false);
             assertThatThrownBy(() -> program.till.atomically(() -> {
@@ -269,7 +269,7 @@ public class AtomicDataSourceTest {
     }
 
     @Test
-    void springsTransactionAround_decides() {
+    void surroundingSpringTransaction_decidesTheOutcome() {
         spring().executeWithoutResult(status -> {
             program.till.atomically(() -> payBySpring(3));
             new JdbcTemplate(program.database).update("insert into ledger values (4)");
@@ -290,16 +290,16 @@ public class AtomicDataSourceTest {
 
     /** As with a checked exception, for which {@code @Transactional} commits. */
     @Test
-    void springsTransactionThatCommitsInSpiteOfAnException_keepsBoth() {
+    void springTransactionThatCommitsDespiteAnException_commitsBoth() {
         spring().executeWithoutResult(
                         status -> assertThatThrownBy(() -> program.till.atomicallyOrThrow(() -> payBySpring(3)))
                                 .hasMessage("checked"));
         assertBoth(3);
     }
 
-    /** As those of object-relational mappers, which take their connection when they need it. */
+    /** Like the transactions of object-relational mappers, which acquire their connection lazily. */
     @Test
-    void springsTransactionWithoutAConnection_takesIt() throws Exception {
+    void springTransactionWithoutAConnection_acquiresOne() throws Exception {
         List<Connection> taken = new ArrayList<>();
         ConnectionHandle later = () -> {
             try {
@@ -324,7 +324,7 @@ public class AtomicDataSourceTest {
     }
 
     @Test
-    void springsTransactionWithin_takesEffectWithTheMethod() {
+    void innerSpringTransaction_commitsWithTheMethod() {
         program.till.atomically(() -> {
             spring().executeWithoutResult(status -> payBySpring(3));
             spring().executeWithoutResult(status -> payBySpring(1));
@@ -338,7 +338,7 @@ public class AtomicDataSourceTest {
         assertBoth(4);
     }
 
-    /** A transaction of Spring within one that has objects in it. */
+    /** A Spring transaction inside one that already has objects. */
     private void within(int propagation, boolean kept, Runnable body) {
         TransactionTemplate inner = spring();
         inner.setPropagationBehavior(propagation);
@@ -374,7 +374,7 @@ public class AtomicDataSourceTest {
     }
 
     @Test
-    void savepointsAndSecondTransactions_doNotPartRowsFromObjects() {
+    void savepointsAndSecondTransactions_keepRowsAndObjectsConsistent() {
         Runnable both = () -> program.till.atomically(() -> payBySpring(10));
         Runnable rows = () -> new JdbcTemplate(program.database).update("insert into ledger values (0)");
         within(TransactionDefinition.PROPAGATION_NESTED, true, both);
@@ -389,7 +389,7 @@ public class AtomicDataSourceTest {
     }
 
     @Test
-    void savepointsInSqlText_doNotPartRowsFromObjects() {
+    void savepointsInSqlText_keepRowsAndObjectsConsistent() {
         JdbcTemplate sql = new JdbcTemplate(program.database);
         spring().executeWithoutResult(status -> {
             program.till.atomically(() -> payBySpring(3));
@@ -409,7 +409,7 @@ public class AtomicDataSourceTest {
     }
 
     @Test
-    void decisions_areDeletedInTime() {
+    void decisionRows_areEventuallyDeleted() {
         for (int i = 0; i < 160; i++) {
             program.pay(1);
         }
@@ -419,7 +419,7 @@ public class AtomicDataSourceTest {
     }
 
     @Test
-    void readOnlyTransactionWithin_leavesTheRestWritable() {
+    void innerReadOnlyTransaction_leavesTheRestWritable() {
         TransactionTemplate finding = spring();
         finding.setReadOnly(true);
         program.till.atomically(() -> {
@@ -456,7 +456,7 @@ public class AtomicDataSourceTest {
     }
 
     @Test
-    void transactionThatWroteBeforeTheMethod_andIsNotCommitted_keepsNeither() throws Exception {
+    void uncommittedTransactionThatWroteBeforeTheMethod_rollsBackBoth() throws Exception {
         try (Connection connection = program.database.getConnection()) {
             connection.setAutoCommit(false);
             Program.run(connection, "insert into ledger values (3)");
@@ -465,10 +465,10 @@ public class AtomicDataSourceTest {
         assertBoth(0);
     }
 
-    // ---- what goes wrong
+    // ---- failures
 
     @Test
-    void methodInATransactionWhoseConnectionBroke_isNotKeptByItself() throws Exception {
+    void methodInATransactionWhoseConnectionBroke_doesNotCommitAlone() throws Exception {
         try (Connection connection = program.database.getConnection()) {
             connection.setAutoCommit(false);
             wire.cutAt(wire.messages() + 1, false);
@@ -480,7 +480,7 @@ public class AtomicDataSourceTest {
     }
 
     @Test
-    void storeOnAPoolThatCallersHaveEmptied_goesOn() {
+    void storeOnAnExhaustedPool_keepsWorking() {
         try (Store store = JdbcStore.open(program.database, "shop", FolderStoreSettings.DEFAULTS)) {
             wire.exhaust(Integer.MAX_VALUE);
             assertThat(store.append(1, buffer -> {}, Durability.SYNC)).isPositive();
@@ -488,7 +488,7 @@ public class AtomicDataSourceTest {
     }
 
     @Test
-    void lockThatIsLost_keepsRowsFromCommitting_butNotACommitFromBeingNoted() {
+    void lostLock_blocksTheCommitOfRows_butNotTheRecordingOfACommit() {
         Guard locked = Guard.of("report", policy(Locked.class).with(Locked::value, "report"));
         Runnable lose = () -> {
             assertThat(Lease.lost((name, token) -> token + 1)).isNotNull();
@@ -510,7 +510,7 @@ public class AtomicDataSourceTest {
     }
 
     @Test
-    void commitOfRowsAloneWithoutAnAnswer_isNotSaidToHaveFailed() {
+    void unansweredCommitOfRowsOnly_isNotReportedAsFailed() {
         program.pay(1);
         wire.beforeCommit(() -> wire.cutAt(wire.messages(), true));
         assertThatThrownBy(() -> program.till.atomically(() -> program.enter(1)))
@@ -519,7 +519,7 @@ public class AtomicDataSourceTest {
     }
 
     @Test
-    void connectionThatBreaksAtTheCommit_isNoDoubt() {
+    void connectionThatBreaksAtTheCommit_leavesNothingInDoubt() {
         program.till.atomically(() -> pay(1));
         int before = wire.messages();
         program.till.atomically(() -> pay(1));
@@ -535,7 +535,7 @@ public class AtomicDataSourceTest {
         assertBoth(5);
     }
 
-    /** Of a pool that has no other. */
+    /** The pool has only this connection. */
     @Test
     void oneConnection_isEnough() {
         assumeTrue(raw instanceof ConnectionPoolDataSource);
@@ -558,7 +558,7 @@ public class AtomicDataSourceTest {
     }
 
     @Test
-    void poolAroundIt_isRefused() throws Exception {
+    void poolAroundTheAtomicDataSource_isRejected() throws Exception {
         try (Connection shared = program.database.getConnection()) {
             program.till.atomically(() -> {
                 try {
@@ -582,7 +582,7 @@ public class AtomicDataSourceTest {
     }
 
     @Test
-    void databaseThatIsGoneWhenItDecides_leavesADoubtThatTheNextProgramEnds() {
+    void databaseLostDuringTheDecision_leavesATransactionInDoubt_whichTheNextRunResolves() {
         program.till.atomically(() -> pay(1));
         int before = wire.messages();
         program.till.atomically(() -> pay(1));

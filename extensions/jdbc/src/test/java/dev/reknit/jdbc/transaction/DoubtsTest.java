@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What is in doubt when the database that has decided is lost. */
+/** Transactions that are in doubt because the deciding database is lost. */
 @Timeout(60)
 class DoubtsTest {
     @TempDir
@@ -50,7 +50,7 @@ class DoubtsTest {
     }
 
     @Test
-    void doubt_rejectsTheObject_untilItsPoolIsAnAtomicDataSource() {
+    void transactionInDoubt_rejectsTheObject_untilItsPoolIsAnAtomicDataSource() {
         JdbcDataSource database = leaveInDoubt();
 
         assertThatThrownBy(() -> new Program(DiskFolder.open(folder), TestDatabase.emptyInMemory()).close())
@@ -62,7 +62,7 @@ class DoubtsTest {
 
     @ParameterizedTest
     @CsvSource({"--commit, 3, is committed.", "--drop, 2, is rolled back."})
-    void doubt_isShownAndEndedByTheCommandLine(String option, long left, String said) {
+    void transactionInDoubt_isShownAndResolvedByTheCommandLine(String option, long left, String said) {
         JdbcDataSource database = leaveInDoubt();
         String shown = reknit(1, "in-doubt", folder.toString());
         assertThat(shown).contains("DurableTill.atomically(Runnable)").contains("transaction in jdbc:h2:mem:");

@@ -35,7 +35,7 @@ public class JakartaTransactionsTest {
     private Program program;
     private JakartaTransactions transactions;
 
-    /** An empty one. */
+    /** Creates an empty database. */
     protected DataSource newDatabase() {
         return TestDatabase.emptyInMemory();
     }
@@ -90,7 +90,7 @@ public class JakartaTransactionsTest {
     }
 
     @Test
-    void transactionAround_decides() throws Exception {
+    void surroundingTransaction_decidesTheOutcome() throws Exception {
         transactions.begin();
         program.pay(1);
         payAndFail();
@@ -132,7 +132,7 @@ public class JakartaTransactionsTest {
     }
 
     @Test
-    void transactionWithin_takesEffectWithTheMethod() {
+    void innerTransaction_commitsWithTheMethod() {
         program.till.atomically(() -> {
             program.pay(1);
             spring().executeWithoutResult(status -> program.pay(2));
@@ -152,9 +152,9 @@ public class JakartaTransactionsTest {
         assertKept(39, 39);
     }
 
-    /** As a mapper writes them. */
+    /** As an object-relational mapper writes them. */
     @Test
-    void rowsThatAreWrittenAtTheCommit_decideToo() throws Exception {
+    void rowsWrittenAtTheCommit_alsoDecideTheOutcome() throws Exception {
         transactions.begin();
         program.till.atomically(() -> program.till.deposit(3));
         atCompletion(() -> program.enter(3), () -> {});
@@ -169,7 +169,7 @@ public class JakartaTransactionsTest {
     }
 
     @Test
-    void objectThatIsChangedAtTheCommit_isRefused() throws Exception {
+    void objectChangedAtTheCommit_isRejected() throws Exception {
         List<Throwable> thrown = new ArrayList<>();
         Runnable late = () -> thrown.add(catchThrowable(() -> program.till.deposit(1)));
         transactions.begin();
@@ -185,7 +185,7 @@ public class JakartaTransactionsTest {
 
     /** The manager's own thread rolls it back. */
     @Test
-    void transactionThatTimesOut_takesTheObjectsBack() throws Exception {
+    void transactionThatTimesOut_rollsTheObjectsBack() throws Exception {
         CountDownLatch ended = new CountDownLatch(1);
         transactions.begin();
         program.pay(3);
@@ -218,7 +218,7 @@ public class JakartaTransactionsTest {
     }
 
     @Test
-    void managerThatIsUsedDirectly_leavesNoHalf() throws Exception {
+    void managerThatIsUsedDirectly_leavesNoPartialTransaction() throws Exception {
         Narayana.MANAGER.begin();
         assertThatThrownBy(() -> program.pay(1))
                 .isInstanceOf(RefusedCallException.class)
@@ -235,7 +235,7 @@ public class JakartaTransactionsTest {
     }
 
     @Test
-    void poolThatDoesNotEnlist_isRefused() {
+    void poolThatDoesNotEnlist_isRejected() {
         program.close();
         begin(raw);
         assertThatThrownBy(() -> program.pay(1)).hasMessageContaining("Use a pool that enlists");
@@ -245,7 +245,7 @@ public class JakartaTransactionsTest {
     }
 
     @Test
-    void managerThatIsNotKnown_leavesNoHalf() throws Exception {
+    void unknownManager_leavesNoPartialTransaction() throws Exception {
         program.close();
         program = new Program(disk.open(), Narayana.enlisting(raw));
         Narayana.MANAGER.begin();

@@ -150,7 +150,7 @@ class SeveralResourcesTest {
     }
 
     @Test
-    void caughtFailureInTheSecondDatabase_leavesNoHalf() throws Exception {
+    void caughtFailureInTheSecondDatabase_leavesNoPartialTransaction() throws Exception {
         transactions.begin();
         payBoth(1);
         assertThatThrownBy(() -> Program.run(second, "insert into ledger values (1000)"))

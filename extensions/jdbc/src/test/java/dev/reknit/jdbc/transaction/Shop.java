@@ -233,7 +233,7 @@ final class Shop implements AutoCloseable {
                     throw new Intended();
                 });
             } catch (Intended caught) {
-                // The order goes on without it.
+                // The order continues without it.
             }
         }
         if (order.ending == Ending.EXCEPTION) {

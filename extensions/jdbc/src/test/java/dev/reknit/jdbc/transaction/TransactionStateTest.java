@@ -456,7 +456,7 @@ abstract class TransactionStateTest {
     }
 
     @Test
-    void readOnlyTransactionAround_commitsTheObjects() {
+    void surroundingReadOnlyTransaction_commitsTheObjects() {
         place(sql, 1);
         spring.setReadOnly(true);
         spring.executeWithoutResult(status -> {

@@ -122,7 +122,7 @@ class PostgresKillTest extends KillSuite {
     }
 
     @Test
-    void seededDefect_noFencing() throws Exception {
+    void seededDefectWithoutFencing_isDetected() throws Exception {
         seedDefect(PostgresRunStore.class.getName(), "epoch = ? and owner <> ''", "epoch >= ?");
         assertThatThrownBy(this::ownerFrozenPastItsLease_recordsNothingAndCommitsNoRow)
                 .hasMessageStartingWith("[rows of");

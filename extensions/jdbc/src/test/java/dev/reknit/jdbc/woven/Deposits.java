@@ -3,7 +3,7 @@ package dev.reknit.jdbc.woven;
 import dev.reknit.runtime.durable.Checkpoints;
 import java.util.function.LongBinaryOperator;
 
-/** Makes deposits, each on an account that it constructs and gives up again, and tells the balance. */
+/** Makes each deposit on an account that it constructs and releases, and prints the balance. */
 public final class Deposits implements LongBinaryOperator {
     @Override
     public long applyAsLong(long owner, long amount) {

@@ -2,7 +2,7 @@ package dev.reknit.jdbc.woven;
 
 import java.util.function.LongUnaryOperator;
 
-/** Makes deposits on one account, which it constructs at first and keeps. */
+/** Makes deposits on one account, which it constructs once and retains. */
 public final class Kept implements LongUnaryOperator {
     private Account account;
 

@@ -4,7 +4,7 @@ import dev.reknit.runtime.durable.Checkpoints;
 import java.util.Collection;
 import java.util.function.Function;
 
-/** Deletes the account of an owner, if one is given, and tells who has one. */
+/** Deletes the account of an owner, if one is given, and lists the owners of accounts. */
 public final class Owners implements Function<String, Collection<String>> {
     @Override
     public Collection<String> apply(String deleted) {

@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Which calls share an entry, with leaders that answer when they are told to. */
+/** Which calls share an entry. The leaders answer only when the test allows it. */
 class BatchesTest {
     private static final Peer LEADER = new Peer("a", "here:1");
     private static final Peer NEXT = new Peer("b", "there:1");
@@ -38,7 +38,7 @@ class BatchesTest {
             },
             () -> nanos);
 
-    /** The oldest of the entries that are under way when a test begins. */
+    /** The oldest of the entries that are in flight when a test begins. */
     private Sent first;
 
     private record Sent(Peer leader, byte[] entry, CompletableFuture<byte[]> answer) {
@@ -99,7 +99,7 @@ class BatchesTest {
     }
 
     @Test
-    void leaderThatIsSilent_holdsUpNoCallForLong() {
+    void silentLeader_delaysNoCallForLong() {
         append(NEXT, 1);
         nanos += Batches.OVERDUE_NANOS - 1;
         batches.sendReady();
@@ -129,7 +129,7 @@ class BatchesTest {
     }
 
     @Test
-    void memberOfAnOlderVersion_isToldByItsShorterReport() {
+    void memberOfAnOlderVersion_isRecognizedByItsShorterReport() {
         Report today = new Report(
                 LEADER, Role.LEADER, 1, 10, 0, false, "", "", List.of(NEXT), 5, Protocol.NEWEST, 0, false, List.of());
         byte[] bytes = Wire.bytes(today::write);

@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** The entries of a log, applied by hand. */
+/** Applies the entries of a log directly. */
 class ReplicatedStateTest {
     private static final Member OBJECT = new Member("Text", null);
     private static final UUID PROCESS = UUID.randomUUID();
@@ -46,7 +46,7 @@ class ReplicatedStateTest {
                 Set.of(99L));
     }
 
-    /** A text that calls append to. */
+    /** A string that calls append to. */
     private static class Text implements Replica {
         final StringBuilder text = new StringBuilder();
         private final List<Long> times = new ArrayList<>();
@@ -133,7 +133,7 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void callThatIsSentTwice_isMadeOnce() {
+    void callThatIsSentTwice_isAppliedOnce() {
         Text text = found(state, "ab");
         assertThat(call(state, 2, 'c', 5)).isEqualTo("abc");
         assertThat(call(state, 1, 'd', 5)).isEqualTo("abcd");
@@ -165,7 +165,7 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void callOfABatch_isSkippedOrGivenUpAlone_alsoAfterASnapshot() throws IOException {
+    void callOfABatch_isSkippedOrAbandonedIndividually_alsoAfterASnapshot() throws IOException {
         found(state, "ab");
         batch(state, 10, of(1, 'c', 1), of(2, '!', 1), of(3, 'd', 1));
         assertThat(state.find(OBJECT).stuck().index()).isEqualTo(11);
@@ -180,7 +180,7 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void snapshot_isOfTheFormerVersionUntilThereIsABatch() {
+    void snapshot_usesThePreviousFormatUntilThereIsABatch() {
         found(state, "ab");
         call(state, 1, 'c', 1);
         assertThat(Wire.bytes(state::write)).startsWith(0, 0, 0, 2);
@@ -251,7 +251,7 @@ class ReplicatedStateTest {
         assertThatThrownBy(() -> other.join(new Text())).hasMessageContaining("in this program already");
     }
 
-    /** As another member has it that got a snapshot. */
+    /** Returns the state of another member that has installed a snapshot. */
     private ReplicatedState copy(ReplicatedState of) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         of.write(new DataOutputStream(bytes));
@@ -261,7 +261,7 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void snapshot_replacesWhatObjectsHold() throws IOException {
+    void snapshot_replacesTheStateOfObjects() throws IOException {
         found(state, "ab");
         call(state, 1, 'c', 1);
         ReplicatedState behind = state();
@@ -274,7 +274,7 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void callThatThisVersionCannotMake_waitsForTheNext() throws IOException {
+    void callThatThisVersionCannotExecute_waitsForTheNextVersion() throws IOException {
         Text old = found(state, "ab");
         call(state, 1, 'c', 1);
         assertThat(call(state, 2, '!', 1)).isEqualTo("-");
@@ -295,7 +295,7 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void callsThatAreGivenUp_areLeftOut() throws IOException {
+    void skippedCalls_areNotApplied() throws IOException {
         found(state, "ab");
         call(state, 1, '!', 1);
         call(state, 2, 'c', 1);
@@ -308,7 +308,7 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void callOfAHolderThatWasOvertaken_isNotMade() throws IOException {
+    void callOfAFencedLockHolder_isNotApplied() throws IOException {
         found(state, "ab");
         state.apply(1, new Command.Take("lock", PROCESS, "a", 1, 0, 1_000, 0), false);
         state.apply(2, new Command.Hold("lock", 1_001, true), false);
@@ -322,7 +322,7 @@ class ReplicatedStateTest {
     }
 
     @Test
-    void snapshot_isDueWhenTheClassSays() throws IOException {
+    void snapshot_isDueAtTheIntervalOfTheClass() throws IOException {
         found(state, "ab");
         call(state, 1, 'c', 1);
         assertThat(state.isSnapshotDue()).isFalse();
