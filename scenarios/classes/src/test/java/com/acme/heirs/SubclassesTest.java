@@ -36,17 +36,17 @@ class SubclassesTest {
     }
 
     @Test
-    void methodThatIsNotOverridden_isGuardedAsTheParents() {
+    void inheritedMethod_isGuardedAsInTheSuperclass() {
         isTried(2, new Heirs.Near(script::attempt)::call);
     }
 
     @Test
-    void twoLevelsAndEachCallsWhatItOverrides_isOneGuardedCall() {
+    void twoOverridesThatCallSuper_formOneGuardedCall() {
         isTried(2, new Heirs.Deep(script::attempt)::work);
     }
 
     @Test
-    void succeedsLate_resultComesThroughAllLevels() {
+    void laterAttemptSucceeds_resultPassesThroughAllLevels() {
         assertThat(new Heirs.Deep(Script.failing(1)::attempt).work()).isEqualTo("deep near 2");
         assertThat(new Heirs.Deep(Script.failing(1)::attempt).inner()).isEqualTo("deep inner base 2");
     }
@@ -67,17 +67,17 @@ class SubclassesTest {
     }
 
     @Test
-    void otherPackage_privateFallbackOfTheSuperclassAnswers() {
+    void otherPackage_privateFallbackOfTheSuperclassIsCalled() {
         assertThat(new Abroad.Speechless().ask("why")).isEqualTo("no answer to why of Speechless");
     }
 
     @Test
-    void subclassHasItsOwnPolicy_thatApplies() {
+    void subclassHasItsOwnPolicy_thatPolicyApplies() {
         isTried(3, new Heirs.Replacing(script::attempt)::work);
     }
 
     @Test
-    void methodBearsItsOwn_thatReplaces() {
+    void methodAnnotation_replacesTheInheritedOne() {
         isTried(4, new Heirs.Replacing(script::attempt)::call);
     }
 
@@ -87,23 +87,23 @@ class SubclassesTest {
     }
 
     @Test
-    void overriddenMethodBearsItsOwn_overrideGoesByTheClass() {
+    void overriddenMethodIsAnnotated_overrideUsesTheClassAnnotation() {
         isTried(3, new Heirs.OfReplacing(script::attempt)::call);
     }
 
     @Test
-    void bridge_doesNotMultiply() {
+    void bridgeMethod_doesNotMultiplyAttempts() {
         Taking<String> taking = new Heirs.TakingText(script::attempt);
         isTried(2, () -> taking.take("text"));
     }
 
     @Test
-    void containerMade_guardsNothingAndTheClassBelowGuards() {
+    void containerGeneratedSubclass_leavesGuardingToItsSuperclass() {
         isTried(2, new Heirs.Near$$Proxy(script::attempt)::work);
     }
 
     @Test
-    void containerMade_itsOwnCodeIsNotRetried() {
+    void containerGeneratedSubclass_itsOwnCodeIsNotRetried() {
         assertThat(new Heirs.Near$$Proxy(Script.failing(1)::attempt).work()).isEqualTo("by proxy near 2");
         assertThat(Heirs.Near$$Proxy.class.getDeclaredMethods())
                 .noneMatch(each -> each.getName().startsWith("reknit$"));
@@ -125,7 +125,7 @@ class SubclassesTest {
     }
 
     @Test
-    void interfaceAnnotated_itsDefaultMethodIsGuardedAndWhatThatCallsNotOnceMore() {
+    void interfaceAnnotated_guardsItsDefaultMethodWithoutGuardingNestedCallsAgain() {
         isTried(2, new Marker(script::attempt)::markTwice);
     }
 

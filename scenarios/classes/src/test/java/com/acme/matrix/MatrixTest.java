@@ -34,7 +34,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each policy in each place acts, as is seen by what it does. */
+/** Each policy has its observable effect in each place where it can be declared. */
 @ReknitTest
 class MatrixTest {
     private static final Duration LATE = Duration.ofSeconds(2);
@@ -64,7 +64,7 @@ class MatrixTest {
         return cells().filter(each -> each.makeAlternated() != null);
     }
 
-    /** What the weaver wrote down is what its report says: both are the plan of the class. */
+    /** The weaver's recorded list matches its report, because both come from the plan of the class. */
     @EachPlace
     @OwnWeaver(OwnWeaver.MEMBERS)
     void weaversList_hasThePoliciesThatAct(Place place) {
@@ -96,7 +96,7 @@ class MatrixTest {
         return Objects.requireNonNull(place.makeAlternated());
     }
 
-    /** Of all methods of a class, and of those above it. */
+    /** Covers all methods of a class and its superclasses. */
     private static List<String[]> lists(Class<?> type) {
         List<String[]> lists = new ArrayList<>();
         for (Method each : type.getDeclaredMethods()) {
@@ -177,7 +177,7 @@ class MatrixTest {
                 .isInstanceOf(BulkheadException.class);
     }
 
-    /** In the machine's time: the first attempt hangs until it is interrupted. */
+    /** In real time: the first attempt hangs until it is interrupted. */
     @EachPlace
     @BeforeLoading(BeforeLoading.ELSEWHERE)
     void hedge(Place place) throws Exception {
@@ -274,12 +274,12 @@ class MatrixTest {
     @ParameterizedTest
     @MethodSource("cellsOfAlternates")
     @BeforeLoading(BeforeLoading.STAGE)
-    void alternateOfStages(Place place, VirtualTime time) throws Exception {
+    void alternateOfAnAsynchronousMethod_isCalled(Place place, VirtualTime time) throws Exception {
         assertThat(time.await(alternated(place).later(() -> failed(new Trouble.Passing()))))
                 .isEqualTo("other");
     }
 
-    /** What the tests above leave out where classes were loaded before. */
+    /** The cases that the tests above skip for classes that were already loaded. */
     @EachPlace
     @EnabledIfSystemProperty(named = "reknit.scenarios.way", matches = ".*-attach")
     void loadedClass_whatDoesNotActIsRefusedByName(Place place) {
@@ -293,7 +293,7 @@ class MatrixTest {
         }
     }
 
-    /** The names of the methods that the agent says it has not woven, of the object's class and those above. */
+    /** Returns the methods of the object's class and superclasses that the agent reports as not woven. */
     private static List<String> refused(Cell cell) {
         List<String> report =
                 System.getProperty("reknit.agent.attached").lines().toList();

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** One failure is counted once under one annotation of a class, however many of its methods it passes. */
+/** Under one class annotation, a failure counts once, however many methods it passes through. */
 @ReknitTest
 class OrdersTest {
     private final Orders orders = new Orders();
@@ -28,34 +28,34 @@ class OrdersTest {
     }
 
     @Test
-    void threeMethodsDeep_isTriedAsOneSays() {
+    void threeMethodsDeep_makesTheAttemptsOfOneCall() {
         isTried(4, () -> orders.place(body));
     }
 
     @Test
-    void methodThatCallsItself_isTriedAsOneSays() {
+    void recursiveMethod_makesTheAttemptsOfOneCall() {
         isTried(4, () -> orders.down(5, body));
     }
 
     @Test
-    void failureIsWrapped_isTheSame() {
+    void wrappedFailure_countsAsTheSameFailure() {
         isTried(4, () -> orders.wrap(body));
     }
 
     @Test
-    void anotherObject_retriesByItself() {
+    void anotherObject_retriesIndependently() {
         Orders other = new Orders();
         isTried(16, () -> orders.load(() -> other.load(body)));
     }
 
     @Test
-    void innerSucceedsLate_outerIsNotRetried() throws Exception {
+    void innerSucceedsOnARetry_outerIsNotRetried() throws Exception {
         Script passing = Script.failing(3);
         assertThat(orders.place(() -> "attempt " + passing.attempt())).isEqualTo("attempt 4");
     }
 
     @Test
-    void failureOfItsOwnAfterThat_isRetried() {
+    void laterFailureOfTheOuterMethod_isRetried() {
         Script own = Script.failingAlways();
         assertThatThrownBy(() -> orders.tryFirst(body, () -> "own " + own.attempt()))
                 .isInstanceOf(Fault.class);
@@ -63,9 +63,9 @@ class OrdersTest {
         assertThat(script.attempts()).isEqualTo(16);
     }
 
-    /** Some libraries throw one exception again and again. */
+    /** Some libraries throw the same exception instance repeatedly. */
     @Test
-    void sameObjectInTheNextCall_isRetriedThere() {
+    void sameExceptionInTheNextCall_isRetriedAgain() {
         RuntimeException only = new IllegalStateException("the only one");
         Callable<String> failing = () -> {
             script.tryOnce();
@@ -78,7 +78,7 @@ class OrdersTest {
 
     @Test
     @BeforeLoading(BeforeLoading.STAGE)
-    void stages_areTriedAsOneSays(VirtualTime time) throws Exception {
+    void nestedStages_makeTheAttemptsOfOneCall(VirtualTime time) throws Exception {
         Callable<CompletionStage<String>> failing = () -> {
             script.tryOnce();
             return CompletableFuture.failedFuture(new IllegalStateException("later"));
@@ -91,7 +91,7 @@ class OrdersTest {
 
     @Test
     @BeforeLoading(BeforeLoading.STAGE)
-    void stageThatFailsLater_isTriedAsOneSays(VirtualTime time) throws Exception {
+    void stageThatFailsLater_makesTheAttemptsOfOneCall(VirtualTime time) throws Exception {
         Callable<CompletionStage<String>> failing = () -> {
             script.tryOnce();
             CompletableFuture<String> later = new CompletableFuture<>();

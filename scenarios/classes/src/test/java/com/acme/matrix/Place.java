@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A place that Java has for an annotation. */
+/** A place where Java allows an annotation. */
 enum Place {
     METHOD(OnMethods.Own::new, Hedges.OnMethod::new, Alternates.OnMethod::new),
     PRIVATE_METHOD(OnMethods.Hidden::new, Hedges.Hidden::new, Alternates.Hidden::new),
@@ -39,7 +39,7 @@ enum Place {
     private final Supplier<Cell> hedged;
     private final @Nullable Supplier<Cell> alternated;
 
-    /** A place on types, where {@link dev.reknit.Redundant} cannot stand. */
+    /** A place on types, where {@link dev.reknit.Redundant} is not allowed. */
     Place(Supplier<Cell> cell, Supplier<Cell> hedged) {
         this(cell, hedged, null);
     }
@@ -50,23 +50,23 @@ enum Place {
         this.alternated = alternated;
     }
 
-    /** An object whose calls are guarded by what stands there: all policies but those below. */
+    /** Returns an object that is guarded by annotations in this place, with all policies except those below. */
     Cell make() {
         return cell.get();
     }
 
-    /** One whose calls get a second attempt beside a slow one. */
+    /** Returns an object whose calls are hedged. */
     Cell makeHedged() {
         return hedged.get();
     }
 
-    /** One whose calls have another way to their result; null if the annotation for it cannot stand there. */
+    /** Returns an object with an alternate, or null if that annotation is not allowed in this place. */
     @Nullable
     Cell makeAlternated() {
         return alternated == null ? null : alternated.get();
     }
 
-    /** Whether the classes of this JVM were woven in a way that sees the place; where it does not, AspectJ says so. */
+    /** Whether this JVM's weaving mode supports the place. AspectJ reports the places that it does not. */
     boolean isPossible() {
         return !NOT_SEEN_BY_ASPECTS.contains(this) || (Way.current() != Way.AJC && Way.current() != Way.ASPECTJ_AGENT);
     }

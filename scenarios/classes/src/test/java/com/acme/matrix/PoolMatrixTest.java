@@ -128,7 +128,7 @@ class PoolMatrixTest {
     }
 
     @Test
-    void voteOnAStream_isRefused(VirtualTime time) {
+    void voteOnAStream_isRejected(VirtualTime time) {
         assertThatThrownBy(() -> Result.FLUX.of(new Pools(answering("a")).by(Strategy.VOTE), time))
                 .isInstanceOf(RefusedCallException.class);
     }

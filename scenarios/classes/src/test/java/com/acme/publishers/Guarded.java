@@ -30,12 +30,12 @@ enum Guarded {
         this.flux = flux;
     }
 
-    /** How many attempts a call has that keeps failing. */
+    /** The number of attempts of a call that keeps failing. */
     int attempts() {
         return this == RETRY || this == POLL || this == ALL ? 3 : 1;
     }
 
-    /** Whether such a call gets an answer all the same. */
+    /** Whether such a call still gets a result. */
     boolean answers() {
         return this == FALLBACK || this == HANDLER || this == ALTERNATE || this == ALL;
     }

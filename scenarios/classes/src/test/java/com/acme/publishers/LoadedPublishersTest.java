@@ -7,12 +7,12 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What {@link PublisherMatrixTest} leaves out where classes were loaded before the agent came. */
+/** The cases that {@link PublisherMatrixTest} skips for classes that were loaded before the agent. */
 @EnabledIfSystemProperty(named = "reknit.scenarios.way", matches = ".*-attach")
 class LoadedPublishersTest {
     @ParameterizedTest
     @EnumSource
-    void publishers_areRefusedByName(Guarded by) {
+    void publishers_areRejectedByName(Guarded by) {
         String refusal =
                 "not woven  " + Offers.class.getName() + "." + by.name().toLowerCase(Locale.ROOT);
 

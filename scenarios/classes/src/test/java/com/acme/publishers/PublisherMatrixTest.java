@@ -125,7 +125,7 @@ class PublisherMatrixTest {
 
     @ParameterizedTest
     @MethodSource("cells")
-    void valueComesLater_isHandedOn(Guarded by, Kind kind) {
+    void delayedValue_isDelivered(Guarded by, Kind kind) {
         Sinks.One<String> answer = Sinks.one();
         listen(call(by, kind, server(answer.asMono().flux())));
         pass(50);
@@ -139,7 +139,7 @@ class PublisherMatrixTest {
 
     @ParameterizedTest
     @MethodSource("cells")
-    void publisherFails(Guarded by, Kind kind) {
+    void publisherFails_policyHandlesTheFailure(Guarded by, Kind kind) {
         listen(call(by, kind, server(failing)));
 
         assertFailed(by);
@@ -147,7 +147,7 @@ class PublisherMatrixTest {
 
     @ParameterizedTest
     @MethodSource("cells")
-    void methodThrows(Guarded by, Kind kind) {
+    void methodThrows_policyHandlesTheFailure(Guarded by, Kind kind) {
         listen(call(by, kind, () -> {
             attempts.incrementAndGet();
             throw busy;
@@ -164,7 +164,7 @@ class PublisherMatrixTest {
 
     @ParameterizedTest
     @MethodSource("cells")
-    void cancel_reachesTheAttempt_andTheNextCallGetsIn(Guarded by, Kind kind) {
+    void cancel_reachesTheAttempt_andTheNextCallIsAdmitted(Guarded by, Kind kind) {
         Flux<String> call = call(by, kind, server(silent, TEA));
         listen(call).dispose();
         assertThat(cancelled).hasValue(1);
@@ -198,7 +198,7 @@ class PublisherMatrixTest {
 
     @ParameterizedTest
     @EnumSource
-    void streamPausesAfterItsFirstElement_goesOnUntilCancelled(Guarded by) {
+    void streamPausesAfterItsFirstElement_continuesUntilCancelled(Guarded by) {
         Disposable stream = listen(call(by, Kind.FLUX, server(TEA.concatWith(silent))));
         pass(2_000);
         assertThat(cancelled).hasValue(0);

@@ -24,7 +24,7 @@ class WovenStepsTest {
     private final Order order = new Order();
 
     @Test
-    void eachKindOfStep_isRecordedOrRefused(@TempDir Path folder) throws Exception {
+    void eachKindOfStep_isRecordedOrRejected(@TempDir Path folder) throws Exception {
         Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
         environment.configuration().set("reknit.store.default.folder", folder.toString());
         Sale.CALLS.clear();

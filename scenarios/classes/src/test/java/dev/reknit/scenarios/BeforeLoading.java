@@ -6,12 +6,12 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
-/** A test of what cannot be woven into a class that is loaded already; it is left out there. */
+/** Marks a test of a feature that cannot be woven into an already loaded class. The test is skipped in that mode. */
 @Tag("before-loading")
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.METHOD, ElementType.TYPE})
 public @interface BeforeLoading {
-    /** What; where it is a member, the agent says why. */
+    /** The feature. If it concerns a member, the agent reports the reason. */
     String value();
 
     /** Attempts on other threads. */
@@ -20,16 +20,16 @@ public @interface BeforeLoading {
     /** Attempts on another thread than their caller's. */
     String ELSEWHERE = "a method whose attempts are abandoned";
 
-    /** Attempts that may be left out. */
+    /** Attempts that may be skipped. */
     String EXCLUSIVE = "a method with a lock or for leaders";
 
     /** A monitor held while waiting. */
     String MONITOR = "a synchronized method with a policy about attempts";
 
-    /** Objects exist. */
+    /** Instances already exist. */
     String FIELD = "a redundant field";
 
-    /** Objects that outlive the process have members for it. */
+    /** Durable classes need additional members. */
     String DURABLE = "a class whose objects outlive the process";
 
     /** Mixing two copies of the runtime would mix two kinds of gates. */

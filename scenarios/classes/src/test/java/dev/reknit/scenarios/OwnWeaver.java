@@ -6,12 +6,12 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
-/** A test of what only Reknit's own weaver does; it is left out where AspectJ weaves. */
+/** Marks a test of a feature that only Reknit's own weaver supports. The test is skipped under AspectJ. */
 @Tag("own-weaver")
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.METHOD, ElementType.TYPE})
 public @interface OwnWeaver {
-    /** What; where it is a member, the aspect says why. */
+    /** The feature. If it concerns a member, the aspect reports the reason. */
     String value();
 
     /** AspectJ surrounds the method and its monitor. */
@@ -23,7 +23,7 @@ public @interface OwnWeaver {
     /** AspectJ's frames are between those of the application. */
     String FRAMES = "stack traces with two frames of ours at most";
 
-    /** Its closures and constants have names of their own. */
+    /** AspectJ names its closures and constants differently. */
     String MEMBERS = "members that are added";
 
     /** AspectJ keeps it if asked to. */

@@ -1,6 +1,6 @@
 package dev.reknit.scenarios;
 
-/** The way in which the classes of this JVM were woven; each module says its own. */
+/** The weaving mode of this JVM's classes. Each module declares its own. */
 public enum Way {
     MAVEN_PLUGIN,
     BYTE_BUDDY,
@@ -11,7 +11,7 @@ public enum Way {
 
     private static final String PREFIX = "reknit-scenarios-by-";
 
-    /** The way of this JVM. */
+    /** Returns the weaving mode of this JVM. */
     public static Way current() {
         String module = System.getProperty("reknit.scenarios.way", "");
         for (Way each : values()) {
@@ -29,7 +29,7 @@ public enum Way {
         return this == MAVEN_PLUGIN || this == BYTE_BUDDY;
     }
 
-    /** Whether woven classes have members of ours. */
+    /** Whether woven classes have members that Reknit added. */
     public boolean addsMembers() {
         return this != ATTACH && this != AJC && this != ASPECTJ_AGENT;
     }

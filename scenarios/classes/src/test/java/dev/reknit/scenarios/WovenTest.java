@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
-/** The classes are woven, and in the way that the module is about: else all other tests mean nothing. */
+/** The classes are woven in the mode that the module tests. All other tests depend on this. */
 class WovenTest {
     @Test
     void guardedMethod_isRetried() {
@@ -17,14 +17,14 @@ class WovenTest {
     }
 
     @Test
-    void loadedClass_hasOurMembersUnlessItWasLoadedBefore() {
+    void loadedClass_hasAddedMembersUnlessItWasLoadedBeforeTheAgent() {
         assertThat(Arrays.stream(Kinds.class.getDeclaredMethods())
                         .anyMatch(each -> each.getName().startsWith("reknit$")))
                 .isEqualTo(Way.current().addsMembers());
     }
 
     @Test
-    void classFile_hasOurMembersIfItWasWovenBeforeLoading() throws IOException {
+    void classFile_hasAddedMembersIfItWasWovenBeforeLoading() throws IOException {
         try (InputStream in = Kinds.class.getResourceAsStream("Kinds.class")) {
             assertThat(in).isNotNull();
             String text = new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);

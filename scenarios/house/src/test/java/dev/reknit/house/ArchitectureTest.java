@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The arrows of {@code docs/architecture.md}, between modules and between packages. */
+/** The dependencies between modules and between packages that {@code docs/architecture.md} draws. */
 @Tag("integration")
 class ArchitectureTest {
     private static final List<String> MODULES = List.of(
@@ -56,7 +56,7 @@ class ArchitectureTest {
             "extensions/spring-boot",
             "extensions/micrometer");
 
-    /** Policies about calls: one package each; none knows another. */
+    /** The call policies. Each has one package, and none depends on another. */
     private static final List<String> POLICIES = List.of(
             "bulkhead", "circuitbreaker", "fallback", "hedge", "lock", "ratelimit", "redundancy", "retry", "timeout");
 
@@ -205,9 +205,9 @@ class ArchitectureTest {
                 .check(HOUSE);
     }
 
-    /** With the agent, the runtime is where no class of the application's is seen; what is to be said is an event. */
+    /** With the agent, the runtime cannot see the application's classes, so it reports everything as events. */
     @Test
-    void slf4j_isKnownWhereTheAgentBringsItOnly() {
+    void slf4j_isUsedOnlyByTheLoggingClasses() {
         noClasses()
                 .that()
                 .resideInAPackage("dev.reknit.runtime..")
@@ -305,7 +305,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void aspect_dependsOnRuntimeAndAspectJsOwn() {
+    void aspect_dependsOnRuntimeAndAspectJsRuntime() {
         classes()
                 .that()
                 .resideInAPackage("dev.reknit.aspectj..")
@@ -369,14 +369,14 @@ class ArchitectureTest {
     }
 
     @Test
-    void waysIn_doNotKnowEachOther() {
+    void integrations_doNotDependOnEachOther() {
         slices().matching("dev.reknit.(agent|maven|gradle|kotlin|testkit|cli|aspectj|cluster|jdbc)..")
                 .should()
                 .notDependOnEachOther()
                 .check(HOUSE);
     }
 
-    /** By package of the runtime, the others that it uses; the root is "". */
+    /** For each package of the runtime, the packages that it uses; the root is "". */
     private static Map<String, Set<String>> arrowsOfTheRuntime() {
         Map<String, Set<String>> arrows = new TreeMap<>();
         for (String each : List.of("client", "event", "input", "internal", "metrics", "repeat", "time")) {

@@ -19,7 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The tables of attributes on the pages of policies have all attributes of the annotations, with the defaults that these have. */
+/** The attribute tables on the policy pages list all attributes of the annotations, with their defaults. */
 class AttributesTest {
     private static final Pattern PAGES = Pattern.compile("docs/(policies/.*|reference/.*|redundancy\\.md)");
     private static final Pattern TITLE = Pattern.compile("# `@(\\w+)`.*");
@@ -77,7 +77,10 @@ class AttributesTest {
         missing.forEach(each -> wrong.add(page.path() + " lacks " + each));
     }
 
-    /** One text for each attribute. A unit stands with its number, and is the attribute's: who writes another number means that one. */
+    /**
+     * Expects one value for each attribute. A number is shown with the attribute's own unit, in which users write other
+     * values too.
+     */
     private static boolean hasDefaults(String told, List<String> names, Map<String, Method> attributes)
             throws ReflectiveOperationException {
         List<String> own =

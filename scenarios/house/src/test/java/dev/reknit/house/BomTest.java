@@ -31,7 +31,7 @@ class BomTest {
     }
 
     @Test
-    void allPublishedArtifacts_areInIt() {
+    void allPublishedArtifacts_areListed() {
         List<String> published = House.sources("pom.xml").stream()
                 .filter(each -> each.name().equals("pom.xml"))
                 .filter(each -> NOT_PUBLISHED.stream().noneMatch(each.path()::startsWith))
@@ -47,7 +47,7 @@ class BomTest {
     }
 
     @Test
-    void version_isThatOfTheOthers() {
+    void version_matchesTheOtherModules() {
         assertThat(first(VERSION, pom("bom/pom.xml"))).isEqualTo(first(VERSION, pom("pom.xml")));
     }
 }

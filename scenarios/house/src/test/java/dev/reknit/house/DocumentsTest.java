@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** What the documents refer to is there. */
+/** The targets of all references in the documents exist. */
 class DocumentsTest {
     private static final Pattern LINK = Pattern.compile("\\[[^]]*]\\(([^)#\\s]*)(?:#([^)]*))?\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
@@ -82,7 +82,7 @@ class DocumentsTest {
         return House.root().resolve(page.path());
     }
 
-    /** As they are named in links. */
+    /** Returns the headings in the form that links use. */
     private static Set<String> headings(Source page) {
         return HEADING.matcher(page.text())
                 .results()

@@ -19,7 +19,7 @@ final class House {
 
     private House() {}
 
-    /** A text file, its path written with slashes from the root. */
+    /** A text file, with its slash-separated path from the root. */
     record Source(String path, List<String> lines) {
         String name() {
             return path.substring(path.lastIndexOf('/') + 1);
@@ -46,7 +46,7 @@ final class House {
         return at;
     }
 
-    /** The files whose names have one of these ends. */
+    /** Returns the files whose names have one of these suffixes. */
     static List<Source> sources(String... ends) {
         return sources(path -> List.of(ends).stream().anyMatch(path::endsWith));
     }

@@ -8,14 +8,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Each refusal and each warning of the weaver ends with what to do about it. */
+/** Each error and warning of the weaver ends with a remedy. */
 class MessagesTest {
     private static final String WEAVER = "weaver/src/main/java/dev/reknit/weaver/";
 
-    /** Where each message about an annotation is pinned, whole. */
+    /** The files that assert each message about an annotation in full. */
     private static final String CASES = "weaver/src/test/java/dev/reknit/weaver/check/cases/";
 
-    /** Where the other sentences are refusals and warnings. */
+    /** The files whose other sentences are errors and warnings. */
     private static final List<String> REFUSING = List.of(
             WEAVER + "select/",
             WEAVER + "rules/",
@@ -25,12 +25,15 @@ class MessagesTest {
             WEAVER + "LeftToAspectJ.java",
             "extensions/aspectj/src/main/java/dev/reknit/aspectj/Refusals.java");
 
-    /** An imperative behind the last semicolon, the values that are allowed, or the name that was probably meant. What is no verb stands for itself. */
+    /**
+     * A remedy is an imperative after the last semicolon, the allowed values, or the name that was probably meant.
+     * Words that are not verbs are matched literally.
+     */
     private static final Pattern CURE =
             Pattern.compile("; ?(?!(it|its|they|the|an?|this|that|these|those|there|only|no|calls|others)\\b)"
                     + "[a-z][^;]*$|(allowed|there is): |meant\\?|expected ");
 
-    /** Parts of sentences whose end is written elsewhere, and values that are allowed. */
+    /** Sentence fragments that are completed elsewhere, and lists of allowed values. */
     private static final Set<String> PARTS = Set.of(
             " not possible by AspectJ: ",
             "there is no method ",
@@ -51,7 +54,7 @@ class MessagesTest {
             "has state of type …, which was ");
 
     @Test
-    void problemsOfAnnotations_endWithWhatToDo() {
+    void annotationProblems_endWithARemedy() {
         List<String> pinned = sources(List.of(CASES))
                 .flatMap(each -> Texts.of(each).stream())
                 .filter(each -> each.matches("(error|warning): @.*"))
@@ -61,7 +64,7 @@ class MessagesTest {
     }
 
     @Test
-    void otherRefusals_sayWhatToDo() {
+    void otherErrors_includeARemedy() {
         List<String> sentences = sources(REFUSING)
                 .flatMap(each -> Texts.ofStatements(each).stream())
                 .filter(each -> each.matches(".*[a-z] [a-z]+ [a-z]+ .*"))

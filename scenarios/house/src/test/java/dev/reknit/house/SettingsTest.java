@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The tables of settings have those that there are, and the page on errors has messages that there are. */
+/** The tables of settings list the actual settings, and the troubleshooting page quotes actual messages. */
 class SettingsTest {
     private static final Pattern NAME = Pattern.compile("`([^`]+)`");
     private static final Pattern PARAMETER = Pattern.compile(
@@ -26,7 +26,7 @@ class SettingsTest {
     private static final Pattern OPTIONS = Pattern.compile("ALLOWED = \"([^\"]+)\"");
 
     @Test
-    void parametersOfThePlugin() throws IOException {
+    void pluginParameters_matchTheirTable() throws IOException {
         Map<String, Set<String>> parameters = new TreeMap<>();
         for (String mojo : List.of("AbstractWeaveMojo", "WeaveMojo", "WeaveTestsMojo")) {
             PARAMETER
@@ -53,7 +53,7 @@ class SettingsTest {
     }
 
     @Test
-    void optionsOfTheAgent() throws IOException {
+    void agentOptions_matchTheirTable() throws IOException {
         MatchResult options = OPTIONS.matcher(text("agent/src/main/java/dev/reknit/agent/Options.java"))
                 .results()
                 .findFirst()
@@ -63,7 +63,7 @@ class SettingsTest {
     }
 
     @Test
-    void messagesOnThePageOnErrors() throws IOException {
+    void troubleshootingMessages_existInTheCode() throws IOException {
         String texts = House.sources(".java").stream()
                 .filter(each -> each.path().contains("/src/main/"))
                 .map(each -> JOINED.matcher(each.text()).replaceAll(""))

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The texts in Java sources, as the program has them: those that are joined by {@code +} alone are one. */
+/** The strings in Java sources. Literals that are joined only by {@code +} count as one string. */
 final class Texts {
     private static final Pattern TOKEN = Pattern.compile(
             "//[^\n]*|/\\*.*?\\*/|'(?:[^'\\\\]|\\\\.)+'|\"\"\".*?\"\"\"|(\"(?:[^\"\\\\\n]|\\\\.)*\")|([;{}])",
@@ -14,7 +14,7 @@ final class Texts {
 
     private Texts() {}
 
-    /** The texts of a source, but for text blocks. */
+    /** Returns the strings of a source, except text blocks. */
     static List<String> of(String source) {
         return statements(source).stream().flatMap(List::stream).toList();
     }

@@ -12,9 +12,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What matters enough to be written down about the form of the sources. */
+/** Rules for the form of the source files. */
 class TidyTest {
-    /** What belongs to one idea stands in one file, up to here. */
+    /** The maximum length of a file, which should hold one idea. */
     private static final int MOST_LINES = 800;
 
     private static final Pattern VAGUE_NAME = Pattern.compile(".*(Manager|Helper|Utils?|Impl)\\.java");
@@ -28,7 +28,7 @@ class TidyTest {
     private static final List<Source> TEXTS =
             House.sources(".java", ".xml", ".md", ".sh", ".properties", ".groovy", ".ci/run", "/demo", ".config");
 
-    /** The places where a line matches, to be read in the failure. */
+    /** Returns the locations of the matching lines, for the failure message. */
     private static List<String> places(Stream<Source> sources, Predicate<String> line) {
         return sources.flatMap(source -> IntStream.range(0, source.lines().size())
                         .filter(at -> line.test(source.lines().get(at)))
@@ -68,7 +68,7 @@ class TidyTest {
     }
 
     @Test
-    void files_fitInOneHead() {
+    void files_stayWithinTheLineLimit() {
         assertThat(JAVA)
                 .filteredOn(each -> each.lines().size() > MOST_LINES)
                 .extracting(Source::path)
@@ -76,7 +76,7 @@ class TidyTest {
     }
 
     @Test
-    void classes_haveNamesThatSaySomething() {
+    void classes_haveMeaningfulNames() {
         assertThat(JAVA)
                 .extracting(Source::path)
                 .filteredOn(each -> VAGUE_NAME.matcher(each).matches())
@@ -89,12 +89,12 @@ class TidyTest {
     }
 
     @Test
-    void nothing_isLeftToDo() {
+    void sources_haveNoMarkersOfUnfinishedWork() {
         assertThat(places(TEXTS.stream(), LEFT_TO_DO.asPredicate())).isEmpty();
     }
 
     @Test
-    void paths_areOfNoOnesMachine() {
+    void sources_haveNoMachineSpecificPaths() {
         assertThat(places(TEXTS.stream(), MACHINE_PATH.asPredicate())).isEmpty();
     }
 

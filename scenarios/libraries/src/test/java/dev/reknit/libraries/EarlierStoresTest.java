@@ -40,7 +40,7 @@ class EarlierStoresTest {
 
     /**
      * The release ran the program {@code libraries} with the arguments {@code 0 2 exit} and then {@code 2 3 kill}, so
-     * the store has a checkpoint and later records. The program compares each field with a twin.
+     * the store has a checkpoint and later records. The program compares each field with a reference model.
      */
     @ParameterizedTest
     @EnumSource

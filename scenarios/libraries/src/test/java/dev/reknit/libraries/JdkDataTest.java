@@ -20,7 +20,7 @@ class JdkDataTest {
 
     @ParameterizedTest
     @EnumSource
-    void failuresKillsAndShutdowns_leaveEveryTypeAsItsTwin(Way way) throws Exception {
+    void failuresKillsAndShutdowns_leaveEveryTypeEqualToTheModel(Way way) throws Exception {
         Program program = new Program(way, folder, "jdk");
 
         assertThat(program.problems()).isEmpty();

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Library classes and everyday JDK types as state. The program compares each field with a twin that never fails. */
+/**
+ * Library classes and everyday JDK types as state. The program compares each field with a reference model that never
+ * fails.
+ */
 @Tag("integration")
 class LibraryStateTest {
     @TempDir
@@ -19,7 +22,7 @@ class LibraryStateTest {
 
     @ParameterizedTest
     @EnumSource
-    void failuresKillsAndShutdowns_leaveEveryTypeAsItsTwin(Program.Way way) throws Exception {
+    void failuresKillsAndShutdowns_leaveEveryTypeEqualToTheModel(Program.Way way) throws Exception {
         Program program = new Program(way, folder, "libraries", "dependency");
         String newer = System.getProperty("reknit.libraries.newer", "");
         boolean hasNewer = Files.exists(Path.of(newer, "bin", "java"));

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * State that old releases of the libraries have written is read by current ones. The POM lists the releases. The
- * program compares each field with a twin.
+ * program compares each field with a reference model.
  */
 @Tag("integration")
 class LibraryUpgradeTest {

@@ -141,7 +141,7 @@ class ModulesTest {
                             @Ephemeral Thread worker = Thread.currentThread();
                             @AfterRecovery private void resume() { System.out.println("resumed " + worker); }
                         }""");
-        // The agent logs in the background, so only an orderly exit is certain to show its warnings.
+        // The agent logs in the background, so only a clean exit is certain to show its warnings.
         Project project =
                 new Project(way, folder).module(order).module(SHOP.replace("Runtime.getRuntime().halt(0);", ""));
 

@@ -216,7 +216,7 @@ class RemediesTest {
                 + " System.out.println(\"Self \" + it.show()); } catch (Exception | AssertionError e) {"
                 + " System.out.println((\"Self" + FAILED + "\" + e).replace('\\n', ' ')); }\n";
         // The mistakes of a build are only loaded, and need not have the methods. The agent logs in the background, so
-        // that program ends in an orderly way.
+        // that program exits cleanly.
         String steps = mistakes == OF_BUILD
                 ? mistakes.stream()
                         .map(each -> each.named("Self.class.getNestMembers();\n"))

@@ -80,7 +80,7 @@ class KnownDifferencesTest {
     private BothLibraries both;
 
     @Test
-    void eachIsAsTheReferenceSays(@TempDir Path folder, VirtualTime virtual) throws Exception {
+    void eachDifference_matchesTheReference(@TempDir Path folder, VirtualTime virtual) throws Exception {
         time = virtual;
         try (BothLibraries started = new BothLibraries(List.of(CALLS), SETTINGS, Map.of(), folder, time)) {
             both = started;

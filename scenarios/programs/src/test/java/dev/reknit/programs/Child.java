@@ -8,8 +8,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A run of the program in a process of its own. Takes the objects, the steps and how it ends; tells what it found, and of each step when it begins
- * and when it has ended.
+ * A run of the program in a separate process. Its arguments are the objects, the steps and the ending. It prints the
+ * recovered state, and the start and end of each step.
  */
 final class Child implements Player.Listener {
     private final PrintStream output;

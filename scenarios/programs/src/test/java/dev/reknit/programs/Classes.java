@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** The ordinary classes, loaded apart from a folder or jar of their own: as the compiler wrote them, or woven. */
+/** Loads the sample classes in isolation from their own folder or jar, either as compiled or woven. */
 final class Classes extends URLClassLoader {
     private final UnaryOperator<String> constants;
 

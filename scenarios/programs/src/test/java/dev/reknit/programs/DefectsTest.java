@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** What ordinary programs once lost is found by programs drawn at random, if its cause is put back. */
+/** Random programs detect each past cause of data loss when it is seeded back in. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class DefectsTest {
     private static final int PROGRAMS = 150;
@@ -51,20 +51,20 @@ class DefectsTest {
 
     @ParameterizedTest
     @FieldSource("OF_EFFECTS")
-    void defectOfEffectLogging_isFound(Defect defect) {
+    void defectOfEffectLogging_isDetected(Defect defect) {
         assertFound(defect, OfficePrograms.class);
     }
 
     @ParameterizedTest
     @FieldSource("OF_OWNERSHIP")
-    void defectOfOwnership_isFoundByVerification(Defect defect) {
+    void defectOfOwnership_isDetectedByVerification(Defect defect) {
         assertThatThrownBy(() -> new Mutant(defect).run(ShippingPrograms.class))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("Verification of");
     }
 
     @Test
-    void falseWarningOfALostChange_isFound() {
+    void falseWarningOfALostChange_isDetected() {
         Defect defect = new Defect("parts that have left count as lost", "ClosedParts", "mark", "endFinalState");
         assertThatThrownBy(() -> new Mutant(defect).run(ShippingPrograms.class))
                 .isInstanceOf(AssertionError.class)
@@ -73,7 +73,7 @@ class DefectsTest {
 
     @ParameterizedTest
     @FieldSource("OF_CALLS")
-    void defectOfCommandLogging_isFound(Defect defect) {
+    void defectOfCommandLogging_isDetected(Defect defect) {
         assertFound(defect, Suite.class);
     }
 
@@ -84,12 +84,12 @@ class DefectsTest {
     }
 
     @Test
-    void withoutDefect_allIsRight() {
+    void withoutADefect_allProgramsPass() {
         assertThatCode(() -> new Mutant(new Defect("none", "None", "", "")).run(Beginning.class))
                 .doesNotThrowAnyException();
     }
 
-    /** What is run with a defect: short programs first, then some that are drawn. */
+    /** The workload for a defect: short programs first, then random ones. */
     static final class Suite implements Runnable {
         @Override
         public void run() {
@@ -160,7 +160,7 @@ class DefectsTest {
         }
     }
 
-    /** Some of it: all are run without a defect by {@link ProgramsTest}. */
+    /** Runs only a sample, because {@link ProgramsTest} runs all programs without a defect. */
     static final class Beginning implements Runnable {
         @Override
         public void run() {

@@ -19,8 +19,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
- * The state of an object as text, which is the same for both twins if the state is: which objects refer to one and the same is in it, the order of a
- * hash map is not.
+ * Describes an object's state as a string that is equal for equal states. It includes which references share an object,
+ * but not the order of hash maps.
  */
 final class Dump {
     private final Map<Object, String> others;
@@ -34,9 +34,9 @@ final class Dump {
     }
 
     /**
-     * Writes one.
+     * Describes one object.
      *
-     * @param others objects that are named and not looked into, by identity
+     * @param others objects that are named but not traversed, by identity
      */
     static String of(Object object, Map<Object, String> others, boolean withUnpredictable) {
         Dump dump = new Dump(others, withUnpredictable);
@@ -121,7 +121,7 @@ final class Dump {
         text.append(']');
     }
 
-    /** A value, wherever it stands. */
+    /** Describes a value at any position. */
     private String of(Object value) {
         Dump dump = new Dump(others, withUnpredictable);
         dump.write(value);

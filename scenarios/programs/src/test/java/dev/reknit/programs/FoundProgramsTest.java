@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Short programs that once lost something, each for a cause of its own. */
+/** Regression tests: short programs that once lost data, each for a different cause. */
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
 class FoundProgramsTest {
     private static final String RELEASE = "release ";
@@ -18,7 +18,7 @@ class FoundProgramsTest {
     private final TreeSet<Integer> objects = new TreeSet<>();
     private final List<Leg> legs = new ArrayList<>();
 
-    /** A run: the uses by their texts, with their two numbers. */
+    /** Builds a run from operations, each given by its text and two numbers. */
     private FoundProgramsTest run(End end, Object... uses) {
         List<Step> steps = new ArrayList<>();
         for (int i = 0; i < uses.length; i += 3) {
@@ -56,33 +56,33 @@ class FoundProgramsTest {
     }
 
     @Test
-    void callThatNeedsAService_isThereAfterAStartWithoutIt() throws Throwable {
+    void callThatNeedsAService_isRecoveredByAStartWithoutIt() throws Throwable {
         Step quote = step("auction.quote(%s);", 1, 2);
-        int seed = Trial.OFTEN_DOWN - 1; // Of the next start: services are down at first.
+        int seed = Trial.OFTEN_DOWN - 1; // In the next start, services are down at first.
         legs.add(new Leg(List.of(quote), End.KILLED, seed, 0, 0));
         isRight();
     }
 
     @Test
-    void arrayOfTheStateAsArgument_isTheSameAfterwards() throws Throwable {
+    void arrayOfTheStateAsArgument_keepsItsIdentity() throws Throwable {
         run(End.KILLED, "diary.work(diary.hours(%a));", 1, 0).isRight();
     }
 
     @Test
-    void textOfTheStateAsArgument_isTakenBackByACallThatFails() throws Throwable {
+    void mutableTextOfTheStateAsArgument_isRolledBackByAFailedCall() throws Throwable {
         String note = "garage.note(garage.car(%a).notes, %t);";
         run(End.KILLED, "garage.buy(1);", 0, 0, note, 0, 4, note, 0, 4, "garage.buy(1);", 0, 0)
                 .isRight();
     }
 
     @Test
-    void arrayThatACallHasMade_isTheSameAsArgumentOfTheNext() throws Throwable {
+    void arrayCreatedByACall_keepsItsIdentityAsTheNextCallsArgument() throws Throwable {
         run(End.KILLED, "diary.work(new int[] {%a, %b});", 2, 3, "diary.work(diary.hours(%a));", 1, 0)
                 .isRight();
     }
 
     @Test
-    void arrayThatACallHasMade_isChangedOutside_andIsThereWithTheNextCall() throws Throwable {
+    void arrayCreatedByACallAndChangedOutside_isSavedWithTheNextCall() throws Throwable {
         run(
                         End.KILLED,
                         "diary.work(new int[] {%a, %b});",
@@ -98,7 +98,7 @@ class FoundProgramsTest {
     }
 
     @Test
-    void arraysOfManyObjects_changedOutside_areThereWithTheNextCall() throws Throwable {
+    void arraysOfManyObjectsChangedOutside_areSavedWithTheNextCall() throws Throwable {
         String grow = "plot.grow(30);";
         String increase = "for (Plot.Row each : plot.rows()) each.cells[%a % 3]++;";
         run(End.KILLED, grow, 0, 0, grow, 0, 0, grow, 0, 0, increase, 1, 0, "plot.save();", 0, 0)
@@ -107,7 +107,7 @@ class FoundProgramsTest {
     }
 
     @Test
-    void textThatIsAppendedTo_isThereWithTheNextCall() throws Throwable {
+    void appendedText_isSavedWithTheNextCall() throws Throwable {
         run(
                         End.KILLED,
                         "game.join(new Game.Human());",
@@ -122,9 +122,9 @@ class FoundProgramsTest {
                 .isRight();
     }
 
-    /** All that the log has is newer than the last file, but not what comes after it. */
+    /** The checkpoint in the journal is newer than the last file, but lacks the change that follows it. */
     @Test
-    void dateThatIsChangedBehindACheckpointInTheLog_isSavedWhenTheObjectIsReleased() throws Throwable {
+    void dateChangedAfterACheckpointInTheLog_isSavedWhenTheObjectIsReleased() throws Throwable {
         String work = "diary.work(diary.hours(%a));";
         String feel = "diary.feel(Mood.values()[%b % 2], %a);";
         run(End.IN_GOOD_ORDER, feel, 1, 0)
@@ -133,9 +133,9 @@ class FoundProgramsTest {
                 .isRight();
     }
 
-    /** Each object's checkpoint makes the log before it needless, so the next run finds nothing of it there. */
+    /** Each object's checkpoint makes the earlier journal obsolete, so the next run finds none of its records there. */
     @Test
-    void changeBehindTheLastCheckpoint_isThereWithTheNextCall_thoughTheLogWasCutOff() throws Throwable {
+    void changeAfterTheLastCheckpoint_isSavedWithTheNextCall_althoughTheLogWasPruned() throws Throwable {
         run(
                         End.IN_GOOD_ORDER,
                         "catalog.set(%s, %b);",

@@ -7,7 +7,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The same in processes that are killed, each with another Java or woven in another way than the one before. */
+/**
+ * Random programs in processes that are killed. Each process uses another Java version or weaving mode than the
+ * previous one.
+ */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 class KilledProgramsTest {
     private static final int PROGRAMS = Boolean.getBoolean("reknit.slow") ? 500 : 1;
@@ -16,7 +19,7 @@ class KilledProgramsTest {
     Path folder;
 
     @Test
-    void processesThatAreKilled_findWhatWasAcknowledged() throws InterruptedException {
+    void killedProcesses_recoverAcknowledgedChanges() throws InterruptedException {
         Program program = Version.OF_THIS_BUILD.plain().everyday();
         Seeds.forEach(PROGRAMS, seed -> {
             Plan plan = Plan.of(seed, program);

@@ -13,14 +13,17 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 
-/** One program in processes that are killed, beside its twin. Each process has another Java, or is woven in another way, than the one before. */
+/**
+ * Runs one program in processes that are killed, and compares it with its in-memory model. Each process uses another
+ * Java version or weaving mode than the previous one.
+ */
 final class KilledTrial {
     private final Plan plan;
     private final Path folder;
     private final Random random;
     private final Twin twin;
 
-    /** What the next process is: each even one has the Java of the tests, each third pair is woven by the agent. */
+    /** Selects the next process: even ones use the tests' Java, and every third pair is woven by the agent. */
     private int number;
 
     private KilledTrial(Plan plan, Path folder, long seed) {
@@ -31,7 +34,7 @@ final class KilledTrial {
         twin = new Twin(Version.OF_THIS_BUILD.plain(), plan.objects());
     }
 
-    /** Runs it in a folder that is empty; throws {@link AssertionError} where a promise is broken. */
+    /** Runs the program in an empty folder; throws {@link AssertionError} if a guarantee is violated. */
     static void run(Plan plan, Path folder, long seed) throws Throwable {
         KilledTrial trial = new KilledTrial(plan, folder, seed);
         try {
@@ -40,7 +43,7 @@ final class KilledTrial {
             }
             trial.run(new Leg(List.of(), Leg.End.IN_GOOD_ORDER, 0, 0, 0));
         } catch (Twin.HalfDone right) {
-            // There is no twin of what comes after.
+            // The model cannot continue from here.
         }
     }
 
@@ -58,7 +61,7 @@ final class KilledTrial {
                 lines.add(line);
                 isReady |= line.equals("ready");
                 if (isReady && --left == 0 || line.equals("over") && leg.end() == Leg.End.KILLED) {
-                    process.toHandle().destroyForcibly(); // Unlike the process's own, leaves its output to be read.
+                    process.toHandle().destroyForcibly(); // Keeps the output readable.
                 }
             }
         } finally {

@@ -5,11 +5,12 @@ import java.util.List;
 /**
  * One run of a program, and how it ends.
  *
- * @param steps what is done
- * @param end how it ends, if all of them come to their end
- * @param seed decides what the disk loses in a crash
- * @param crashAt the machine goes down in this operation on files, counted from when the objects are there; 0 for none
- * @param again the same for the run after it, counted from its beginning, so while it recovers
+ * @param steps the operations
+ * @param end how the run ends if all steps complete
+ * @param seed determines what the disk loses in a crash
+ * @param crashAt the file operation at which the machine crashes, counted from the construction of the objects; 0 for
+ *     none
+ * @param again the same for the next run, counted from its start, so that it crashes during recovery
  */
 record Leg(List<Step> steps, End end, int seed, int crashAt, int again) {
     /** How a run ends. */

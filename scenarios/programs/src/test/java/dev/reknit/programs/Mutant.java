@@ -10,19 +10,22 @@ import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
-/** Loads the runtime and all that runs programs once more, with a defect in one class file: so shipped code has no switches for its own defects. */
+/**
+ * Reloads the runtime and the program runner with a defect in one class file, so that shipped code needs no switches
+ * for defects.
+ */
 final class Mutant extends ClassLoader {
     private static final String OWN = "dev.reknit.";
 
     private final Defect defect;
 
     /**
-     * A method that is not called any more where a class calls it; it returns null, 0 or what is said.
+     * A defect that omits calls of a method, which then yield null, 0 or a given value.
      *
-     * @param type the simple name of the class; several are separated by {@code |}
-     * @param method where in it, or empty for everywhere
-     * @param called the name of the method that is not called, or several
-     * @param instead what it returns, if that is a number or a boolean
+     * @param type the simple name of the calling class; several are separated by {@code |}
+     * @param method the calling method, or empty for all
+     * @param called the name of the omitted method, or several
+     * @param instead the substitute result, if it is a number or a boolean
      */
     record Defect(String name, String type, String method, String called, int instead) {
         Defect(String name, String type, String method, String called) {
@@ -40,7 +43,7 @@ final class Mutant extends ClassLoader {
         this.defect = defect;
     }
 
-    /** Runs a task whose class is loaded in here; what it throws is thrown. */
+    /** Runs a task whose class is loaded by this loader, and rethrows its exception. */
     void run(Class<? extends Runnable> task) throws ReflectiveOperationException {
         var constructor = loadClass(task.getName()).getDeclaredConstructor();
         constructor.setAccessible(true);

@@ -8,10 +8,10 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * A program, drawn at random.
+ * A random program.
  *
- * @param objects which objects it has
- * @param legs its runs, one after the other
+ * @param objects its objects
+ * @param legs its runs, in order
  */
 record Plan(List<Integer> objects, List<Leg> legs) {
     private static final int NUMBERS = 6;
@@ -64,7 +64,9 @@ record Plan(List<Integer> objects, List<Leg> legs) {
         return steps;
     }
 
-    /** What several threads may do with one object at the same time, since any order gives the same; -1 if there is nothing. */
+    /**
+     * Returns a commutative operation that several threads may apply to an object concurrently, or -1 if there is none.
+     */
     private static int commuting(Program program, int object) {
         List<Program.Use> uses = program.uses(object);
         return IntStream.range(0, uses.size())
@@ -84,7 +86,7 @@ record Plan(List<Integer> objects, List<Leg> legs) {
         return new Step(0, object, use, random.nextInt(NUMBERS), random.nextInt(NUMBERS));
     }
 
-    /** Only with some of the uses. */
+    /** Returns this program with only the matching operations. */
     Plan with(Program program, Predicate<Program.Use> which) {
         Predicate<Step> stays =
                 step -> step.use() < 0 || which.test(program.uses(step.object()).get(step.use()));

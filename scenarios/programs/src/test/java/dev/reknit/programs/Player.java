@@ -8,23 +8,23 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Makes steps with the woven program, in a row or by several threads at the same time, and tells how each ended. */
+/** Executes steps on the woven program, sequentially or on several threads, and reports the outcome of each. */
 final class Player {
     private final Program program;
     private final Listener listener;
 
-    /** Is told what happens while it happens, by the thread that makes the step. */
+    /** Is notified of each step by the thread that executes it. */
     interface Listener {
         /** A step begins. */
         void begun(Step step);
 
-        /** A step has ended, whether it returned or the program refused it. */
+        /** A step has ended, by returning or with the program's own exception. */
         void ended(Step step, Outcome outcome);
 
-        /** A step threw something that is not the program's own. Returns whether that is no wonder. */
+        /** Returns whether an exception that is not the program's own was to be expected. */
         boolean isExpected(Throwable thrown);
 
-        /** Whether there is no use in going on. */
+        /** Returns whether the run should stop. */
         boolean isOver();
     }
 
@@ -64,7 +64,7 @@ final class Player {
         }
         return told.values().stream()
                 .flatMap(List::stream)
-                .sorted(Comparator.comparing(each -> each.outcome() == Outcome.UNKNOWN)) // May be there, or come last.
+                .sorted(Comparator.comparing(each -> each.outcome() == Outcome.UNKNOWN)) // Absent, or last.
                 .toList();
     }
 
@@ -98,7 +98,7 @@ final class Player {
             return Outcome.RETURNED;
         } catch (Throwable thrown) {
             if (program.isRefusal(thrown)) {
-                // A machine that goes down during the rollback keeps the commits before it.
+                // A crash during the rollback keeps the earlier commits.
                 boolean hasCommitted = step.use() >= 0
                         && program.uses(step.object()).get(step.use()).text().endsWith(Program.Use.SEVERAL_COMMITS);
                 return hasCommitted && listener.isOver() ? Outcome.UNKNOWN : Outcome.REFUSED;

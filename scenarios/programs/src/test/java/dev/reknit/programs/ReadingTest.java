@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Who only reads changes nothing, whatever he takes in his hands for it: no checkpoint is due for that. */
+/** Reading is not a change, whichever parts it obtains, so it makes no checkpoint due. */
 class ReadingTest {
     private static final int TIMES = 50;
 
@@ -35,7 +35,7 @@ class ReadingTest {
     }
 
     @Test
-    void reading_isNoChange() throws InterruptedException {
+    void reading_isNotAChange() throws InterruptedException {
         Run run = new Run(program, new SimulatedDisk(), Run.SETTINGS);
         try (run) {
             run.start(objects);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An application that is deployed again in the same JVM: each has a class loader, and a runtime, of its own. */
+/** An application that is redeployed in the same JVM. Each deployment has its own class loader and runtime. */
 class RedeployedTest {
     private static final String FOLDER = "reknit.programs.deployed.folder";
     private static final String STATE = "reknit.programs.deployed.state";
@@ -34,7 +34,7 @@ class RedeployedTest {
     }
 
     @Test
-    void storesThatWereClosed_areThoseOfTheNext() throws Exception {
+    void closedStores_areReopenedByTheNextDeployment() throws Exception {
         before.run(Application.class);
         assertThatThrownBy(() -> after.run(Application.class)).hasMessageContaining("by this process");
         before.run(End.class);
@@ -44,7 +44,7 @@ class RedeployedTest {
         after.run(End.class);
     }
 
-    /** Begins; the first one places an order. */
+    /** Starts a deployment; the first one places an order. */
     static final class Application implements Runnable {
         @Override
         public void run() {
@@ -64,7 +64,7 @@ class RedeployedTest {
         }
     }
 
-    /** What a server's listener does when the application stops. */
+    /** Does what a server's listener does when the application stops. */
     static final class End implements Runnable {
         @Override
         public void run() {

@@ -18,19 +18,20 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Writes the stores that {@link ReleasedTest} opens: of each object a full checkpoint, an increment and calls after them, of which some threw; of a
- * class that was renamed in between, too. It was run once, with the runtime and the classes of the version that counts as released.
+ * Writes the stores that {@link ReleasedTest} opens. Each object has a full checkpoint, an increment and later calls,
+ * some of which threw; one class was renamed in between. It was run once, with the runtime and classes of the first
+ * release.
  */
 final class ReleasedStore {
     static final String STATES = "states.txt";
 
-    /** What the log of that version could say: no elements as arguments, and nothing by other threads. */
+    /** The operations that this version could not journal: elements as arguments, and changes by other threads. */
     private static final Pattern NOT_IN_ITS_LOG =
             Pattern.compile("held|[.](order|task|person|account|hours)[(]|^(meters[.](add|note|spread|count))");
 
     private static final int NUMBERS = 5;
 
-    /** In which forms it can be. */
+    /** The variants of the store. */
     enum Form {
         PLAIN(FolderStoreSettings.DEFAULTS),
         COMPRESSED(FolderStoreSettings.DEFAULTS.withCompression(true)),
@@ -43,7 +44,7 @@ final class ReleasedStore {
         }
     }
 
-    /** One that everybody knows. */
+    /** Provides a fixed, public key. */
     private static final class Keys implements KeyProvider {
         @Override
         public String currentId() {
@@ -60,7 +61,7 @@ final class ReleasedStore {
 
     private ReleasedStore() {}
 
-    /** Takes the woven classes, and the folder to write into. */
+    /** The arguments are the woven classes and the target folder. */
     public static void main(String[] arguments) throws Exception {
         Classes woven = Classes.in(Path.of(arguments[0]));
         for (Form form : Form.values()) {
@@ -84,7 +85,7 @@ final class ReleasedStore {
         return IntStream.range(0, classes.everyday().objects()).boxed().toList();
     }
 
-    /** A run that just ends. */
+    /** Makes a run that ends without a clean shutdown. */
     private static List<String> write(
             Program program, List<Integer> objects, SimulatedDisk disk, Form form, int checkpoints) throws Exception {
         Run run = new Run(program, disk, form.settings);
@@ -102,11 +103,11 @@ final class ReleasedStore {
             }
             return objects.stream().map(each -> run.states(objects).get(each)).toList();
         } finally {
-            run.crash(2); // Of the process only.
+            run.crash(2); // Only the process crashes.
         }
     }
 
-    /** Everything once before the first checkpoint, and afterwards what that version did right. */
+    /** Every operation once before the first checkpoint, and afterwards those that this version handled correctly. */
     private static List<Step> steps(Program program, int object, int round) {
         List<Step> steps = new ArrayList<>();
         for (int use = 0; use < program.uses(object).size(); use++) {
@@ -122,7 +123,7 @@ final class ReleasedStore {
         return use.isJournaled() && !NOT_IN_ITS_LOG.matcher(use.text()).find();
     }
 
-    /** A disk with the files of a folder. */
+    /** Returns a disk with the files of a folder. */
     static SimulatedDisk disk(Path folder) throws IOException {
         SimulatedDisk disk = new SimulatedDisk();
         try (Stream<Path> files = Files.list(folder)) {

@@ -19,20 +19,20 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What the first version that counts as released has woven and written goes on with this one. */
+/** The classes that the first release has woven, and the stores that it has written, work with this build. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class ReleasedTest {
     private static final int PROGRAMS = Boolean.getBoolean("reknit.slow") ? 2_000 : 15;
 
     @ParameterizedTest
     @EnumSource
-    void storeOfTheRelease_opensWholeWithClassesOfThisBuild(Form form) throws Exception {
+    void storeOfTheRelease_opensCompletelyWithClassesOfThisBuild(Form form) throws Exception {
         open(Version.OF_THIS_BUILD.woven(), form);
     }
 
     @ParameterizedTest
     @EnumSource
-    void storeOfTheRelease_opensWholeWithItsOwnClasses(Form form) throws Exception {
+    void storeOfTheRelease_opensCompletelyWithItsOwnClasses(Form form) throws Exception {
         open(Version.released().woven(), form);
     }
 
@@ -60,15 +60,18 @@ class ReleasedTest {
         }
     }
 
-    /** They bear no marks, so what is changed outside of calls, and elements as arguments, are what they were then. */
+    /**
+     * These classes have no dirty flags, so changes outside of calls and elements as arguments behave as in that
+     * release.
+     */
     @Test
-    void classesWovenByTheRelease_areRightInProgramsDrawnAtRandom() throws InterruptedException {
+    void classesWovenByTheRelease_passRandomPrograms() throws InterruptedException {
         Program program = Version.released().plain().everyday();
         Trials.run(Version.released(), PROGRAMS, plan -> plan.with(program, ReleasedStore::isInItsLog));
     }
 
     @Test
-    void policiesWovenByTheRelease_doWhatThoseOfThisBuildDo() throws URISyntaxException {
+    void policiesWovenByTheRelease_behaveLikeThoseOfThisBuild() throws URISyntaxException {
         assertThat(policies(Version.released().woven()))
                 .isEqualTo(policies(Version.OF_THIS_BUILD.woven()))
                 .containsExactly(

@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A run of the woven program on a simulated disk: an environment of its own, with a store that outlives it. */
+/** A run of the woven program on a simulated disk: a separate environment, with a store that outlives it. */
 final class Run implements AutoCloseable, Player.Listener {
-    /** Segments so small that there are many. */
+    /** Uses small segments, so that there are many. */
     static final FolderStoreSettings SETTINGS =
             FolderStoreSettings.DEFAULTS.withLog(LogSettings.DEFAULTS.withSegmentBytes(4 << 10));
 
@@ -48,7 +48,7 @@ final class Run implements AutoCloseable, Player.Listener {
         verification = Verification.enable(environment, Verification.Level.STRICT);
     }
 
-    /** Constructs the objects, and returns what they found. */
+    /** Constructs the objects, and returns their recovered states. */
     Map<Integer, String> start(List<Integer> objects) {
         Stores.of(environment).bind(Stores.DEFAULT, FolderStore.open(disk.open(), settings));
         objects.forEach(program::object);
@@ -70,7 +70,7 @@ final class Run implements AutoCloseable, Player.Listener {
         commits = new CommitCheck(program, objects, disk, reader);
     }
 
-    /** Makes the steps, until the machine goes down. */
+    /** Executes the steps until the machine crashes. */
     List<Told> play(List<Step> steps) throws InterruptedException {
         hadThreads |= steps.stream().anyMatch(each -> each.group() > 0);
         List<Told> told = new Player(program, this).play(steps);
@@ -121,22 +121,22 @@ final class Run implements AutoCloseable, Player.Listener {
                         || event.eventCode() == StoreCode.READ_UNCOMMITTED);
     }
 
-    /** Ends in good order, if the machine lets it. */
+    /** Shuts down cleanly, unless the machine crashes. */
     void end() {
         Stores.of(environment).close();
     }
 
-    /** Just ends, with what the disk loses. */
+    /** Crashes, losing what the disk loses. */
     void crash(int seed) {
         disk.crash(seed);
         try {
-            Stores.of(environment).close(); // Ends its threads, which can do no more.
+            Stores.of(environment).close(); // Stops its threads, which can no longer write.
         } catch (RuntimeException expected) {
             // Its disk is gone.
         }
     }
 
-    /** It is over. */
+    /** Ends the run. */
     @Override
     public void close() {
         verification.close();

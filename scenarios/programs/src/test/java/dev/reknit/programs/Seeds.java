@@ -6,14 +6,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Does something for many seeds, for as many at a time as there are processors. */
+/** Runs a task for many seeds, with one thread per processor. */
 final class Seeds {
     private final long end;
     private final Task task;
     private final AtomicLong next;
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
 
-    /** What is done for each. */
+    /** The task for one seed. */
     @FunctionalInterface
     interface Task {
         void run(long seed) throws Throwable;
@@ -25,7 +25,7 @@ final class Seeds {
         end = first + count;
     }
 
-    /** Begins with the seed {@code -Dreknit.seed} if there is one, and ends with the first failure, which is thrown. */
+    /** Starts at the seed {@code -Dreknit.seed} if it is set, and stops at the first failure, which it throws. */
     static void forEach(int count, Task task) throws InterruptedException {
         Seeds seeds = new Seeds(
                 Long.getLong("reknit.seed", ThreadLocalRandom.current().nextLong(Long.MAX_VALUE / 2)), count, task);

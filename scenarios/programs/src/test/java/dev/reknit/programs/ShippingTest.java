@@ -19,29 +19,29 @@ class ShippingTest {
 
     @Test
     @Tag("smoke")
-    void smallStates() throws InterruptedException {
+    void smallStates_matchTheModel() throws InterruptedException {
         run(4 * SCALE, SMALL);
     }
 
     @Test
-    void largeStates() throws InterruptedException {
+    void largeStates_matchTheModel() throws InterruptedException {
         run(SCALE, new Size(3, 70, 3, 6, 2, Level.STRICT));
     }
 
     @Test
-    void partsFromGetters_changedByOtherCalls_inBatchesOfAThousand() throws InterruptedException {
+    void partsFromGettersChangedInBatchesOfAThousand_matchTheModel() throws InterruptedException {
         run(SCALE, new Size(2, ShippingTrial.BATCH, 2, 3, 3, Level.OFF));
     }
 
     /** Verification reads the whole state in each call, and its fallback comparisons differ from those in production. */
     @Test
-    void withoutVerification() throws InterruptedException {
+    void programsWithoutVerification_matchTheModel() throws InterruptedException {
         run(4 * SCALE, new Size(3, 0, 2, 25, 4, Level.OFF));
         run(2 * SCALE, new Size(3, 70, 2, 25, 3, Level.OFF));
     }
 
     @Test
-    void manyObjectsAndThreads_withCompaction() throws InterruptedException {
+    void manyObjectsAndThreadsWithCompaction_matchTheModel() throws InterruptedException {
         assertThat(run(SCALE, new Size(40, 3, 16, 20, 3, Level.STRICT)))
                 .as("compacted")
                 .isTrue();

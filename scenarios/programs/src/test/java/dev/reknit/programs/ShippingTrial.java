@@ -27,8 +27,8 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 
 /**
- * One random program that moves, copies and changes parcels. Each
- * run uses one of the {@link ShippingReleases}, and must find what a plain twin has that was never restarted.
+ * One random program that moves, copies and changes parcels. Each run uses one of the {@link ShippingReleases}, and
+ * must recover the state of an unwoven model that never restarts.
  */
 final class ShippingTrial {
     /** The filling from which each run ends with batches. */
@@ -74,7 +74,7 @@ final class ShippingTrial {
         this.size = size;
     }
 
-    /** Throws an {@link AssertionError} where a promise is broken. */
+    /** Throws an {@link AssertionError} if a guarantee is violated. */
     void run() throws Throwable {
         for (int run = 0; run <= size.runs; run++) {
             release = random.nextInt(RELEASES);
@@ -180,7 +180,9 @@ final class ShippingTrial {
         twin.declareAll(batch, depot, other, value, false);
     }
 
-    /** The threads use the same depots, but each has its own parcels. So the twin can make their calls in any order. */
+    /**
+     * The threads use the same depots, but each has its own parcels. So the model can make their calls in any order.
+     */
     private void playTogether(Shipping program) throws Throwable {
         List<List<Integer>> parcels = new ArrayList<>();
         for (int i = 0; i < size.threads; i++) {
@@ -221,7 +223,7 @@ final class ShippingTrial {
         assertThat(drawn.fails).as("%s has returned", drawn).isFalse();
     }
 
-    /** Draws a call on one of some parcels, and makes it on the twin unless it fails. */
+    /** Draws a call on one of some parcels, and applies it to the model unless it fails. */
     private Drawn draw(List<Integer> parcels, int kinds) {
         Call call = parcels.size() < 2 ? Call.CREATE : Call.values()[random.nextInt(kinds)];
         int parcel = call == Call.CREATE ? 0 : parcels.get(random.nextInt(parcels.size()));

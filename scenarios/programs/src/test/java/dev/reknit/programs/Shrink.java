@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Makes a program that fails shorter, as long as it fails. */
+/** Shrinks a failing program for as long as it still fails. */
 final class Shrink {
     /** Threads may hide a failure for a while. */
     private static final int TRIES = 2;
@@ -23,7 +23,7 @@ final class Shrink {
         this.failure = failure;
     }
 
-    /** What to say of a program that failed. */
+    /** Returns the report for a failing program. */
     static String report(Version version, long seed, Plan plan, Throwable failure) {
         Shrink shrink = new Shrink(version, plan, failure);
         while (shrink.pass()) {
@@ -32,12 +32,12 @@ final class Shrink {
         return "Seed " + seed + "\n" + shrink.plan.text(version.plain().everyday()) + shrink.failure;
     }
 
-    /** A program may have several faults, of which the first is to be told. */
+    /** Classifies a failure, because a program may have several faults and the first is to be reported. */
     private static String kind(Throwable failure) {
         return failure.toString().split(":", 3)[1];
     }
 
-    /** Goes through all once; whether anything could be left out. */
+    /** Makes one pass, and returns whether anything could be removed. */
     private boolean pass() {
         Plan before = plan;
         for (int i = plan.legs().size() - 1; i >= 0; i--) {
@@ -58,7 +58,7 @@ final class Shrink {
         return plan != before;
     }
 
-    /** Leaves out steps of a run: many at once, then fewer. */
+    /** Removes steps from a run, in large groups first and then in smaller ones. */
     private void shorten(int at) {
         for (int length = plan.legs().get(at).steps().size(); length > 0; length /= 2) {
             for (int from = 0; from < plan.legs().get(at).steps().size(); ) {

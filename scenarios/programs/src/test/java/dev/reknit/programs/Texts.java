@@ -2,7 +2,7 @@ package dev.reknit.programs;
 
 import java.util.List;
 
-/** Steps as Java, to be read by people. */
+/** Renders steps as readable Java. */
 final class Texts {
     private static final List<String> WORDS = List.of("nut", "bolt", "gear", "wheel", "h\u00e4mmer \u2692");
 

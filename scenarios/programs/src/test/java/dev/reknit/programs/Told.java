@@ -1,7 +1,7 @@
 package dev.reknit.programs;
 
 /**
- * What those who made a step were told.
+ * The outcome that the caller of a step saw.
  *
  * @param step the step
  * @param outcome how it ended
@@ -15,7 +15,7 @@ record Told(Step step, Outcome outcome) {
         /** The program's own code threw. */
         REFUSED,
 
-        /** Nobody was told: the process went down. */
+        /** The outcome is unknown, because the process crashed. */
         UNKNOWN
     }
 }

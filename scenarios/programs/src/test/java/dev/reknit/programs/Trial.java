@@ -5,7 +5,7 @@ import dev.reknit.testkit.crash.SimulatedDisk;
 import java.util.List;
 import java.util.Map;
 
-/** One program, beside its twin. */
+/** Runs one program, and compares it with its in-memory model. */
 final class Trial {
     static final int OFTEN_DOWN = 5;
 
@@ -21,12 +21,12 @@ final class Trial {
         twin = new Twin(version.plain(), plan.objects());
     }
 
-    /** Runs it; throws {@link AssertionError} where a promise is broken. */
+    /** Runs the program; throws {@link AssertionError} if a guarantee is violated. */
     static void run(Version version, Plan plan) throws Throwable {
         try {
             new Trial(version, plan).run();
         } catch (Twin.HalfDone right) {
-            // There is no twin of what comes after.
+            // The model cannot continue from here.
         }
     }
 
@@ -41,11 +41,11 @@ final class Trial {
 
     private void run(Leg leg, Leg before) throws Throwable {
         while (!run(leg, before == null ? 0 : before.again(), before == null ? 0 : before.seed() + 1)) {
-            before = null; // The machine went down while it recovered.
+            before = null; // The machine crashed during recovery.
         }
     }
 
-    /** Whether it began: the machine may go down in an operation of the start. */
+    /** Returns whether the run started; the machine may crash during startup. */
     private boolean run(Leg leg, int crashAt, int seed) throws Throwable {
         if (seed % OFTEN_DOWN == 0) {
             startWithoutServices(seed);
@@ -80,7 +80,7 @@ final class Trial {
         }
     }
 
-    /** Calls that are made again may need a service: without it a start may be refused, and does no harm. */
+    /** Replayed calls may need a service. Without it, startup may fail, but must do no harm. */
     private void startWithoutServices(int seed) {
         Program program = version.woven().everyday();
         program.servicesAreDown();

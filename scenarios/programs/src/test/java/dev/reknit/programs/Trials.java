@@ -2,11 +2,11 @@ package dev.reknit.programs;
 
 import java.util.function.UnaryOperator;
 
-/** Many programs, each beside its twin. */
+/** Runs many programs, each compared with its in-memory model. */
 final class Trials {
     private Trials() {}
 
-    /** Runs some, each changed a little. Throws {@link AssertionError} with the first that fails, made short. */
+    /** Runs some programs, each slightly adapted. Throws {@link AssertionError} with the first failing one, shrunk. */
     static void run(Version version, int count, UnaryOperator<Plan> change) throws InterruptedException {
         Program program = version.plain().everyday();
         Seeds.forEach(count, seed -> {

@@ -7,27 +7,28 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * The same program in memory, which is never restarted. It knows of each object what it may be after a crash: as it was when the last journaled call or
- * checkpoint returned, or after some of the steps that came later. What was found is where it goes on from.
+ * The reference model: the same program in memory, which never restarts. After a crash, an object may have its state as
+ * of the last journaled call or checkpoint that returned, or after some later steps. The model continues from the
+ * recovered state.
  */
 final class Twin {
-    /** So many steps that are not safe are tried in all ways to be there or not. */
+    /** Up to this many steps that are not durable are tried in all combinations of present and absent. */
     private static final int MOST_LOOSE = 10;
 
     private final List<Integer> objects;
 
-    /** All steps that were made and are there. */
+    /** All executed steps that are in effect. */
     private List<Made> past = new ArrayList<>();
 
     private final Classes classes;
     private Program program;
 
-    /** What was found is right, but lies between two states that a twin can have: it cannot go on from there. */
+    /** The recovered state is valid, but lies between two states of the model, which therefore cannot continue. */
     static final class HalfDone extends Exception {
         private static final long serialVersionUID = 1;
     }
 
-    /** A step that was made; null stands between two runs. */
+    /** An executed step; null separates two runs. */
     private static final class Made {
         final Step step;
         boolean isSafe;
@@ -48,7 +49,7 @@ final class Twin {
         objects.forEach(program::object);
     }
 
-    /** Makes the steps that another run has made. */
+    /** Replays the steps that another run has executed. */
     void follow(List<Told> run) throws Throwable {
         for (Told each : run) {
             follow(each.step(), each.outcome());
@@ -75,13 +76,13 @@ final class Twin {
         if (returns && outcome != Told.Outcome.REFUSED) {
             past.add(new Made(step));
         } else {
-            rebuild(past); // As the call is taken back, or the plain one has done half of it.
+            rebuild(past); // The call was rolled back, or ran halfway in the model.
         }
         if (outcome != Told.Outcome.UNKNOWN && returns != (outcome == Told.Outcome.RETURNED)) {
             throw new AssertionError(
                     text(step) + (returns ? " was refused, and should return" : " returned, and should be refused"));
         }
-        boolean isMade = !before.equals(state(step.object())); // There may have been nothing to make the call with.
+        boolean isMade = !before.equals(state(step.object())); // The call may have been skipped.
         if (outcome == Told.Outcome.RETURNED && isJournaled(step) && isMade) {
             save(step.object());
         }
@@ -115,7 +116,7 @@ final class Twin {
         }
     }
 
-    /** The run came to its end in good order. */
+    /** Records a clean shutdown, which makes all steps durable. */
     void save() {
         objects.forEach(this::save);
     }
@@ -136,7 +137,7 @@ final class Twin {
         return Dump.of(program.object(object), others, withUnpredictable);
     }
 
-    /** Another run begins, which found these states. Throws {@link AssertionError} if one of them cannot be. */
+    /** Starts another run with these recovered states. Throws {@link AssertionError} if one of them is impossible. */
     void restart(Map<Integer, String> found) throws Throwable {
         for (int each : objects) {
             recover(each, found.get(each));
@@ -164,7 +165,7 @@ final class Twin {
         }
     }
 
-    /** Mostly, a beginning of the steps is there. */
+    /** Usually, a prefix of the steps has survived. */
     private boolean withLast(int count, List<Made> loose, List<Made> all, int object, String found) throws Throwable {
         for (int kept = count - 1; kept >= 0; kept--) {
             if (found.equals(state(object, without(all, loose.subList(kept, count))))) {
@@ -174,7 +175,7 @@ final class Twin {
         return false;
     }
 
-    /** While a checkpoint is written, others may be there than the first, if nobody waits for them. */
+    /** While a checkpoint is written, steps that nobody waits for may survive out of order. */
     private boolean withSome(List<Made> loose, List<Made> all, int object, String found) throws Throwable {
         for (int kept = 1; kept < 1 << Math.min(loose.size(), MOST_LOOSE); kept++) {
             List<Made> gone = new ArrayList<>();
@@ -190,7 +191,7 @@ final class Twin {
         return false;
     }
 
-    /** A checkpoint that nobody waited for may have been taken in the middle of a step: each value is one that it had. */
+    /** A background checkpoint may have been taken in the middle of a step, so each value must occur in some state. */
     private boolean isInParts(List<Made> loose, List<Made> all, int object, String found) throws Throwable {
         if (loose.stream()
                 .noneMatch(each -> each.step.use() >= 0
@@ -228,7 +229,7 @@ final class Twin {
             if (each.step == null) {
                 program.forget();
             } else if (!play(each.step)) {
-                program = classes.everyday(); // It depends on a step that is gone: no state that can be.
+                program = classes.everyday(); // It depends on a lost step: impossible.
                 return;
             }
         }

@@ -5,9 +5,9 @@ import java.nio.file.Path;
 import java.util.Objects;
 
 /**
- * The ordinary classes, twice.
+ * The sample classes in each form.
  *
- * @param plain as the compiler wrote them, for the twin
+ * @param plain as compiled, for the model
  * @param woven the same, woven
  * @param next the woven classes of every second run
  * @param isVerified whether the runtime verifies each call, and makes no fallback comparisons
@@ -49,7 +49,7 @@ record Version(Classes plain, Classes woven, Classes next, boolean isVerified) {
                 : plan.with(plain.everyday(), use -> !use.text().endsWith(Program.Use.UNREPLAYABLE));
     }
 
-    /** As the first version that counts as released wove them. */
+    /** As the first release wove them. */
     static Version released() {
         return new Version(Classes.in(resource("plain.jar")), Classes.in(resource("woven.jar")));
     }

@@ -191,7 +191,7 @@ class ClassificationTest {
     }
 
     @Test
-    void innerRetryThatSentARequest_isNotTakenForUnsent() {
+    void innerRetryThatSentARequest_isNotMistakenForUnsent() {
         Callable<String> body = script(new SocketTimeoutException(), new ConnectException());
         assertThatThrownBy(() -> service.charge(() -> service.plain(body))).isInstanceOf(ConnectException.class);
         assertThat(attempts).hasValue(4);

@@ -165,7 +165,7 @@ class OrdinaryMachinesTest extends Places {
     }
 
     @Test
-    void storeWhoseObjectsWereDeleted_isNotTakenForDamaged() throws IOException {
+    void storeWhoseObjectsWereDeleted_isNotMistakenForDamaged() throws IOException {
         try (Program program = start("store")) {
             Ledger ledger = ledger(program, "gone");
             while (store.list().contains("00000000000000000001.log")) {

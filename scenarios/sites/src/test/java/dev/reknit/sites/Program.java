@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** A program with settings, stores and locks of its own. */
+/** An application with its own settings, stores and locks. */
 final class Program implements AutoCloseable {
     final List<String> notices = new CopyOnWriteArrayList<>();
     final AtomicLong skippedNanos = new AtomicLong();
@@ -37,7 +37,7 @@ final class Program implements AutoCloseable {
             SystemTime.INSTANCE,
             null);
 
-    /** Settings are {@code word=value}; a later one replaces an earlier one. */
+    /** Settings are {@code key=value}; a later one replaces an earlier one. */
     Program(String prefix, List<String> settings) {
         settings.forEach(
                 each -> environment.configuration().set(prefix + each.split("=", 2)[0], each.split("=", 2)[1]));
@@ -68,7 +68,7 @@ final class Program implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** For what threads do that work on real files. The test's timeout ends it. */
+    /** Waits for threads that work on real files. The test's timeout limits the wait. */
     static void await(BooleanSupplier condition) {
         while (!condition.getAsBoolean()) {
             assertThat(Thread.currentThread().isInterrupted()).isFalse();

@@ -179,7 +179,7 @@ class QuorumTest {
 
     @Test
     @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
-    void databaseKilledAndEmptied_valuesAndLeasesGoOn() throws Exception {
+    void databaseKilledAndEmptied_valuesAndLeasesSurvive() throws Exception {
         try (PostgresServer server = new PostgresServer("synchronous_commit=off")) {
             String url = server.newSchemaUrl() + "&password=unsaid";
             try (Quorum quorum = Quorum.create(List.of(at("a"), at("b"), url))) {
@@ -214,7 +214,7 @@ class QuorumTest {
     }
 
     @Test
-    void mistakes_areRefused() throws IOException {
+    void mistakes_areRejected() throws IOException {
         String all = String.join(",", members());
         assertThat(reknit(3, "quorum", "status", all)).contains("reknit quorum create " + all);
         assertThat(reknit(3, "quorum", "create", at("a") + "," + at("b"))).contains("three or more");

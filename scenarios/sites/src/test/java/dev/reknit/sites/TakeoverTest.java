@@ -35,7 +35,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Woven objects, settings and commands, as {@code docs/disaster-recovery.md} has them. */
+/** Woven objects, settings and commands, as {@code docs/disaster-recovery.md} describes them. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TakeoverTest {
     @TempDir
@@ -52,7 +52,7 @@ class TakeoverTest {
         return above.resolve(name);
     }
 
-    /** Ships only when it has to, unless told. */
+    /** Starts an application that ships only when it must, unless the settings say otherwise. */
     private Program start(String folder, String... more) {
         List<String> settings = new ArrayList<>(
                 List.of("folder=" + at(folder), "segmentBytes=65536", "ship.to=" + at("site"), "ship.every=1h"));
@@ -79,7 +79,7 @@ class TakeoverTest {
                         .toArray());
     }
 
-    /** The site is reached by a link, which is made to lead to a file. */
+    /** The site is reached through a link, which the test redirects to a file. */
     private String link(String target) throws IOException {
         Files.createDirectories(at("site"));
         Files.writeString(at("nowhere"), "");
@@ -88,7 +88,7 @@ class TakeoverTest {
     }
 
     @Test
-    void firstPlaceReturns_endsAndListsWhatIsStranded() throws IOException {
+    void formerPrimaryReturns_stopsAndListsItsStrandedCalls() throws IOException {
         book("shipped", link("site"));
         Program first = start("first", link("nowhere"));
         Ledger ledger = ledger(first);
@@ -115,7 +115,7 @@ class TakeoverTest {
     }
 
     @Test
-    void noLoss_takeOverUnderLoadHasAllThatWasAcknowledged() throws Exception {
+    void noLossAllowed_takeoverUnderLoadKeepsAllAcknowledgedCalls() throws Exception {
         Program first = start("first", "ship.maxLoss=0s");
         Ledger main = ledger(first);
         Ledger other = first.get(() -> new Ledger("other"));
@@ -164,7 +164,7 @@ class TakeoverTest {
     }
 
     @Test
-    void mountStaysAway_isNotFilledAndTheStoreEnds() throws IOException {
+    void mountStaysMissing_mountPointIsNotFilledAndTheStoreFails() throws IOException {
         Ledger ledger = ledger(start("first", "ship.maxLoss=0", "ship.timeout=3s"));
         Files.move(at("site"), at("unmounted"));
         Files.createDirectory(at("site"));
@@ -189,7 +189,7 @@ class TakeoverTest {
     }
 
     @Test
-    void siteIsLostOrOlder_standbyIsKeptAndGoesOn() throws IOException {
+    void siteIsLostOrOlder_standbyIsKeptAndContinues() throws IOException {
         book("one");
         Files.createDirectory(at("older"));
         for (String each : SharedFiles.list(at("site"))) {
@@ -211,7 +211,7 @@ class TakeoverTest {
 
     @Test
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true", disabledReason = "waits for real leases")
-    void quorum_keepsALivingPlaceAndStopsOneThatIsCutOff() throws IOException {
+    void quorum_keepsALivePrimaryAndStopsAnIsolatedOne() throws IOException {
         String members = at("a") + "," + at("b") + "," + at("c");
         reknit(0, "quorum", "create", members);
         Program first = start("first", "ship.quorum=" + members, "ship.lease=2s", "ship.patience=2s");
@@ -254,7 +254,7 @@ class TakeoverTest {
     }
 
     @Test
-    void outbox_restsAtAStandbyAndDeliversAfterATakeOver() throws Exception {
+    void outbox_isIdleAtAStandbyAndDeliversAfterATakeover() throws Exception {
         start("first", "ship.maxLoss=0s")
                 .get(() -> new Mailer(letter -> {
                     throw new IOException("no post today");
@@ -272,7 +272,7 @@ class TakeoverTest {
     }
 
     @Test
-    void endOfProgram_givesTheLeaseBack() {
+    void shutdown_releasesTheLease() {
         String members = at("a") + "," + at("b") + "," + at("c");
         reknit(0, "quorum", "create", members);
         Program first = start("first", "ship.quorum=" + members, "ship.lease=1h", "ship.maxLoss=1h");
@@ -298,7 +298,7 @@ class TakeoverTest {
     }
 
     @Test
-    void endOfProgram_shipsTheRestAndLateCalls() {
+    void shutdown_shipsTheRestAndLateCalls() {
         Program first = start("first");
         Ledger ledger = ledger(first);
         ledger.book("one");
@@ -372,7 +372,7 @@ class TakeoverTest {
     }
 
     @Test
-    void damagedOrEmptiedSite_isFoundAndFilledAgain() throws IOException {
+    void damagedOrEmptiedSite_isDetectedAndRefilled() throws IOException {
         book("one");
         Path data = at("site")
                 .resolve(SharedFiles.list(at("site")).stream()
@@ -407,7 +407,7 @@ class TakeoverTest {
     }
 
     @Test
-    void mistakes_areRefused() {
+    void mistakes_areRejected() {
         assertThatThrownBy(() -> book("", "ship.to=ftp://127.0.0.1/x"))
                 .hasMessageContaining("allowed: a folder, sftp://");
         assertThatThrownBy(() -> book("", "ship.to=" + at("first/in"))).hasMessageContaining("another disk");

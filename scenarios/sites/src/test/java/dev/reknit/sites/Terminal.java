@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 public final class Terminal {
     private Terminal() {}
 
-    /** What a command says, which has to end with a code. */
+    /** Runs a command, checks its exit code, and returns its output. */
     public static String reknit(int code, Object... arguments) {
         StringWriter said = new StringWriter();
         int ended = Reknit.run(

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The shop as a process of its own. */
+/** The shop in a separate process. */
 final class Application implements AutoCloseable {
     private static final Pattern PORT = Pattern.compile("Tomcat started on port (\\d+)");
 
@@ -24,7 +24,7 @@ final class Application implements AutoCloseable {
     private final Process process;
     private final String address;
 
-    /** Starts it with the folder as its working folder, and waits until it serves. */
+    /** Starts the shop in a working folder, and waits until it serves requests. */
     Application(Way way, Path folder, String database) throws IOException {
         ProcessBuilder builder = ChildJvm.java(Path.of(System.getProperty("shop.java.home")))
                 .shortLived(false)
@@ -36,7 +36,7 @@ final class Application implements AutoCloseable {
         builder.environment().keySet().removeIf(name -> name.startsWith("JAVA_") || name.startsWith("JDK_"));
         this.folder = folder;
         this.process = builder.start();
-        Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly)); // should the tests be killed
+        Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly)); // in case the tests are killed
         this.address = "http://127.0.0.1:" + port();
     }
 
@@ -65,7 +65,7 @@ final class Application implements AutoCloseable {
         }
     }
 
-    /** What it answers. */
+    /** A response of the shop. */
     record Answer(int status, String body) {}
 
     Answer get(String path) {
@@ -88,12 +88,12 @@ final class Application implements AutoCloseable {
         return new Answer(response.statusCode(), response.body());
     }
 
-    /** The next calls of a place fail. */
+    /** Makes the next calls at a fault point fail. */
     void failing(String place, int times) {
         send("PUT", "/trouble/" + place + "?failures=" + times).join();
     }
 
-    /** The calls of a place hang until it is released. */
+    /** Makes the calls at a fault point hang until it is released. */
     void holding(String place) {
         send("PUT", "/trouble/" + place + "?hold=true").join();
     }
@@ -102,12 +102,12 @@ final class Application implements AutoCloseable {
         send("DELETE", "/trouble/" + place).join();
     }
 
-    /** How many calls have come by a place since it was told to fail or to hold. */
+    /** Returns how many calls have reached a fault point since it was set to fail or hang. */
     int calls(String place) {
         return number("calls", place);
     }
 
-    /** How many calls are held at a place. */
+    /** Returns how many calls are blocked at a fault point. */
     int held(String place) {
         return number("there", place);
     }
@@ -121,13 +121,13 @@ final class Application implements AutoCloseable {
         return Integer.parseInt(number.group(1));
     }
 
-    /** Asks it to end; its exit code. */
+    /** Asks the process to exit, and returns its exit code. */
     CompletableFuture<Integer> end() {
         process.destroy();
         return process.onExit().thenApply(Process::exitValue);
     }
 
-    /** As {@code kill -9} does. */
+    /** Kills the process, as {@code kill -9} does. */
     void kill() {
         process.destroyForcibly().onExit().join();
     }

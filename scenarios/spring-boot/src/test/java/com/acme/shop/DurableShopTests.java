@@ -6,7 +6,7 @@ import com.acme.shop.Application.Answer;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What a durable component keeps, if Reknit's weaver has seen its class. */
+/** The state that a durable component keeps if Reknit's weaver has woven its class. */
 abstract class DurableShopTests extends GuardedShopTests {
     DurableShopTests(Way way) {
         super(way);

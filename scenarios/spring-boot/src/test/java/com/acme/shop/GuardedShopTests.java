@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What holds when things fail, whichever way the shop is guarded. Each test has places and products of its own. */
+/** The shop's behaviour under faults, in every weaving mode. Each test has its own fault points and products. */
 abstract class GuardedShopTests extends ShopTests {
     private static final String LOCK_NOT_AVAILABLE = "55P03";
 
@@ -167,7 +167,7 @@ abstract class GuardedShopTests extends ShopTests {
         Waiting.until(() -> offer() == 502);
     }
 
-    /** Of an offer that fails three times. */
+    /** Returns the number of attempts for an offer that fails three times. */
     private int offer() {
         shop.failing("offer", 3);
         return shop.get("/offers/lamp").status();

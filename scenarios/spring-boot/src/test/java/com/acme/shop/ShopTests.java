@@ -14,7 +14,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the shop answers over HTTP while nothing fails, guarded or not. */
+/** The shop's HTTP responses without faults, whether it is guarded or not. */
 @TestInstance(Lifecycle.PER_CLASS)
 abstract class ShopTests {
     final Way way;
@@ -33,7 +33,7 @@ abstract class ShopTests {
         shop = start("shop");
     }
 
-    /** Starts a shop in a folder of that name, where another may have been before. */
+    /** Starts a shop in the named folder, which an earlier shop may have used. */
     Application start(String name) throws Exception {
         return new Application(way, Files.createDirectories(folder.resolve(name)), postgres.url());
     }

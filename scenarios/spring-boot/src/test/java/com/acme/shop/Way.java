@@ -2,19 +2,19 @@ package com.acme.shop;
 
 import java.util.List;
 
-/** How the application comes to be guarded. */
+/** How the application is woven. */
 enum Way {
     /** Not at all. */
     UNWOVEN("plain"),
-    /** While its classes are loaded; the driver by a file of rules. */
+    /** At load time; the driver is woven by a rules file. */
     AGENT(
             "plain",
             "-javaagent:" + System.getProperty("reknit.agent.jar") + "=rules=" + System.getProperty("shop.rules")),
-    /** By its build, which has classes of its own only. */
+    /** By its build, which weaves only its own classes. */
     BUILD("woven"),
     /** By its build, and the driver by the agent. */
     BUILD_AND_AGENT("woven", AGENT.options.toArray(String[]::new)),
-    /** While its classes are loaded, by AspectJ, which does not read rules. */
+    /** At load time by AspectJ, which does not read rules. */
     ASPECTJ("aspectj", "-javaagent:" + System.getProperty("aspectj.agent.jar"));
 
     private final String jar;

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What the tests leave out here, the aspect refused member by member; and it refused nothing else. */
+/** The aspect rejects exactly those members whose tests are skipped in this mode. */
 class RefusalsTest {
     private static final String MONITOR = " not possible by AspectJ: the monitor of a synchronized method would be held"
             + " while waiting for the next attempt, and not be held by attempts on other threads; use a synchronized"
@@ -33,7 +33,7 @@ class RefusalsTest {
     }
 
     @Test
-    void aspect_saysWhatItCouldNotHonourAndWhy() throws Exception {
+    void aspect_reportsEachUnsupportedMemberWithTheReason() throws Exception {
         new Monitors(Script.failing(0)).restoredOnly();
         new Timed().generous(() -> "");
         new Reflected().shown(List.of());

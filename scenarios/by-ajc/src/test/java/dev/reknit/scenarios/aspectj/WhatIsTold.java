@@ -7,7 +7,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;
 
-/** Collects what is not honoured from before the first test on: it is told when a class is first used. */
+/** Collects the rejections from before the first test, because each is reported when its class is first used. */
 public final class WhatIsTold implements LauncherSessionListener {
     static final List<String> LINES = new CopyOnWriteArrayList<>();
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What the tests leave out here, the agent refused member by member; and it refused nothing else. */
+/** The agent rejects exactly those members whose tests are skipped in this mode. */
 class RefusalsTest {
     private static final String STAGE = "its attempts begin on other threads, which requires an additional method";
     private static final String ELSEWHERE = "its attempts run on another thread, which requires an additional method";
@@ -24,7 +24,7 @@ class RefusalsTest {
     }
 
     @Test
-    void attached_agentSaysWhatItCouldNotWeaveAndWhy() {
+    void attachedAgent_reportsEachUnwovenMemberWithTheReason() {
         List<String> expected = Stream.of(
                         refusals(
                                 STAGE,

@@ -40,14 +40,14 @@ class FlowTest {
     }
 
     @Test
-    void branches_areAsTheyWere() {
+    void branches_behaveAsUnwoven() {
         assertThat(flow.switches("a", 1, script)).isEqualTo("Aone");
         assertThat(flow.switches("c", 1000, Script.failing(1))).isEqualTo("BCthousand");
         assertThat(flow.switches("z", 4, Script.failing(1))).isEqualTo("?sum 6");
     }
 
     @Test
-    void loops_areAsTheyWere() {
+    void loops_behaveAsUnwoven() {
         assertThat(flow.loops(100, script)).isEqualTo(166_650);
     }
 
@@ -58,7 +58,7 @@ class FlowTest {
     }
 
     @Test
-    void recursionWithState_isTakenBackWhole() throws Exception {
+    void recursionWithState_isRolledBackCompletely() throws Exception {
         Throwable failure = onDeepStack(() -> catchThrowable(() -> flow.recursiveState(DEEP, script)));
         assertThat(failure).isInstanceOf(Fault.class);
         assertThat(flow.depth()).isZero();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** An argument that is an object of the state is that object when the call is made again, wherever in the argument it lies. */
+/** A part of the state that is passed anywhere inside an argument keeps its identity when the call is replayed. */
 @BeforeLoading(BeforeLoading.DURABLE)
 @OwnWeaver(OwnWeaver.DURABLE)
 class ArgumentsTest {
@@ -31,7 +31,7 @@ class ArgumentsTest {
 
     @ParameterizedTest
     @CsvSource({"KILLED,false", "KILLED,true", "IN_GOOD_ORDER,false"})
-    void elementsOfTheState_areThemselvesInTheNextRun(End end, boolean checkpoint) throws Exception {
+    void elementsOfTheState_keepTheirIdentityInTheNextRun(End end, boolean checkpoint) throws Exception {
         String then = "[] []";
         for (int run = 1; run < 4; run++) {
             Run now = Run.in(folder);
@@ -49,9 +49,9 @@ class ArgumentsTest {
         }
     }
 
-    /** The checkpoint that is written has it no more, and is merged with the one below, which has. */
+    /** The new checkpoint no longer contains the object, and is merged with the previous one, which does. */
     @Test
-    void objectThatHasLeftTheState_isKnownToACallThatIsGivenIt_whileACheckpointIsWritten() {
+    void objectRemovedFromTheState_isResolvedAsAnArgumentWhileACheckpointIsWritten() {
         AtomicReference<Runnable> meanwhile = new AtomicReference<>(() -> {});
         Run now = Run.in(folder, () -> meanwhile.getAndSet(() -> {}).run());
         Board board = new Board(mails::add);
@@ -74,7 +74,7 @@ class ArgumentsTest {
     }
 
     @Test
-    void arraysThatWereChangedOutsideOfCalls_areSavedWithTheNextCall_howeverManyTheyAre() {
+    void anyNumberOfArraysChangedOutsideOfCalls_isSavedWithTheNextCall() {
         String then = "[] []";
         for (int run = 0; run < 3; run++) {
             Run now = Run.in(folder);
@@ -92,7 +92,7 @@ class ArgumentsTest {
         }
     }
 
-    /** One that was under way when the run before was killed may come again. */
+    /** A call that was in progress when the previous run was killed may be repeated. */
     private void awaitMails(String... expected) throws InterruptedException {
         Set<String> told = new HashSet<>();
         while (!told.containsAll(Set.of(expected))) {

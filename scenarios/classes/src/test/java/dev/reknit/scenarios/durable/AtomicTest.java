@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** An atomic call keeps what it did to all objects, in memory and in the next run, or nothing of it. */
+/** An atomic call commits all its changes to all objects, in memory and in the next run, or none of them. */
 @BeforeLoading(BeforeLoading.DURABLE)
 @OwnWeaver(OwnWeaver.DURABLE)
 @Tag("smoke")

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What an object had when a run of the program ended, it has in the next, whether from a checkpoint or from the journal. */
+/** The next run recovers the state that an object had at the end of a run, from a checkpoint or from the journal. */
 @BeforeLoading(BeforeLoading.DURABLE)
 @OwnWeaver(OwnWeaver.DURABLE)
 class DurableTest {
@@ -32,7 +32,7 @@ class DurableTest {
 
     @ParameterizedTest
     @EnumSource
-    void argumentsOfAllKinds_comeBack(End end) {
+    void argumentsOfAllKinds_areRecovered(End end) {
         Run run = Run.in(folder);
         Orders orders = new Orders("main");
         orders.primitives(true, (byte) 1, (short) 2, 'c', 4, 1L << 40, 0.5f, 0.25);
@@ -59,7 +59,7 @@ class DurableTest {
 
     @ParameterizedTest
     @EnumSource
-    void nullsAndWhatComesAfterRecovery_comeBack(End end) {
+    void nullsAndChangesAfterRecovery_areRecovered(End end) {
         Run first = Run.in(folder);
         new Orders("main").owned(new Line("x", 1));
         first.end(end);
@@ -76,7 +76,7 @@ class DurableTest {
     }
 
     @Test
-    void keys_tellObjectsApart() {
+    void keys_distinguishObjects() {
         try (Run run = Run.in(folder)) {
             new Orders("one").values("of one", Side.BUY, PRICE);
             new Orders("other").values("of the other", Side.SELL, PRICE);
@@ -89,7 +89,7 @@ class DurableTest {
     }
 
     @Test
-    void checkpoint_hasWhatIsNotJournaled_exceptEphemeralFields() {
+    void checkpoint_containsUnjournaledChanges_exceptEphemeralFields() {
         Run run = Run.in(folder);
         Orders orders = new Orders("main");
         orders.count(42);
@@ -110,7 +110,7 @@ class DurableTest {
 
     @ParameterizedTest
     @EnumSource
-    void heir_hasTheStateOfBothClasses(End end) {
+    void subclass_recoversTheStateOfBothClasses(End end) {
         Run run = Run.in(folder);
         Account account = new Account(1);
         Savings savings = new Savings(1);
@@ -130,7 +130,7 @@ class DurableTest {
 
     @ParameterizedTest
     @EnumSource
-    void subclassOfWhatIsOwned_comesBack(End end) {
+    void subclassOfAnOwnedClass_isRecovered(End end) {
         Run run = Run.in(folder);
         Orders orders = new Orders("main");
         orders.owned(LaterLine.of("x", 1, Side.SELL));
@@ -148,7 +148,7 @@ class DurableTest {
 
     @ParameterizedTest
     @EnumSource
-    void timeAndChance_areWhatTheyWere(End end) {
+    void timeAndRandomValues_areRecoveredUnchanged(End end) {
         Run run = Run.in(folder);
         Chances chances = new Chances();
         chances.ask();
@@ -163,7 +163,7 @@ class DurableTest {
 
     @ParameterizedTest
     @EnumSource
-    void callThatThrew_didNotHappen(End end) {
+    void failedCall_leavesNoEffect(End end) {
         Run run = Run.in(folder);
         Attempts attempts = new Attempts(Script.failing(1));
         assertThatThrownBy(() -> attempts.once("a")).isInstanceOf(Fault.class).hasMessage("attempt 1");
@@ -177,7 +177,7 @@ class DurableTest {
 
     @ParameterizedTest
     @EnumSource
-    void retriedCall_happenedOnce(End end) {
+    void retriedCall_takesEffectOnce(End end) {
         Run run = Run.in(folder);
         Attempts attempts = new Attempts(Script.failing(2));
         assertThat(attempts.guarded("a")).isEqualTo(3);
@@ -190,7 +190,7 @@ class DurableTest {
 
     @ParameterizedTest
     @EnumSource
-    void fallback_happenedInPlaceOfTheCall(End end) {
+    void fallback_takesEffectInPlaceOfTheCall(End end) {
         Run run = Run.in(folder);
         Attempts attempts = new Attempts(Script.failingAlways());
         assertThat(attempts.guarded("a")).isEqualTo(-1);
@@ -203,7 +203,7 @@ class DurableTest {
 
     @ParameterizedTest
     @EnumSource
-    void manual_waitsUntilItIsSaidSo(End end) {
+    void manualRecovery_waitsUntilRequested(End end) {
         Run run = Run.in(folder);
         assertThat(new Manual().add(5)).isEqualTo(5);
         run.end(end);
@@ -248,7 +248,7 @@ class DurableTest {
     }
 
     @Test
-    void secondObjectOfAnIdentity_isRefused() {
+    void secondObjectWithTheSameIdentity_isRejected() {
         try (Run run = Run.in(folder)) {
             Account first = new Account(1);
             assertThatThrownBy(() -> new Account(1))

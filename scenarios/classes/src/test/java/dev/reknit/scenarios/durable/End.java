@@ -1,9 +1,9 @@
 package dev.reknit.scenarios.durable;
 
-/** How a run of the program ends. */
+/** How a run of the application ends. */
 public enum End {
-    /** All that was changed is in a checkpoint. */
+    /** All changes are in a checkpoint. */
     IN_GOOD_ORDER,
-    /** What was journaled is in the log, and nothing else is anywhere. */
+    /** Only the journaled changes survive, in the journal. */
     KILLED
 }

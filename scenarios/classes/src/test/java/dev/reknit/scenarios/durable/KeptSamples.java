@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A program that saves all {@link Samples}, or tells which of those that another one has saved are not what they were. */
+/** An application that saves all {@link Samples}, or reports which of those saved by another process have changed. */
 final class KeptSamples {
     private KeptSamples() {}
 
-    /** Takes "write" or "read". Ends as if it had been killed. */
+    /** The argument is "write" or "read". Exits as if it had been killed. */
     public static void main(String[] arguments) {
         Kept journaled = new Kept("journal");
         Kept checkpointed = new Kept("checkpoint");
@@ -26,7 +26,7 @@ final class KeptSamples {
         Runtime.getRuntime().halt(0);
     }
 
-    /** How many there are, and what is wrong. */
+    /** Returns the number of samples, and the differences. */
     private static List<String> compare(Kept kept) {
         List<String> wrong = new ArrayList<>();
         int count = 0;

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What can be seen of an object of the JDK from outside, as a text: the same for two that cannot be told apart. */
+/** Describes the observable state of a JDK object as a string, which is equal for indistinguishable objects. */
 final class Look {
     /** And what has no name of its own. */
     private static final Set<String> UNORDERED = Set.of(

@@ -22,7 +22,7 @@ import net.bytebuddy.matcher.ElementMatchers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Subclasses of durable classes that containers make. */
+/** Container-generated subclasses of durable classes. */
 @BeforeLoading(BeforeLoading.DURABLE)
 @OwnWeaver(OwnWeaver.DURABLE)
 class MadeTest {
@@ -34,7 +34,7 @@ class MadeTest {
     @TempDir
     private Path folder;
 
-    /** What intercepts {@link Account#deposit}. */
+    /** Intercepts {@link Account#deposit}. */
     public static final class Interceptor {
         private Interceptor() {}
 
@@ -64,7 +64,7 @@ class MadeTest {
     }
 
     @Test
-    void interceptedBean_isDurableAsItsSuperclass() {
+    void interceptedBean_isDurableLikeItsSuperclass() {
         Run run = Run.in(folder);
         Account bean = make(INTERCEPTED, 1);
         assertThat(bean.deposit(5)).isEqualTo(5);
@@ -92,7 +92,7 @@ class MadeTest {
     }
 
     @Test
-    void clientProxy_takesNoPlace() {
+    void clientProxy_claimsNoIdentity() {
         try (Run run = Run.in(folder)) {
             make(CLIENT_PROXY, 1);
             assertThat(new Account(1).deposit(1)).isEqualTo(1);
@@ -101,7 +101,7 @@ class MadeTest {
     }
 
     @Test
-    void unusedObjectThatAContainerMade_givesWay() {
+    void unusedContainerObject_yieldsItsIdentity() {
         try (Run run = Run.in(folder)) {
             Account standIn = make(INTERCEPTED, 1);
             Account account = new Account(1);
@@ -116,7 +116,7 @@ class MadeTest {
     }
 
     @Test
-    void usedObjectThatAContainerMade_doesNotGiveWay() {
+    void usedContainerObject_keepsItsIdentity() {
         try (Run run = Run.in(folder)) {
             Account bean = make(INTERCEPTED, 1);
             bean.deposit(1);
@@ -128,7 +128,7 @@ class MadeTest {
     }
 
     @Test
-    void objectThatAContainerMade_takesNoPlaceThatIsTaken_andThatIsTold() {
+    void containerObject_cannotClaimAnIdentityInUse_andIsReported() {
         try (Run run = Run.in(folder)) {
             Account account = new Account(1);
             Account standIn = make(INTERCEPTED, 1);
@@ -144,7 +144,7 @@ class MadeTest {
         }
     }
 
-    /** As mocking libraries make spies. */
+    /** Mocking libraries create spies in this way. */
     private static Account copy(Account original) throws Exception {
         Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
         Constructor<?> none =
@@ -164,7 +164,7 @@ class MadeTest {
     }
 
     @Test
-    void copyThatNoConstructorMade_isNotDurable_andThatIsTold() throws Exception {
+    void copyCreatedWithoutAConstructor_isNotDurable_andIsReported() throws Exception {
         Run run = Run.in(folder);
         Account account = new Account(1);
         account.deposit(1);
@@ -186,7 +186,7 @@ class MadeTest {
     }
 
     @Test
-    void subclassThatNoWeaverHasSeen_isNotChanged_andThatIsTold() {
+    void unwovenSubclass_staysUnchanged_andIsReported() {
         try (Run run = Run.in(folder)) {
             Account first = make(WRITTEN, 1);
             assertThatThrownBy(() -> first.deposit(5))

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** All that the manual says may be in the state is what it was in the next process, also where that has another Java. */
+/** Every type that the manual allows in the state is recovered unchanged, also on another Java version. */
 @BeforeLoading(BeforeLoading.DURABLE)
 @OwnWeaver(OwnWeaver.DURABLE)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
@@ -33,7 +33,7 @@ class ManualTest {
     @TempDir
     Path folder;
 
-    /** The Java that this runs on, and a newer one if there is one. */
+    /** The current Java, and a newer one if it is installed. */
     private static List<Path> javas() throws IOException {
         Set<Path> javas = new LinkedHashSet<>(
                 List.of(Path.of(System.getProperty("java.home")).toRealPath()));
@@ -45,7 +45,7 @@ class ManualTest {
     }
 
     @Test
-    void whatTheManualNames_hasSamples() throws IOException {
+    void everyTypeInTheManual_hasSamples() throws IOException {
         String page = Files.readString(PAGE);
         String table = page.substring(page.indexOf("| kind | types |"), page.indexOf("**Not possible:**"));
         List<String> names = new ArrayList<>();
@@ -61,7 +61,7 @@ class ManualTest {
 
     @Test
     @Tag("integration")
-    void samplesOfAll_areWhatTheyWere_onEachJava() throws IOException, InterruptedException {
+    void allSamples_areRecoveredOnEachJava() throws IOException, InterruptedException {
         for (Path writer : Boolean.getBoolean("reknit.slow") ? javas() : javas().subList(0, 1)) {
             Path store = folder.resolve("by-" + writer.getFileName());
             assertThat(run(writer, store, "write")).isEmpty();

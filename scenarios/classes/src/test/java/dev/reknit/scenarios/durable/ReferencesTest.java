@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** An object that is durable by itself has one state, its own, whoever refers to it. */
+/** A durable object has one state, its own, whichever objects refer to it. */
 @BeforeLoading(BeforeLoading.DURABLE)
 @OwnWeaver(OwnWeaver.DURABLE)
 class ReferencesTest {
@@ -50,7 +50,7 @@ class ReferencesTest {
 
     @ParameterizedTest
     @EnumSource
-    void objectThatIsThere_isReferredTo(End end) {
+    void alreadyConstructedObject_isTheTargetOfTheReference(End end) {
         prepare();
         next(end);
         Account account = new Account(1);
@@ -60,7 +60,7 @@ class ReferencesTest {
 
     @ParameterizedTest
     @EnumSource
-    void objectThatComesLater_isReferredTo(End end) {
+    void objectConstructedLater_isTheTargetOfTheReference(End end) {
         prepare();
         next(end);
         Customer customer = new Customer("Ann");
@@ -70,7 +70,7 @@ class ReferencesTest {
 
     @ParameterizedTest
     @EnumSource
-    void objectThatNobodyConstructs_isMadeFromItsKey(End end) {
+    void objectThatNobodyConstructs_isCreatedFromItsKey(End end) {
         prepare();
         next(end);
         Customer customer = new Customer("Ann");
@@ -84,7 +84,7 @@ class ReferencesTest {
 
     @ParameterizedTest
     @EnumSource
-    void objectInAFinalField_isNotSetBack(End end) {
+    void objectInAFinalField_isNotResetByItsHoldersRecovery(End end) {
         Account account = new Account(1);
         Audit audit = new Audit(account);
         account.deposit(10);

@@ -17,7 +17,7 @@ class ReplicasTest {
     Path folder;
 
     @Test
-    void primaryFails_standbyGoesOn_andNothingIsLost() {
+    void primaryFails_standbyTakesOver_andNothingIsLost() {
         Run run = Run.in(folder);
         BitSet broken = new BitSet();
         Meter meter = new Meter(broken::get);

@@ -13,7 +13,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A run of the program, as far as durable objects know: an environment of its own, with a store that outlives it. */
+/** A simulated run of the application: a separate environment, with a store that outlives it. */
 public final class Run implements AutoCloseable {
     private static final FolderStoreSettings SETTINGS =
             FolderStoreSettings.DEFAULTS.withLog(LogSettings.DEFAULTS.withSegmentBytes(1 << 19));
@@ -30,13 +30,13 @@ public final class Run implements AutoCloseable {
         Stores.of(environment).bind(Stores.DEFAULT, used);
     }
 
-    /** Begins a run, with the store in a folder. */
+    /** Starts a run with its store in a folder. */
     public static Run in(Path folder) {
         FolderStore store = FolderStore.open(folder, SETTINGS);
         return new Run(store, store);
     }
 
-    /** The same, with something that is done whenever a checkpoint was taken and is about to be written. */
+    /** The same, with a task that runs whenever a checkpoint has been captured and is about to be written. */
     static Run in(Path folder, Runnable beforeWriting) {
         FolderStore store = FolderStore.open(folder, SETTINGS);
         Store used = (Store) Proxy.newProxyInstance(

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** From a checkpoint an object comes back as from the log, also in what is not saved. */
+/** Recovery from a checkpoint and from the journal give the same object, including its unsaved fields. */
 @BeforeLoading(BeforeLoading.DURABLE)
 @OwnWeaver(OwnWeaver.DURABLE)
 @Tag("smoke")
@@ -21,7 +21,7 @@ class SameBothWaysTest {
 
     @ParameterizedTest
     @EnumSource
-    void constantsAndTransientFields_areThere(End end) {
+    void constantsAndTransientFields_areTheSameAfterEitherRecovery(End end) {
         Run run = Run.in(folder);
         Tasks tasks = new Tasks();
         assertThat(tasks.seen()).isEqualTo("new");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 class IsolatedTest {
-    /** The class path as a container might put it: nothing of it is seen by the parent. */
+    /** Loads the class path as a container might, invisible to the parent loader. */
     private static URL[] application() {
         return Stream.of(
                         Isolated.class,

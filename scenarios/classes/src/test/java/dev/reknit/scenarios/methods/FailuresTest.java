@@ -15,7 +15,7 @@ class FailuresTest {
     private final Failures failures = new Failures();
 
     @Test
-    void retriedCheckedException_isTheSameObject() {
+    void retriedCheckedException_isRethrownUnchanged() {
         Exception failure = new IOException();
         assertThat(catchThrowable(() -> failures.checked(failure))).isSameAs(failure);
         assertThat(failures.attempts()).isEqualTo(3);
@@ -23,28 +23,28 @@ class FailuresTest {
     }
 
     @Test
-    void error_isNotRetriedAndTheSameObject() {
+    void error_isRethrownUnchangedWithoutARetry() {
         Error failure = new StackOverflowError();
         assertThat(catchThrowable(() -> failures.error(failure))).isSameAs(failure);
         assertThat(failures.attempts()).isEqualTo(1);
     }
 
     @Test
-    void checkpointed_isTheSameObject() {
+    void failureOfACheckpointedMethod_isRethrownUnchanged() {
         IOException failure = new IOException();
         assertThat(catchThrowable(() -> failures.checkpointed(failure))).isSameAs(failure);
         assertThat(failure.getSuppressed()).isEmpty();
     }
 
     @Test
-    void fallbackThatTakesAnother_isTheSameObject() throws Exception {
+    void failureThatTheFallbackDoesNotAccept_isRethrownUnchanged() throws Exception {
         Exception failure = new IOException();
         assertThat(catchThrowable(() -> failures.unanswered(failure))).isSameAs(failure);
         assertThat(failures.unanswered(new IllegalStateException())).isEqualTo("answered");
     }
 
     @Test
-    void redundancySkips_isTheSameObject() {
+    void failureThatRedundancySkips_isRethrownUnchanged() {
         IOException failure = new IOException();
         assertThat(catchThrowable(() -> failures.skipped(failure))).isSameAs(failure);
         assertThat(failures.attempts()).isEqualTo(1);
@@ -52,7 +52,7 @@ class FailuresTest {
 
     @Test
     @BeforeLoading(BeforeLoading.STAGE)
-    void stage_failsWithTheSameObject(VirtualTime time) {
+    void stage_failsWithTheSameException(VirtualTime time) {
         Exception failure = new IOException();
         assertThat(catchThrowable(() -> time.await(failures.staged(failure))))
                 .isInstanceOf(ExecutionException.class)

@@ -13,13 +13,13 @@ class InheritanceTest {
     private final Script script = Script.failingAlways();
 
     @Test
-    void inherited_isGuardedAsTheParent() {
+    void inheritedMethod_isGuardedAsInTheSuperclass() {
         assertThat(catchThrowable(new Inheritance.Heir(script)::work)).isInstanceOf(Fault.class);
         assertThat(script.attempts()).isEqualTo(2);
     }
 
     @Test
-    void privateMethodsOfOneName_areGuardedEachAsItself() {
+    void privateMethodsOfOneName_areGuardedSeparately() {
         Inheritance.Heir heir = new Inheritance.Heir(script);
         assertThat(catchThrowable(heir::callsOwn)).isInstanceOf(Fault.class);
         assertThat(script.attempts()).isEqualTo(3);
@@ -34,7 +34,7 @@ class InheritanceTest {
     }
 
     @Test
-    void childHasAnotherPolicyAndCallsParent_parentsPolicyActsWithin() {
+    void subclassHasAnotherPolicyAndCallsSuper_bothPoliciesApply() {
         assertThat(new Inheritance.Answering(script).work()).isEqualTo("instead");
         assertThat(script.attempts()).isEqualTo(2);
     }
@@ -46,7 +46,7 @@ class InheritanceTest {
     }
 
     @Test
-    void succeedsLate_resultComesThroughBoth() {
+    void laterAttemptSucceeds_resultPassesThroughBothLevels() {
         assertThat(new Inheritance.Caller(Script.failing(1)).work()).isEqualTo("child of parent 2");
     }
 }

@@ -40,7 +40,7 @@ class MonitorsTest {
     @Test
     @BeforeLoading(BeforeLoading.MONITOR)
     @OwnWeaver(OwnWeaver.MONITOR)
-    void retried_isHeldInAttemptsOnly(VirtualTime time) {
+    void retriedMethod_holdsTheMonitorOnlyDuringAttempts(VirtualTime time) {
         List<Boolean> waiting = heldWhileWaiting(time, monitors);
         assertThat(monitors.attempts()).isTrue();
         assertThat(waiting).containsExactly(false);
@@ -49,7 +49,7 @@ class MonitorsTest {
     @Test
     @BeforeLoading(BeforeLoading.MONITOR)
     @OwnWeaver(OwnWeaver.MONITOR)
-    void retriedStatic_isHeldInAttemptsOnly(VirtualTime time) {
+    void retriedStaticMethod_holdsTheMonitorOnlyDuringAttempts(VirtualTime time) {
         List<Boolean> waiting = heldWhileWaiting(time, Monitors.class);
         assertThat(Monitors.shared(Script.failing(1))).isTrue();
         assertThat(waiting).containsExactly(false);
@@ -58,7 +58,7 @@ class MonitorsTest {
     @Test
     @BeforeLoading(BeforeLoading.MONITOR)
     @OwnWeaver(OwnWeaver.MONITOR)
-    void retriedAndCheckpointed_isHeldForRestoringToo(VirtualTime time, Environment environment) {
+    void retriedCheckpointedMethod_holdsTheMonitorDuringRollbackToo(VirtualTime time, Environment environment) {
         List<Boolean> waiting = heldWhileWaiting(time, monitors);
         List<Boolean> restoring = heldWhileRestoring(environment, monitors);
         assertThat(monitors.restored()).isEqualTo(1);
@@ -67,7 +67,7 @@ class MonitorsTest {
     }
 
     @Test
-    void checkpointed_isHeldForRestoringToo(Environment environment) {
+    void checkpointedMethod_holdsTheMonitorDuringRollbackToo(Environment environment) {
         List<Boolean> restoring = heldWhileRestoring(environment, monitors);
         assertThat(catchThrowable(monitors::restoredOnly)).isInstanceOf(Fault.class);
         assertThat(monitors.held()).isZero();
@@ -78,7 +78,7 @@ class MonitorsTest {
     @Test
     @BeforeLoading(BeforeLoading.MONITOR)
     @OwnWeaver(OwnWeaver.MONITOR)
-    void fallback_runsWithoutIt() {
+    void fallback_runsWithoutTheMonitor() {
         assertThat(monitors.fallsBack()).isFalse();
     }
 }

@@ -21,7 +21,7 @@ class SeatsTest {
     @MethodSource("calls")
     @BeforeLoading(BeforeLoading.MONITOR)
     @OwnWeaver(OwnWeaver.MONITOR)
-    void callerThatHasTheMonitor_findsWhatItLookedAtAndHangsNot(BiConsumer<Seats, String> take) throws Exception {
+    void callerHoldsTheMonitor_seesStableStateAndDoesNotDeadlock(BiConsumer<Seats, String> take) throws Exception {
         Seats seats = new Seats();
         Thread other = new Thread(() -> take.accept(seats, "1b"));
         synchronized (seats) {

@@ -37,7 +37,7 @@ class SourceTest {
     }
 
     @Test
-    void directly_isGuardedOnce() {
+    void directCall_isGuardedOnce() {
         isGuardedOnce(() -> new Source.Names().any(script));
     }
 }

@@ -13,7 +13,7 @@ class ValuesTest {
     }
 
     @Test
-    void primitive_comesBackTheSame() {
+    void primitive_isReturnedUnchanged() {
         assertThat(values().same(true)).isTrue();
         assertThat(values().same(false)).isFalse();
         assertThat(values().same(Byte.MIN_VALUE)).isEqualTo(Byte.MIN_VALUE);
@@ -26,7 +26,7 @@ class ValuesTest {
     }
 
     @Test
-    void array_comesBackTheSame() {
+    void array_isReturnedUnchanged() {
         long[][] longs = {{1}, {}};
         String[] texts = {"a", null};
         assertThat(values().same(longs)).isSameAs(longs);
@@ -35,7 +35,7 @@ class ValuesTest {
     }
 
     @Test
-    void firstAttemptSucceeds_valuesComeBackTheSame() {
+    void firstAttemptSucceeds_valuesAreReturnedUnchanged() {
         Values values = new Values(Script.failing(0));
         assertThat(values.same(Long.MAX_VALUE)).isEqualTo(Long.MAX_VALUE);
         assertThat(values.same(-1.5)).isEqualTo(-1.5);
@@ -65,7 +65,7 @@ class ValuesTest {
     }
 
     @Test
-    void bodyReassignsParameters_nextAttemptHasTheCallers() {
+    void bodyReassignsParameters_nextAttemptGetsTheOriginalArguments() {
         assertThat(values().spoiled(7, "text", 1, 2)).isEqualTo("7text2/-1spoiled9");
         assertThat(Values.spoiledShared(3, Script.failing(2), 0.5)).isEqualTo(3.0);
     }

@@ -25,7 +25,7 @@ class WholeClassTest {
     }
 
     @Test
-    void methodWithItsOwnAnnotation_goesByThat() {
+    void methodWithItsOwnAnnotation_usesThatAnnotation() {
         isTried(1, subject::overridden);
     }
 

@@ -14,24 +14,24 @@ class AnsweredTest {
     private final Answered answered = new Answered();
 
     @Test
-    void byMethod_takesTheMostSpecificWithArgumentsAndFailure(RecordedEvents events) {
+    void fallbackMethod_resolvesToTheMostSpecificWithArgumentsAndFailure(RecordedEvents events) {
         assertThat(answered.byMethod("a", 1L)).isEqualTo("answer a1 after attempt 1");
         assertThat(events.only(Event.FallbackUsed.class).failure()).hasMessage("attempt 1");
     }
 
     @Test
-    void byHandler_seesTheCall() {
+    void fallbackHandler_seesTheCall() {
         assertThat(answered.byHandler("a", 1, 2)).isEqualTo("byHandlera[1, 2]");
     }
 
     @Test
-    void ofStaticMethod_isStatic() {
+    void staticMethod_usesAStaticFallback() {
         assertThat(Answered.shared(2.5)).isEqualTo(-2.5);
     }
 
     @Test
     @BeforeLoading(BeforeLoading.STAGE)
-    void ofStage_answersWithAStage(VirtualTime time) throws Exception {
+    void asynchronousMethod_usesAFallbackThatReturnsAStage(VirtualTime time) throws Exception {
         assertThat(time.await(answered.later("x"))).isEqualTo("later xx");
     }
 }

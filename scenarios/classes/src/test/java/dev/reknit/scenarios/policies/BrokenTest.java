@@ -18,7 +18,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Breakers that open, and whose calls they are then. */
+/** When breakers open, and which calls each scope covers. */
 @ReknitTest
 @Tag("smoke")
 class BrokenTest {
@@ -64,7 +64,7 @@ class BrokenTest {
     }
 
     @Test
-    void scopeMethod_sharedByObjectsOfAClassNotOfASubclass() {
+    void methodScope_isSharedByObjectsOfAClassButNotOfASubclass() {
         Script script = Script.failing(2);
         fails(new Broken(script)::ofMethod);
         fails(new Broken(script)::ofMethod);
@@ -81,7 +81,7 @@ class BrokenTest {
     }
 
     @Test
-    void scopeKey_eachKeyHasItsOwn() {
+    void keyScope_hasABreakerForEachKey() {
         Broken subject = new Broken(Script.failing(1));
         fails(() -> subject.ofKey("/a", "one"));
         isRejected(() -> subject.ofKey("/b", "one"), "Broken.ofKey(String,String)[one]");
@@ -90,7 +90,7 @@ class BrokenTest {
     }
 
     @Test
-    void scopeKey_numberOfAStaticMethod() {
+    void keyScope_acceptsANumericArgumentOfAStaticMethod() {
         Script script = Script.failing(1);
         fails(() -> Broken.ofNumber(script, 1L << 40));
         isRejected(() -> Broken.ofNumber(script, 1L << 40), "Broken.ofNumber(Script,long)[1099511627776]");
@@ -98,7 +98,7 @@ class BrokenTest {
     }
 
     @Test
-    void scopeClass_sharedByItsMethods() {
+    void classScope_isSharedByItsMethods() {
         Broken subject = new Broken(Script.failing(1));
         fails(subject::first);
         isRejected(subject::second, "Broken.*");

@@ -11,7 +11,7 @@ import dev.reknit.testkit.ReknitTest;
 import dev.reknit.testkit.VirtualTime;
 import org.junit.jupiter.api.Test;
 
-/** Calls that succeed at once are counted as those that do not. */
+/** Calls that succeed immediately are counted like all others. */
 @ReknitTest
 class CountedTest {
     @Test

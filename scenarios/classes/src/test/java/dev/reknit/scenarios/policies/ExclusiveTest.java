@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** In an environment of its own, so that no other program has the locks. */
+/** Uses its own environment, so that no other process holds the locks. */
 @Timeout(60)
 @BeforeLoading(BeforeLoading.EXCLUSIVE)
 @Tag("smoke")
@@ -34,7 +34,7 @@ class ExclusiveTest {
     }
 
     @Test
-    void lockedMethod_hasATokenThatRises() throws Exception {
+    void lockedMethod_getsIncreasingTokens() throws Exception {
         long first = exclusive.locked(Lease::token);
         AtomicInteger attempts = new AtomicInteger();
         assertThat(Exclusive.token(() -> attempts.incrementAndGet() < 3)).isEqualTo(first + 3);
@@ -53,7 +53,7 @@ class ExclusiveTest {
     }
 
     @Test
-    void onlyProgram_leads() {
+    void onlyProcess_isTheLeader() {
         AtomicInteger calls = new AtomicInteger();
         exclusive.lead(calls::incrementAndGet);
         exclusive.lead(calls::incrementAndGet);

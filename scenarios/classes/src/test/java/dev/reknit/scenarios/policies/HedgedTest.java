@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** In the machine's time. */
+/** Runs in real time. */
 @Timeout(60)
 @Tag("smoke")
 class HedgedTest {

@@ -28,7 +28,7 @@ class LedgerTest {
     }
 
     @Test
-    void fails_takesItsChangesBack(RecordedEvents events) {
+    void fails_rollsItsChangesBack(RecordedEvents events) {
         Ledger ledger = new Ledger(Script.failing(1));
         assertThat(catchThrowable(() -> ledger.book("a", 5))).isInstanceOf(Fault.class);
         assertThat(ledger.state()).isEqualTo(EMPTY);
@@ -36,7 +36,7 @@ class LedgerTest {
     }
 
     @Test
-    void failsAfterSuccess_restoresWhatWasThere() {
+    void failsAfterSuccess_restoresThePreviousState() {
         Ledger ledger = new Ledger(Script.failing(0));
         ledger.book("a", 5);
         assertThat(catchThrowable(() -> ledger.bookNone("a", 7))).isInstanceOf(IllegalStateException.class);
@@ -44,7 +44,7 @@ class LedgerTest {
     }
 
     @Test
-    void retried_eachAttemptFindsTheStateOfTheCall() {
+    void retried_eachAttemptStartsFromTheOriginalState() {
         Ledger ledger = new Ledger(Script.failing(2));
         assertThat(ledger.bookAgain("a", 5)).isEqualTo(3);
         assertThat(ledger.found()).containsExactly(List.of(), List.of(), List.of());
@@ -52,7 +52,7 @@ class LedgerTest {
     }
 
     @Test
-    void resultNotAccepted_nextAttemptFindsTheStateOfTheCall() {
+    void resultNotAccepted_nextAttemptStartsFromTheOriginalState() {
         Ledger ledger = new Ledger(Script.failing(1));
         assertThat(ledger.bookUntil("a", 5)).isEqualTo(3);
         assertThat(ledger.found()).containsExactly(List.of(), List.of(), List.of());
@@ -60,14 +60,14 @@ class LedgerTest {
     }
 
     @Test
-    void innerCallFails_takesBackOnlyItsOwn() {
+    void innerCallFails_rollsBackOnlyItsOwnChanges() {
         Ledger ledger = new Ledger(Script.failing(1));
         ledger.bookBoth("a", 5);
         assertThat(ledger.state()).isEqualTo("1[a, inner failed]a=5");
     }
 
     @Test
-    void outerCallFails_takesBackTheInnerOnesToo() {
+    void outerCallFails_rollsBackTheInnerCallsToo() {
         Ledger ledger = new Ledger(Script.failing(0));
         assertThat(catchThrowable(() -> ledger.bookNone("a", 5))).isInstanceOf(IllegalStateException.class);
         assertThat(ledger.state()).isEqualTo(EMPTY);
@@ -81,7 +81,7 @@ class LedgerTest {
     }
 
     @Test
-    void argumentsWanted_areRestoredToo() {
+    void argumentsIncluded_areRestoredToo() {
         Ledger ledger = new Ledger(Script.failing(1));
         List<String> from = new ArrayList<>(List.of("x", "y"));
         StringBuilder log = new StringBuilder("log ");
@@ -95,7 +95,7 @@ class LedgerTest {
     }
 
     @Test
-    void otherThread_doesNotGetInBetween() throws Exception {
+    void otherThread_cannotInterleave() throws Exception {
         Ledger ledger = new Ledger(Script.failing(0));
         FutureTask<Integer> seen = new FutureTask<>(ledger::version);
         Thread other = new Thread(seen);

@@ -21,14 +21,14 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Bulkheads and rate limits; that no permit is left is looked at by {@link ReknitTest}. */
+/** Bulkheads and rate limits. {@link ReknitTest} checks that no permit is leaked. */
 @ReknitTest
 @Tag("smoke")
 class LimitedTest {
     private final Limited limited = new Limited();
 
     @Test
-    void oneAtATime_secondIsRejected(RecordedEvents events) throws Exception {
+    void limitOfOne_secondCallIsRejected(RecordedEvents events) throws Exception {
         OtherCaller other = new OtherCaller();
         assertThat(limited.alone(() -> {
                     assertThatThrownBy(() -> other.call(() -> limited.alone(() -> 2)))
@@ -53,7 +53,7 @@ class LimitedTest {
     }
 
     @Test
-    void failure_isTheSameObjectAndThePermitIsBack() throws Exception {
+    void failure_isRethrownAndReleasesThePermit() throws Exception {
         Fault fault = catchThrowableOfType(
                 Fault.class, () -> limited.alone(() -> Script.failingAlways().attempt()));
         assertThat(fault).hasMessage("attempt 1");
@@ -61,7 +61,7 @@ class LimitedTest {
     }
 
     @Test
-    void eachAttempt_takesAPermitOfItsOwn(VirtualTime time) throws Exception {
+    void eachAttempt_takesItsOwnPermit(VirtualTime time) throws Exception {
         Script script = Script.failing(2);
         assertThat(limited.aloneAgain(script::attempt)).isEqualTo(3);
         assertThat(time.now()).isEqualTo(Duration.ofMillis(200));
@@ -84,7 +84,7 @@ class LimitedTest {
     }
 
     @Test
-    void tooOften_rejectedWithTheTimeToWait(VirtualTime time, RecordedEvents events) {
+    void rateExceeded_isRejectedWithTheTimeToWait(VirtualTime time, RecordedEvents events) {
         limited.twice();
         limited.twice();
         time.advance(Duration.ofSeconds(4));
@@ -97,7 +97,7 @@ class LimitedTest {
 
     @Test
     @BeforeLoading(BeforeLoading.STAGE)
-    void stagesTooOften_failWithTheTimeToWait(VirtualTime time) throws Exception {
+    void rateExceededByStages_failWithTheTimeToWait(VirtualTime time) throws Exception {
         limited.twiceLater();
         limited.twiceLater();
         Throwable rejected =
@@ -112,14 +112,14 @@ class LimitedTest {
     }
 
     @Test
-    void retry_waitsUntilItMay(VirtualTime time) {
+    void retry_waitsForTheNextPermit(VirtualTime time) {
         assertThat(limited.whenItMay()).isEqualTo(1);
         assertThat(limited.whenItMay()).isEqualTo(2);
         assertThat(time.now()).isEqualTo(Duration.ofSeconds(10));
     }
 
     @Test
-    void bothOnAStaticMethod_rateLimitIsAskedFirst() throws Exception {
+    void bothOnAStaticMethod_rateLimitIsCheckedFirst() throws Exception {
         OtherCaller other = new OtherCaller();
         assertThat(Limited.both(() -> other.call(() -> Limited.both(() -> {
                     assertThatThrownBy(() -> other.call(() -> Limited.both(() -> 3)))

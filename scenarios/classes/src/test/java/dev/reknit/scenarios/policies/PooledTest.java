@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 @ReknitTest
 @BeforeLoading(BeforeLoading.FIELD)
 class PooledTest {
-    /** Answers a number; throws for 0, and never answers later for one below -1. */
+    /** Returns a number. Throws for 0, and its stage never completes for a value below -1. */
     private record Fake(int answer) implements Node {
         @Override
         public int find(String words) {
@@ -92,7 +92,7 @@ class PooledTest {
     }
 
     @Test
-    void oneLies_theMajorityIsRight(RecordedEvents events, VirtualTime time) throws Exception {
+    void oneReturnsAWrongResult_theMajorityWins(RecordedEvents events, VirtualTime time) throws Exception {
         Node node = over(7, 8, 7).node(Strategy.VOTE);
         assertThat(time.await(node.findLater("x"))).isEqualTo(7);
         assertThat(events.of(InstanceEvent.Dissented.class)).hasSize(1);

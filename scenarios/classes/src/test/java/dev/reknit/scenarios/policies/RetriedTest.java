@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 
-/** Waiting callers and stages alike. */
+/** Retries of blocking and asynchronous calls. */
 @ReknitTest
 class RetriedTest {
     /** How a method is called, and its result awaited. */
@@ -94,7 +94,7 @@ class RetriedTest {
     }
 
     @Test
-    void timeIsUp_givesUp(VirtualTime time) {
+    void maxDurationExpires_givesUp(VirtualTime time) {
         Script script = Script.failingAlways();
         assertThat(catchThrowable(new Retried(script)::untilTimeIsUp)).isInstanceOf(Fault.class);
         assertThat(script.attempts()).isEqualTo(11);

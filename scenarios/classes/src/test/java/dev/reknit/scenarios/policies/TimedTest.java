@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** In the machine's time; on a platform thread and, where the JVM has them, on a virtual one. */
+/** Runs in real time, on a platform thread and, if the JVM has them, on a virtual thread. */
 @Timeout(60)
 @Tag("smoke")
 class TimedTest {
@@ -79,7 +79,7 @@ class TimedTest {
         }
     }
 
-    /** Ends by an interrupt only. */
+    /** Ends only by an interrupt. */
     private static <T> T hang() throws InterruptedException {
         new CountDownLatch(1).await();
         throw new AssertionError("impossible");
@@ -132,7 +132,7 @@ class TimedTest {
     void abandonedIgnoresInterrupts_callerGoesOn(Start thread) throws Exception {
         CountDownLatch release = new CountDownLatch(1);
         CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
-        // On a busy machine an attempt may be given up before it began, and is not made then.
+        // On a busy machine, an attempt may be abandoned before it starts, and then never runs.
         while (!interrupted.isDone()) {
             Throwable thrown = on(
                     thread,

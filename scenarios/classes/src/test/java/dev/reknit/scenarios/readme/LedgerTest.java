@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What was booked is there in the next process, and what threw is not. */
+/** Successful bookings are recovered by the next process, and failed ones are not. */
 @BeforeLoading(BeforeLoading.DURABLE)
 @OwnWeaver(OwnWeaver.DURABLE)
 class LedgerTest {
@@ -21,7 +21,7 @@ class LedgerTest {
 
     @ParameterizedTest
     @EnumSource
-    void whatWasBooked_isThereInTheNextProcess(End end) {
+    void successfulBooking_isRecoveredByTheNextProcess(End end) {
         Run run = Run.in(folder);
         Ledger ledger = new Ledger();
         ledger.book("cash", 5);
@@ -37,7 +37,7 @@ class LedgerTest {
 
     @ParameterizedTest
     @EnumSource
-    void bookingThatThrows_didNotHappen(End end) {
+    void failedBooking_leavesNoEffect(End end) {
         Run run = Run.in(folder);
         Ledger ledger = new Ledger();
         ledger.book("cash", Long.MAX_VALUE);

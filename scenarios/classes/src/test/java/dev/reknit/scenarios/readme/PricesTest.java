@@ -36,7 +36,7 @@ class PricesTest {
     }
 
     @Test
-    void updateFailsHalfWay_nothingIsTakenOver() {
+    void updateFailsHalfway_isRolledBack() {
         Prices prices = new Prices(List.of(DOWN));
         prices.update(List.of(new Price("tea", 5)));
         assertThatThrownBy(() -> prices.update(List.of(new Price("tea", 6), new Price("milk", -1))))

@@ -24,7 +24,7 @@ class OldClassFilesTest {
     }
 
     @Test
-    void versions_areOld() throws IOException {
+    void classFiles_haveTheOldVersions() throws IOException {
         assertThat(majorVersion(Java8.class)).isEqualTo(52);
         assertThat(majorVersion(Java11.class)).isEqualTo(55);
     }
@@ -48,7 +48,7 @@ class OldClassFilesTest {
     }
 
     @Test
-    void java8AllTiers_retryAndRestoreAndAnswer() {
+    void java8WithAllTiers_retriesRollsBackAndFallsBack() {
         Java8 succeeds = new Java8(script);
         assertThat(succeeds.lambda(2, 1.5, "x")).isEqualTo("x3.03");
         assertThat(succeeds.changes()).isEqualTo(1);

@@ -81,7 +81,7 @@ class ReflectedTest {
     }
 
     @Test
-    void members_areThoseWrittenAndOurs() {
+    void members_areTheDeclaredOnesAndReknits() {
         assertThat(written(Reflected.class.getDeclaredMethods()))
                 .containsExactlyInAnyOrder("shown", "answer", "exclusive", "exclusiveState");
         assertThat(written(Reflected.class.getDeclaredFields())).containsExactly("visible");
@@ -102,7 +102,7 @@ class ReflectedTest {
 
     @Test
     @OwnWeaver(OwnWeaver.MEMBERS)
-    void ourMembers_areNamedAfterUsAndHidden() {
+    void addedMembers_haveReknitsPrefixAndAreHidden() {
         Set<String> ofTracked = Stream.of(Tracked.class, Marked.class)
                 .flatMap(each -> Arrays.stream(each.getMethods()))
                 .map(Method::getName)
@@ -114,15 +114,17 @@ class ReflectedTest {
                 .allMatch(each -> each.getName().startsWith("reknit$") && Modifier.isPrivate(each.getModifiers()));
     }
 
-    /** What saves fields, where a build has seen all that write them; the rest of the package calls it. */
+    /**
+     * Recognizes the methods that log fields whose writers a build has all seen. The rest of the package calls them.
+     */
     private static boolean isForFields(Method method) {
         return method.getName().matches("reknit\\$(born|wrote|touch|save|scoped\\$\\w+)");
     }
 
-    /** Something comes before the monitor: a wait for the next attempt, or a look whether there would be a deadlock. */
+    /** The wrapper acts before it takes the monitor: it waits for the next attempt, or checks for a deadlock. */
     @ParameterizedTest
     @ValueSource(strings = {"exclusive", "exclusiveState"})
-    void synchronizedModifier_isThatOfAMethodWithin(String name) {
+    void synchronizedModifier_movesToTheBodyMethod(String name) {
         assertThat(Modifier.isSynchronized(method(name).getModifiers()))
                 .isEqualTo(!Way.current().addsMembers());
     }

@@ -12,7 +12,7 @@ import java.io.ObjectStreamClass;
 import org.junit.jupiter.api.Test;
 
 class SavedTest {
-    /** As the JDK's {@code serialver} says of the class files that are not woven. */
+    /** The value that the JDK's {@code serialver} prints for the unwoven class files. */
     @Test
     @OwnWeaver(OwnWeaver.SERIAL)
     void serialVersion_isThatOfTheUnwovenClass() {

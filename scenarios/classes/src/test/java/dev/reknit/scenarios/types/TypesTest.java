@@ -82,7 +82,7 @@ class TypesTest {
         }
 
         @Test
-        void generatedMethods_areAsTheyWere() {
+        void generatedMethods_areUnchanged() {
             Range range = new Range(1, 2, script);
             assertThat(range).isEqualTo(new Range(2, 1, script)).hasSameHashCodeAs(new Range(1, 2, script));
             assertThat(range.toString()).startsWith("Range[low=1, high=2, script=");
@@ -148,12 +148,12 @@ class TypesTest {
     @Nested
     class AnInitializer {
         @Test
-        void ofTheClass_callsGuardedMethod() {
+        void staticInitializer_callsGuardedMethod() {
             assertThat(Initializers.atStart()).containsExactly(3, 2);
         }
 
         @Test
-        void ofTheObject_callsGuardedMethod() {
+        void instanceInitializer_callsGuardedMethod() {
             assertThat(new Initializers().inObject()).containsExactly(2, 3);
         }
     }

@@ -43,7 +43,7 @@ class GroovyTest {
     }
 
     @Test
-    void closures_startAnewInEachAttempt() {
+    void closures_startAfreshInEachAttempt() {
         assertThat(prices.inClosures(List.of("a", "b"))).containsExactly("a3", "b4");
     }
 
@@ -57,7 +57,7 @@ class GroovyTest {
     }
 
     @Test
-    void otherPolicies_hold() {
+    void otherPolicies_takeEffect() {
         assertThat(prices.price("gold")).isEqualTo("last gold");
         assertThatThrownBy(() -> prices.book("lost")).hasMessage("attempt 2");
         assertThat(prices.book("kept")).isEqualTo(3);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What classes may be in Kotlin. */
+/** The kinds of class in Kotlin. */
 @ReknitTest
 class KindsTest {
     private final Script script = new Script(2);
@@ -43,9 +43,9 @@ class KindsTest {
         assertThat(kind.applyAsInt(script)).isEqualTo(3);
     }
 
-    /** Annotations are copied onto methods that only pass calls on. */
+    /** Annotations are copied onto methods that only delegate. */
     @Test
-    void callsThatArePassedOn_areGuardedOnce() {
+    void delegatedCalls_areGuardedOnce() {
         assertAttempts(3, hopeless -> Parser.parseStatic(hopeless, 0));
         assertAttempts(4, hopeless -> new Mirror(hopeless).load());
         assertAttempts(4, hopeless -> new Delegating(new Mirror(hopeless)).load());
@@ -67,7 +67,7 @@ class KindsTest {
     }
 
     @Test
-    void annotationOfADataClass_isForAllItsMethods() {
+    void annotationOfADataClass_coversAllItsMethods() {
         Quote quote = new Quote("gold", script);
         assertThat(quote.fetch()).isEqualTo("gold3");
         assertThat(quote).isEqualTo(quote.copy("gold", script)).hasSameHashCodeAs(quote.copy("gold", script));
@@ -75,7 +75,7 @@ class KindsTest {
 
     @Test
     @EnabledIfSystemProperty(named = "languages.rules", matches = "true")
-    void rule_isForMethodsThatTheCompilerAdded() throws NoSuchMethodException {
+    void rule_coversCompilerGeneratedMethods() throws NoSuchMethodException {
         assertThat(Account.class.getMethod("component1").isAnnotationPresent(Bulkhead.class))
                 .isTrue();
     }

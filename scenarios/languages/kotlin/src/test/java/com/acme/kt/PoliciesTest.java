@@ -42,14 +42,14 @@ class PoliciesTest {
     }
 
     @Test
-    void rateLimit_refuses() {
+    void rateLimit_rejects() {
         Policies limited = policies(0);
         assertThat(limited.twice() + limited.twice()).isEqualTo(3);
         assertThatThrownBy(limited::twice).isInstanceOf(RateLimitException.class);
     }
 
     @Test
-    void bulkhead_refuses() {
+    void bulkhead_rejects() {
         Policies limited = policies(0);
         assertThatThrownBy(() -> limited.alone(() -> CompletableFuture.supplyAsync(
                                 () -> limited.alone(() -> 1), task -> new Thread(task).start())

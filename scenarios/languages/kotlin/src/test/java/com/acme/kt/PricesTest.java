@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What methods may look like in Kotlin. */
+/** The forms of methods in Kotlin. */
 @ReknitTest
 class PricesTest {
     private final Script script = new Script(2);
@@ -44,7 +44,7 @@ class PricesTest {
         assertThat(prices.withDefaults("tin", 2)).isEqualTo("tintin4");
     }
 
-    /** The annotation is on each overload that the compiler adds, and would act once in the other. */
+    /** The annotation is on each overload that the compiler adds, so the policy could apply twice. */
     @Test
     void overloadsForDefaults_areGuardedOnce() {
         assertThat(prices.overloaded()).isEqualTo("goldgold3");
@@ -54,7 +54,7 @@ class PricesTest {
     }
 
     @Test
-    void lambdas_startAnewInEachAttempt() {
+    void lambdas_startAfreshInEachAttempt() {
         assertThat(prices.inLambdas(List.of("a", "b"))).containsExactly("a31", "b42");
     }
 

@@ -8,7 +8,7 @@ import dev.reknit.weaver.model.ClassIndex;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What cannot be is refused by name. */
+/** Unsupported constructs are rejected by name. */
 class RefusalsTest {
     private static final ClassIndex INDEX = ClassIndex.of(RefusalsTest.class.getClassLoader());
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
-/** In the machine's time. */
+/** Runs in real time. */
 class TimeoutTest {
     @Test
     void slowCall_isInterrupted() {

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import scala.collection.immutable.List$;
 import scala.collection.immutable.Seq;
 
-/** What classes and methods may look like in Scala. */
+/** The forms of classes and methods in Scala. */
 @ReknitTest
 class ScalaTest {
     private final Script script = new Script(2);
@@ -39,9 +39,9 @@ class ScalaTest {
         assertThat(method.applyAsInt(script)).isEqualTo(3);
     }
 
-    /** The annotation is on the static method that passes calls on, too. */
+    /** The annotation is also on the static forwarder method. */
     @Test
-    void callsThatArePassedOn_areGuardedOnce() {
+    void delegatedCalls_areGuardedOnce() {
         assertAttempts(3, Prices::parse);
         assertAttempts(3, Prices$.MODULE$::parse);
         assertAttempts(4, hopeless -> new Mirror(hopeless).load());
@@ -55,7 +55,7 @@ class ScalaTest {
     }
 
     @Test
-    void lambdas_startAnewInEachAttempt() {
+    void lambdas_startAfreshInEachAttempt() {
         Seq<String> names = List$.MODULE$.<String>empty().$colon$colon("b").$colon$colon("a");
         assertThat(prices.inLambdas(names).mkString(",")).isEqualTo("a3,b4");
     }
@@ -66,7 +66,7 @@ class ScalaTest {
     }
 
     @Test
-    void otherPolicies_hold() {
+    void otherPolicies_takeEffect() {
         assertThat(prices.price("gold")).isEqualTo("last gold");
         assertThatThrownBy(() -> prices.book("lost")).hasMessage("attempt 2");
         assertThat(prices.book("kept")).isEqualTo(3);
@@ -79,7 +79,7 @@ class ScalaTest {
     }
 
     @Test
-    void lazyValues_areLeftAlone() {
+    void lazyValues_areNotGuarded() {
         assertThatThrownBy(prices::lazily).hasMessage("attempt 1");
     }
 }

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/** A store on a simulated disk and its real shipper, driven step by step. Each record has its own position as its data. */
+/** A store on a simulated disk and its real shipper, driven step by step. Each record contains its own position. */
 final class FirstPlace implements AutoCloseable {
     static final FolderStoreSettings SETTINGS = FolderStoreSettings.DEFAULTS.withLog(
             LogSettings.DEFAULTS.withSegmentBytes(512).withBatchBytes(1024));
@@ -26,7 +26,7 @@ final class FirstPlace implements AutoCloseable {
     final NavigableSet<Long> acknowledged = new TreeSet<>();
     PinnedStore store;
 
-    /** Up to where it was ever told that the site has its log. */
+    /** The highest position that was ever reported as shipped. */
     long counted;
 
     private final Site site;
@@ -55,7 +55,7 @@ final class FirstPlace implements AutoCloseable {
         open();
     }
 
-    /** Tails, new segments, snapshots that come and go, pruning, sweeping and a restart. */
+    /** Runs a workload with tails, new segments, created and deleted snapshots, pruning, sweeping and a restart. */
     void work() throws IOException {
         append(2);
         ship();

@@ -33,7 +33,7 @@ class FolderSiteTest extends SiteContract {
     class AsOnlyCopy extends ShippingContract {}
 
     @Test
-    void checkpointAtEachMomentOfAShipment_leavesItWhole() throws IOException {
+    void checkpointAtEachMomentOfAShipment_leavesTheShipmentIntact() throws IOException {
         atEachMoment("checkpoint while shipping", (moment, watched, second) -> {
             try (FirstPlace first = new FirstPlace(watched)) {
                 first.checkpoint();

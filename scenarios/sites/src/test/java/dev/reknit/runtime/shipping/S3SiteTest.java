@@ -112,7 +112,7 @@ class S3SiteTest extends SiteContract {
     }
 
     @Test
-    void wrongSecretOrBucket_isNotTakenForAnEmptySite() {
+    void wrongSecretOrBucket_isNotMistakenForAnEmptySite() {
         try (Site forbidden = Site.at(address("sites", "wrong"), null);
                 Site missing = Site.at(address("none", "right"), null)) {
             assertThatThrownBy(() -> forbidden.read("term-1"))

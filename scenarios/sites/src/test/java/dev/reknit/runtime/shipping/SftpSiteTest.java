@@ -116,7 +116,7 @@ class SftpSiteTest extends SiteContract {
     }
 
     @Test
-    void unknownOrChangedHostKey_isRefused() throws IOException {
+    void unknownOrChangedHostKey_isRejected() throws IOException {
         know("changed", user);
         Files.writeString(above.resolve("empty"), "");
         for (String each : List.of("changed", "empty")) {

@@ -13,7 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A store that is shipped is a store. */
+/** A shipped store fulfils the store contract. */
 class ShippedStoreContractTest {
     @TempDir
     Path above;

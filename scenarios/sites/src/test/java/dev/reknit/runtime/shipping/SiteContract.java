@@ -23,14 +23,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What holds on each kind of site. The default build takes a sample of the moments, {@code -Pslow} all. */
+/** The contract of every kind of site. The default build tests a sample of the moments, and {@code -Pslow} all. */
 @Timeout(1_800)
 abstract class SiteContract {
     private final int step = Boolean.getBoolean("reknit.slow") ? 1 : sample();
 
     Site site;
 
-    /** An empty one. */
+    /** Returns an empty site. */
     abstract String address();
 
     abstract int sample();
@@ -80,7 +80,7 @@ abstract class SiteContract {
     }
 
     @Test
-    void takeOverAtEachMomentOfShipping() throws IOException {
+    void takeoverAtEachMomentOfShipping_keepsTheInvariants() throws IOException {
         atEachMoment("take-over while shipping", (moment, watched, second) -> {
             try (FirstPlace first = new FirstPlace(watched)) {
                 watched.at(moment, () -> takeOver(site, second));
@@ -91,7 +91,7 @@ abstract class SiteContract {
     }
 
     @Test
-    void shippingAtEachMomentOfATakeOver() throws IOException {
+    void shippingAtEachMomentOfATakeover_keepsTheInvariants() throws IOException {
         atEachMoment("shipping while taking over", (moment, watched, second) -> {
             try (FirstPlace first = new FirstPlace(site)) {
                 watched.at(moment, () -> workUntilEnded(first));
@@ -102,7 +102,7 @@ abstract class SiteContract {
     }
 
     @Test
-    void shippingCutOffAtEachMoment_goesOn() throws IOException {
+    void shippingInterruptedAtEachMoment_resumes() throws IOException {
         atEachMoment("shipping cut off", (moment, watched, second) -> {
             try (FirstPlace first = new FirstPlace(watched)) {
                 watched.at(moment, SiteContract::cutOff);
@@ -126,7 +126,7 @@ abstract class SiteContract {
     }
 
     @Test
-    void takeOverCutOffAtEachMoment_isRepeated() throws IOException {
+    void takeoverInterruptedAtEachMoment_canBeRepeated() throws IOException {
         atEachMoment("take-over cut off", (moment, watched, second) -> {
             try (FirstPlace first = new FirstPlace(site)) {
                 watched.at(moment, SiteContract::cutOff);
@@ -144,7 +144,7 @@ abstract class SiteContract {
     }
 
     interface Trial {
-        /** False if there is no such moment. */
+        /** Returns false if there is no such moment. */
         boolean run(int moment, WatchedSite watched, SimulatedDisk second) throws IOException;
     }
 

@@ -3,7 +3,7 @@ package dev.reknit.runtime.shipping;
 import java.io.IOException;
 import java.util.List;
 
-/** A site at which something happens at one moment: before an operation, or between a change and its answer. */
+/** A site that runs a task at one chosen moment: before an operation, or between a change and its response. */
 final class WatchedSite implements Site {
     private final Site site;
     private int left = -1;

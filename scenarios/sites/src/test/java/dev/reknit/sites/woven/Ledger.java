@@ -28,7 +28,7 @@ public class Ledger {
         other.entries.add(entry);
     }
 
-    /** Is in the next checkpoint, and in no journal. */
+    /** Is saved by the next checkpoint, and is not journaled. */
     public void note(String entry) {
         entries.add(entry);
     }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A folder like the one in which a library's authors run its tests: some read files by their places in it, and some
- * change them.
+ * A folder like the checkout in which a library's authors run its tests. Some tests read or change files by their paths
+ * in it.
  */
 record Checkout(Path root) {
     /** Fills an empty folder from the suite's jars, or from what the Maven plugin has woven of the library. */
@@ -40,7 +40,7 @@ record Checkout(Path root) {
         return root.resolve("target/test-classes");
     }
 
-    /** Puts woven classes in the places of the others, be they the library's or its tests'. */
+    /** Replaces the classes of the library or its tests with woven ones. */
     private void replaceClasses(Path woven) throws IOException {
         List<Path> found;
         try (Stream<Path> walk = Files.walk(woven)) {

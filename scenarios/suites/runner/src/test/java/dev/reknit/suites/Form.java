@@ -2,17 +2,17 @@ package dev.reknit.suites;
 
 import java.util.Locale;
 
-/** How a library is woven. No policy has a reason to act. */
+/** How a library is woven. No policy ever has a reason to act. */
 enum Form {
     /** Not at all. */
     UNWOVEN(""),
-    /** By the agent: another attempt, after a failure that nothing throws. */
+    /** By the agent, with a retry on an exception that nothing throws. */
     RETRY("Retry(maxRetries = 1, retryOn = dev.reknit.suites.run.NeverThrown)"),
-    /** By the agent: more permits than there are calls. */
+    /** By the agent, with a bulkhead that has more permits than there are calls. */
     BULKHEAD("Bulkhead(value = 1000000)"),
-    /** By the agent: the state is captured in every call, and restored after a failure that nothing throws. */
+    /** By the agent, with state that is captured in every call, and rolled back on an exception that nothing throws. */
     CHECKPOINTED("Checkpointed(restoreOn = dev.reknit.suites.run.NeverThrown)"),
-    /** By the agent: both policies about attempts, one in the other. */
+    /** By the agent, with the retry and the bulkhead nested. */
     NESTED(RETRY.policies + ", " + BULKHEAD.policies),
     /** By the Maven plugin, before the tests run: as {@link #NESTED}. */
     BUILT(NESTED.policies),
@@ -25,7 +25,7 @@ enum Form {
         this.policies = policies;
     }
 
-    /** Whether the agent is to weave. */
+    /** Returns whether the agent does the weaving. */
     boolean isByAgent() {
         return this != UNWOVEN && this != BUILT && this != CHECKPOINTED_BUILT;
     }

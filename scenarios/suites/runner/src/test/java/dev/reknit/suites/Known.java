@@ -7,26 +7,26 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * What is known of tests, from the file {@code known.txt} of a suite: lines of a kind, a regular expression for ids of
- * tests, and the reason, divided by white space.
+ * The known test failures from a suite's {@code known.txt}. Each line has a kind, a regular expression for test ids,
+ * and the reason, separated by white space.
  */
 record Known(List<Entry> entries) {
     /** The library's tests fail without Reknit, too. */
     static final String FAILS = "fails";
 
-    /** It needs the machine to be fast or quiet enough, without Reknit, too; alone it must pass. */
+    /** The test needs a fast or idle machine, even without Reknit. It must pass when it runs alone. */
     static final String VARIES = "varies";
 
-    /** The outcome is another when woven. */
+    /** The outcome differs when the library is woven. */
     static final String DIFFERS = "differs";
 
-    /** The outcome is another in a JVM with the agent. */
+    /** The outcome differs in a JVM with the agent. */
     static final String DIFFERS_BY_AGENT = "differs-by-agent";
 
-    /** The outcome is another when the tests are woven with the library. */
+    /** The outcome differs when the tests are woven with the library. */
     static final String DIFFERS_IN_BUILD = "differs-in-build";
 
-    /** A line. */
+    /** One line of the file. */
     record Entry(String kind, Pattern id, String reason) {
         boolean matches(String test) {
             return id.matcher(test).find();
@@ -44,12 +44,12 @@ record Known(List<Entry> entries) {
                 .toList());
     }
 
-    /** Whether something of these kinds is known of a test. */
+    /** Returns whether a test has an entry of one of these kinds. */
     boolean matches(String test, String... kinds) {
         return entries.stream().anyMatch(each -> List.of(kinds).contains(each.kind()) && each.matches(test));
     }
 
-    /** What fails unwoven is to be taken off the list when it does no more. */
+    /** Returns the obsolete entries, whose tests no longer fail unwoven. */
     List<Entry> needless(Outcomes unwoven) {
         return entries.stream()
                 .filter(each -> each.kind().equals(FAILS))

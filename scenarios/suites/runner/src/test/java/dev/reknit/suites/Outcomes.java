@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What became of each test of a suite.
+ * The outcome of each test of a suite.
  *
  * @param byId the outcomes by the tests' unique ids
  */
@@ -21,10 +21,10 @@ record Outcomes(Map<String, Outcome> byId) {
     private static final Pattern CLASS = Pattern.compile("\\[class:([^]]+)]");
 
     /**
-     * What became of a test.
+     * The outcome of a test.
      *
      * @param status {@code PASSED}, {@code FAILED}, {@code SKIPPED}, or {@code MISSING} if it did not run
-     * @param failure what it threw; empty for nothing
+     * @param failure the thrown exception, or empty
      */
     record Outcome(String status, String failure) {
         static final Outcome MISSING = new Outcome("MISSING", "");
@@ -66,14 +66,14 @@ record Outcomes(Map<String, Outcome> byId) {
         return classes;
     }
 
-    /** The failures, by id, but for those that are known. */
+    /** Returns the failures by id, except the known ones. */
     Map<String, Outcome> failures(Predicate<String> known) {
         Map<String, Outcome> failures = new TreeMap<>(byId);
         failures.entrySet().removeIf(each -> !each.getValue().status().equals("FAILED") || known.test(each.getKey()));
         return failures;
     }
 
-    /** What differs in another run, by id, but for what is known to. */
+    /** Returns the differences from another run by id, except the known ones. */
     Map<String, String> differences(Outcomes other, Predicate<String> known) {
         Map<String, String> differences = new TreeMap<>();
         TreeSet<String> ids = new TreeSet<>(byId.keySet());

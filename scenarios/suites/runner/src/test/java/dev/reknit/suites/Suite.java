@@ -12,13 +12,13 @@ import java.util.stream.Stream;
  * A library and its published tests, as the module of a suite names them.
  *
  * @param name the library's jar, without version
- * @param pointcut what is woven
- * @param stateful a condition on what has its state captured, too
- * @param forms how it is woven
- * @param tests a regular expression for the classes whose tests are run
- * @param options of the JVM that runs the tests
- * @param classPath the library, its tests, and what both need
- * @param agent Reknit's
+ * @param pointcut selects the methods to weave
+ * @param stateful selects the methods whose state is also captured
+ * @param forms how the library is woven
+ * @param tests a regular expression for the test classes to run
+ * @param options the options of the JVM that runs the tests
+ * @param classPath the library, its tests, and their dependencies
+ * @param agent Reknit's agent
  */
 record Suite(
         String name,

@@ -17,9 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A run of a suite, in a JVM of its own.
+ * A run of a suite in its own JVM.
  *
- * @param wovenMethods of the library; those of its tests not counted
+ * @param wovenMethods the number of woven methods in the library, excluding its tests
  */
 record SuiteRun(Form form, Outcomes outcomes, int wovenMethods, long seconds) {
     private static final long LONGEST_MINUTES = 40;

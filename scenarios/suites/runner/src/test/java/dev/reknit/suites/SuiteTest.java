@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A library's own tests end as they do without Reknit when each of its methods is woven. Runs in the modules beside
- * this one, one for each library; the table is left in {@code target/suite/table.md}.
+ * A library's own tests have the same outcomes with all its methods woven as without Reknit. Runs in the sibling
+ * modules, one for each library, and writes its table to {@code target/suite/table.md}.
  */
 @EnabledIfSystemProperty(named = "suite.library", matches = "(?!none).+")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -47,7 +47,7 @@ class SuiteTest {
     }
 
     @Test
-    void unwoven_failsOnlyWhatIsKnownTo() {
+    void unwoven_failsOnlyTheKnownTests() {
         assertThat(unwoven.outcomes().count("PASSED")).isGreaterThan(100);
         assertThat(unwoven.outcomes().failures(test -> known.matches(test, Known.FAILS, Known.VARIES)))
                 .isEmpty();
@@ -92,7 +92,7 @@ class SuiteTest {
         Files.writeString(Path.of("target", "suite", "table.md"), table);
     }
 
-    /** A line of the table; those that passed when they were run again alone are counted apart. */
+    /** A row of the table. Tests that passed only when they were rerun alone are counted separately. */
     private String row(SuiteRun run, int alone) {
         return String.format(
                 Locale.ROOT,
