@@ -2,5 +2,5 @@ package com.acme;
 
 import java.math.BigDecimal;
 
-/** What somebody wants. */
+/** An order of a customer. */
 public record Order(String item, long amount, BigDecimal price) {}

@@ -55,7 +55,7 @@ class Stranger {
     }
 }
 
-/** Writes to items, which are not of it. */
+/** Writes to items that it does not own. */
 class Shelf {
     void mark(Item item, int price) {
         item.price = price;

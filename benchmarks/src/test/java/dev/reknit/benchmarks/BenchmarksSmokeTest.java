@@ -39,7 +39,7 @@ class BenchmarksSmokeTest {
                         .warmupTime(TimeValue.milliseconds(20))
                         .measurementIterations(1)
                         .measurementTime(TimeValue.milliseconds(50))
-                        // Of maps, which others copy each time.
+                        // The size of the maps, which other contenders copy in each call.
                         .param("entries", "1000")
                         .param("changes", "10")
                         .addProfiler(GCProfiler.class)
@@ -62,8 +62,8 @@ class BenchmarksSmokeTest {
     }
 
     /**
-     * On a busy machine there are few calls in so short a time to share what the first of them makes. So where there is anything, it is looked
-     * at for longer; what each call makes stays.
+     * On a busy machine, so short a run has few calls over which to spread the allocations of the first. Any nonzero
+     * result is therefore measured again for longer; per-call allocations remain.
      */
     private static double leastBytes(RunResult result) {
         double bytes = bytes(result);
@@ -91,21 +91,21 @@ class BenchmarksSmokeTest {
     }
 
     /**
-     * In the one, one call in 8,192 fails, in the other, one in many is timed, and both make objects; one object for each call
-     * would be 16 bytes more.
+     * In one benchmark, one call in 8,192 fails; in the other, one call in many is timed. Both allocate, but one object
+     * per call would add 16 bytes.
      */
     private static int ofFailures(RunResult result) {
         return result.getParams().getBenchmark().matches(".*(BreakerRecording|Counted).*") ? 15 : 0;
     }
 
-    /** The work makes a stage of 24 bytes, which the compiler leaves out at times where nobody guards it. */
+    /** The work creates a stage of 24 bytes, which the JIT compiler sometimes eliminates in unguarded code. */
     private static int ofWork(RunResult result) {
         return result.getParams().getBenchmark().contains("StageStack") ? 24 : 0;
     }
 
     @Test
     void callsThatSucceed_allocateBehindAProxy() {
-        // If not, nothing is known of the others.
+        // Otherwise the measurement would prove nothing about the others.
         assertThat(results)
                 .filteredOn(each -> isSuccessBy(each, "Spring"))
                 .hasSize(3)
@@ -122,7 +122,7 @@ class BenchmarksSmokeTest {
     }
 
     @Test
-    void everyContender_getsThroughAFailure() {
+    void everyContender_survivesAFailure() {
         assertThat(results)
                 .filteredOn(each -> each.getParams().getBenchmark().endsWith(".failsOnce"))
                 .hasSize(16);
@@ -163,7 +163,7 @@ class BenchmarksSmokeTest {
                 && contender.equals(result.getParams().getParam("by"));
     }
 
-    /** Work that gives a stage allocates that. */
+    /** Work that returns a stage allocates that stage. */
     private static double bytesUnguarded(RunResult like) {
         return results.stream()
                 .filter(each ->

@@ -8,14 +8,14 @@ import dev.reknit.Retry;
 import dev.reknit.runtime.Guard;
 import java.io.IOException;
 
-/** A program with a guarded call and without durable objects, until its input ends. */
+/** An application with a guarded call and no durable objects, which runs until its input ends. */
 public final class Calling {
     private static final Guard PRICES =
             Guard.of("prices", policy(Retry.class), policy(CircuitBreaker.class), policy(Bulkhead.class));
 
     private Calling() {}
 
-    /** Takes nothing. */
+    /** Takes no arguments. */
     public static void main(String[] arguments) throws IOException {
         System.out.println(PRICES.call(() -> "ready"));
         System.in.read();

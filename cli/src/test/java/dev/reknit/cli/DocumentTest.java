@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each command in {@code docs/cli.md} says what the document says. */
+/** Each command in {@code docs/cli.md} prints what the document shows. */
 @Timeout(60)
 class DocumentTest {
     private static final Path DOCUMENT = Path.of("..", "docs", "cli.md");
@@ -22,7 +22,7 @@ class DocumentTest {
     Path above;
 
     @Test
-    void commands_sayWhatTheDocumentSays() throws Exception {
+    void commands_printWhatTheDocumentShows() throws Exception {
         Path folder = above.resolve("reknit-store");
         Shelf.fill(folder);
         Shop.fill(above.resolve("shop-store"));

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The jar as it is shipped, on a folder and on a program that runs. */
+/** The shipped jar, on a folder and on a running application. */
 @Timeout(240)
 class JarIT {
 
@@ -35,7 +35,7 @@ class JarIT {
         }
         Path err = Path.of(System.getProperty("java.io.tmpdir"), "reknit-it-" + System.nanoTime());
         ProcessBuilder builder = ChildJvm.java().command(command).redirectError(err.toFile());
-        builder.environment().put("LC_ALL", "C"); // as cron and many containers have it
+        builder.environment().put("LC_ALL", "C"); // The usual locale of cron and many containers.
         Process process = builder.start();
         process.getOutputStream().close();
         String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -46,7 +46,7 @@ class JarIT {
     }
 
     @Test
-    void lettersBeyondAscii_areUtf8InEveryLocale() throws Exception {
+    void nonAsciiLetters_areUtf8InEveryLocale() throws Exception {
         Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
         try (Environment.Binding ignored = environment.bind()) {
             Stores.of(environment).bind("default", FolderStore.open(folder, Shelf.SETTINGS));
@@ -63,7 +63,7 @@ class JarIT {
     }
 
     @Test
-    void jar_runsByItselfAndSaysNothingElse() throws Exception {
+    void jar_runsStandaloneAndPrintsNothingElse() throws Exception {
         Shelf.fill(folder);
         assertThat(reknit("list", folder)).isEqualTo(Shelf.run("list", folder));
         assertThat(reknit("verify", folder)).isEqualTo(Shelf.run("verify", folder));
@@ -75,7 +75,7 @@ class JarIT {
     }
 
     @Test
-    void runningProgram_tellsItsStatusAndWritesCheckpoints() throws Exception {
+    void runningApplication_reportsItsStatusAndWritesCheckpoints() throws Exception {
         Process program = ChildJvm.java()
                 .main(Running.class, folder)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
@@ -106,7 +106,7 @@ class JarIT {
     }
 
     @Test
-    void programWithoutStore_tellsItsStatus() throws Exception {
+    void applicationWithoutAStore_reportsItsStatus() throws Exception {
         Process program = ChildJvm.java()
                 .main(Calling.class)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
@@ -129,7 +129,10 @@ class JarIT {
         }
     }
 
-    /** A program has its bean a moment after it has started; each question takes a JVM of its own, so this waits long enough. */
+    /**
+     * An application registers its bean shortly after its start. Each query starts a JVM, so the retries wait long
+     * enough.
+     */
     private static void awaitBean(long pid) throws Exception {
         for (int i = 0; i < 50 && reknit("status", pid).code() == 3; i++) {
             assertThat(ProcessHandle.of(pid)).isPresent();

@@ -17,11 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Restores each backup that a command of a test has made, at once, and compares it with its folder. */
+/** Immediately restores each backup that a test's command has taken, and compares it with its source. */
 final class MadeBackup {
     private MadeBackup() {}
 
-    /** The command was {@code backup}, with these arguments, and has made one. */
+    /** Checks a successful {@code backup} command with these arguments. */
     static void assertComesBack(List<String> arguments) {
         Path target = Path.of(arguments.get(arguments.indexOf("--to") + 1));
         int key = arguments.indexOf("--key-file");

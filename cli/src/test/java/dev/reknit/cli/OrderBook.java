@@ -20,7 +20,7 @@ import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
 
-/** A durable class as the weaver leaves it, by hand. */
+/** A hand-written equivalent of a woven durable class. */
 @Checkpointed(name = "com.acme.OrderBook", keep = 9)
 public final class OrderBook implements Tracked, Saveable {
     private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
@@ -66,7 +66,7 @@ public final class OrderBook implements Tracked, Saveable {
         notes.add(new StringBuilder("one \"two\" three"));
     }
 
-    /** Places an order; an amount of 0 takes it back. */
+    /** Places an order; an amount of 0 cancels it. */
     @Journaled
     public void place(long number, String item, long amount) {
         JournaledCall call = PLACE.open(this);

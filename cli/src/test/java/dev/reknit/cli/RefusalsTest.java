@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What commands say when they do nothing, and how they show texts that they were given. */
+/** The errors of commands that do nothing, and how commands display the strings that they were given. */
 class RefusalsTest {
     @Test
     void withJson_errorsAreJson(@TempDir Path folder) {
@@ -47,7 +47,7 @@ class RefusalsTest {
     }
 
     @Test
-    void texts_takeTheColumnsThatTheyHaveAndMoveNoCursor() {
+    void strings_haveTheirDisplayWidth_andControlCharactersAreEscaped() {
         assertThat(Texts.columns("naïve")).isEqualTo(5);
         assertThat(Texts.columns("東京")).isEqualTo(4);
         assertThat(Texts.columns("e\u0301")).isEqualTo(1);

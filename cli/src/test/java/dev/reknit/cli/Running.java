@@ -6,11 +6,11 @@ import dev.reknit.runtime.store.Stores;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A program with a durable object, until its input ends. */
+/** An application with a durable object, which runs until its input ends. */
 final class Running {
     private Running() {}
 
-    /** Takes the folder of its store. */
+    /** The argument is the folder of its store. */
     public static void main(String[] arguments) throws IOException {
         Stores.of(Environment.system()).bind("default", FolderStore.open(Path.of(arguments[0]), Shelf.SETTINGS));
         OrderBook main = new OrderBook("main");

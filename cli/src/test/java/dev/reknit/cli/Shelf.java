@@ -13,14 +13,14 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Folders with stores, and what commands say of them. */
+/** Creates folders with stores, and runs commands on them. */
 public final class Shelf {
     public static final FolderStoreSettings SETTINGS =
             FolderStoreSettings.DEFAULTS.withLog(LogSettings.DEFAULTS.withSegmentBytes(16 << 10));
 
     private Shelf() {}
 
-    /** What a command said, and how it ended. Times are {@code 2026-11-21T21:00:00.000Z}. */
+    /** The output and exit code of a command. Times are replaced by {@code 2026-11-21T21:00:00.000Z}. */
     public record Said(int code, String out, String err) {}
 
     public static Said run(Object... arguments) {
@@ -44,7 +44,10 @@ public final class Shelf {
                 .replaceAll("\"runMillis\":\\d+", "\"runMillis\":0");
     }
 
-    /** A store with two order books: "main" with a full checkpoint, one that builds on it, and calls; "spare" without orders. */
+    /**
+     * Creates a store with two order books: "main" has a full checkpoint, an increment and calls, and "spare" has no
+     * orders.
+     */
     public static void fill(Path folder) {
         fill(folder, SETTINGS);
     }

@@ -47,7 +47,7 @@ class TestModuleTest {
     }
 
     @Test
-    void optionsThatThePomLeavesOut_areToldOf() {
+    void optionsThatThePomOmits_areReported() {
         List<String> options = List.of("--add-reads app=a");
         assertThat(TestModule.unheeded(null, options)).isEmpty();
         assertThat(TestModule.unheeded("@{argLine} -Xmx1g", options)).isEmpty();

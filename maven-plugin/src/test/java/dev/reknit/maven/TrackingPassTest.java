@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Classes that checkpointed objects are made of, from build to build. */
+/** The classes that checkpointed objects consist of, across incremental builds. */
 class TrackingPassTest {
     private static final String CART = "com.acme.Cart";
     private static final String GIFT = "com.acme.Gift";
@@ -73,7 +73,7 @@ class TrackingPassTest {
     }
 
     @Test
-    void ownedClassThatIsExcluded_isLeft() throws Exception {
+    void excludedOwnedClass_isNotWoven() throws Exception {
         build.run(ITEM);
         assertThat(tracked()).containsExactly(CART, GIFT);
     }

@@ -55,19 +55,19 @@ class BreakersTest {
     }
 
     @Test
-    void chosenOnly_decidesByItself(Breakers breakers, Chaos chaos) {
+    void breakerThatIsSelectedButNotForced_opensNormally(Breakers breakers, Chaos chaos) {
         breakers.of(BreakersTest.class, "own");
         chaos.in(BreakersTest.class, "own").fail(IllegalStateException::new);
         for (int i = 0; i < 20; i++) {
             catchThrowable(() -> OWN.call(() -> "done"));
         }
-        // A plan that is made again changes nothing.
+        // Rebuilding the plan changes nothing.
         chaos.in(BreakersTest.class, "own").rate(0).hang();
         assertThatThrownBy(() -> OWN.call(() -> "done")).isInstanceOf(CircuitBreakerOpenException.class);
     }
 
     @Test
-    void nothingOfThatNameCalled_isNoticed(Breakers breakers) {
+    void breakerThatNoCallUses_isReportedAsUnmatched(Breakers breakers) {
         breakers.named("shared").forceOpen();
         breakers.of(BreakersTest.class, "own").forceOpen();
         assertThat(breakers.unmatched().toString()).contains("shared", "BreakersTest.own");

@@ -39,7 +39,7 @@ class ChaosTest {
     }
 
     private List<Integer> struck(Chaos chaos, UnaryOperator<Faults> plan, int calls) {
-        // A guard of its own, so that faults put in before are none of it.
+        // Use a new guard, so that earlier faults do not affect it.
         String name = "guard " + System.identityHashCode(plan);
         Guard guard = Guard.of(name, policy(Retry.class).with(Retry::maxRetries, 0));
         plan.apply(chaos.in(ChaosTest.class, name)).fail(IllegalStateException::new);
@@ -62,7 +62,7 @@ class ChaosTest {
         assertThat(struck(chaos(8), faults -> faults.rate(0.3), 1000)).isNotEqualTo(first);
     }
 
-    /** One that the extension does not end. */
+    /** Returns an instance that the extension does not end. */
     private static Chaos chaos(long seed) {
         Chaos chaos = new Chaos(Environment.current(), seed);
         Environment.current().inject(chaos::around);
@@ -70,27 +70,27 @@ class ChaosTest {
     }
 
     @Test
-    void otherMethodsAndClasses_areLeftAlone(Chaos chaos) {
+    void otherMethodsAndClasses_areUnaffected(Chaos chaos) {
         chaos.in(ChaosTest.class, "others").fail(IllegalStateException::new);
         chaos.in(String.class).fail(IllegalStateException::new);
         assertThat(GUARD.call(this::body)).isEqualTo("done");
         assertThat(chaos.unmatched()).hasToString("[in ChaosTest.others, in String]");
         chaos.in(Object.class, "prices").fail(IllegalStateException::new);
         assertThatThrownBy(() -> GUARD.call(this::body)).isInstanceOf(IllegalStateException.class);
-        // Nothing may be left that is for nothing.
+        // Match the remaining faults, or the test would fail for leaving them.
         catchThrowable(() -> Guard.of("others").call(this::body));
         catchThrowable(() -> Guard.of(String.class, "prices").call(this::body));
         assertThat(chaos.unmatched()).isEmpty();
     }
 
     @Test
-    void noFault_nothingIsInTheWay() {
+    void noFault_bodyRunsOnce() {
         assertThat(GUARD.call(this::body)).isEqualTo("done");
         assertThat(bodies).isEqualTo(1);
     }
 
     @Test
-    void attemptHangsWhereTimeMovesByItself_saysThatNobodyEndsIt(Chaos chaos) {
+    void attemptHangsInAutomaticTime_failsBecauseNothingEndsIt(Chaos chaos) {
         chaos.in(ChaosTest.class).hang();
         assertThatThrownBy(() -> GUARD.call(this::body))
                 .isInstanceOf(AssertionError.class)
@@ -113,7 +113,7 @@ class ChaosTest {
 
     @Test
     @ReknitTest(manual = true)
-    void testEnds_whatHangsGoesOn(VirtualTime time) throws Exception {
+    void testEnds_hangingAttemptsAreInterrupted(VirtualTime time) throws Exception {
         Chaos chaos = chaos(1);
         chaos.in(ChaosTest.class).hang();
         FutureTask<Throwable> call = new FutureTask<>(() -> catchThrowable(() -> GUARD.call(this::body)));
@@ -146,7 +146,7 @@ class ChaosTest {
     }
 
     @Test
-    void wrongNumber_isRefused(Chaos chaos) {
+    void invalidNumber_isRejected(Chaos chaos) {
         assertThatThrownBy(() -> chaos.everywhere().first(0)).hasMessage("Faults.first(0); allowed: 1 or more");
         assertThatThrownBy(() -> chaos.everywhere().every(0)).hasMessage("Faults.every(0); allowed: 1 or more");
         assertThatThrownBy(() -> chaos.everywhere().at(0)).hasMessage("Faults.at[0]; allowed: 1 or more");

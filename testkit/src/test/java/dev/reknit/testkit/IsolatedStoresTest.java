@@ -113,7 +113,7 @@ class IsolatedStoresTest {
         @Nested
         class Inner {
             @Test
-            void sharesWithItsOuterInstance() {
+            void nestedTest_sharesTheStoreOfItsOuterInstance() {
                 opens();
             }
         }
@@ -143,19 +143,19 @@ class IsolatedStoresTest {
         }
 
         @RepeatedTest(2)
-        void opensTheBreaker() {
+        void failedCall_opensTheBreaker() {
             assertThatThrownBy(() -> BREAKER.call(this::fail)).isInstanceOf(IOException.class);
             assertThatThrownBy(() -> BREAKER.call(this::fail)).isInstanceOf(CircuitBreakerOpenException.class);
         }
 
         @RepeatedTest(2)
-        void usesTheLimitUp() {
+        void firstCall_exhaustsTheLimit() {
             assertThatThrownBy(() -> LIMIT.call(this::fail)).isInstanceOf(IOException.class);
             assertThatThrownBy(() -> LIMIT.call(this::fail)).isInstanceOf(RateLimitException.class);
         }
 
         @RepeatedTest(2)
-        void usesTheBudgetUp() {
+        void retries_exhaustTheBudget() {
             assertThatThrownBy(() -> BUDGET.call(this::fail)).isInstanceOf(IOException.class);
             assertThat(attempts).hasValueBetween(5, 1000);
         }
@@ -174,7 +174,7 @@ class IsolatedStoresTest {
     @ReknitTest
     static class WithTargets {
         @Test
-        void ignoresThem(Environment environment, @TempDir Path real) {
+        void backupAndShippingTargets_areIgnored(Environment environment, @TempDir Path real) {
             for (String each : List.of("backup.to", "ship.to")) {
                 environment.configuration().set("reknit.store.default." + each, real.toString());
                 assertThat(Stores.of(environment).settings(Stores.DEFAULT, null).textOfPart(each))
@@ -190,7 +190,7 @@ class IsolatedStoresTest {
     @ReknitTest
     static class Virtual {
         @RepeatedTest(2)
-        void keepsItsFolder() {
+        void repeatedLookup_givesTheSameFolder() {
             assertThat(folder()).isEqualTo(folder());
         }
     }

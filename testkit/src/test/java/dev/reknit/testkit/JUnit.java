@@ -21,9 +21,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The JUnits that the extension is made for, each with everything else in a class loader of its own. */
+/** The supported JUnit versions, each loaded with all other classes in its own class loader. */
 enum JUnit {
-    /** The one that runs these tests. */
+    /** The version that runs these tests. */
     SIX {
         @Override
         Map<String, Throwable> run(List<String> task) {
@@ -39,7 +39,7 @@ enum JUnit {
         return run(List.of(sampleAndSeed));
     }
 
-    /** What the only test of a sample threw. */
+    /** Returns the exception of a sample's only test. */
     Throwable failure(String... sampleAndSeed) {
         Map<String, Throwable> results = run(sampleAndSeed);
         assertThat(results).hasSize(1);
@@ -76,7 +76,7 @@ enum JUnit {
         return loader;
     }
 
-    /** The class path of this test, with another JUnit; the build has put its jars in place. */
+    /** Returns this test's class path with another JUnit version, whose jars the build has copied. */
     private URL[] path() {
         List<Path> path = new ArrayList<>();
         Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))

@@ -23,7 +23,7 @@ class RecordedEventsTest {
     }
 
     @Test
-    void ofAType_inOrder() {
+    void eventsOfAType_areReturnedInOrder() {
         assertThat(events.all()).containsExactly(first, other, second);
         assertThat(events.of(Event.CallRecovered.class).stream().map(Event.CallRecovered::attempts))
                 .containsExactly(2, 3);
@@ -32,7 +32,7 @@ class RecordedEventsTest {
     }
 
     @Test
-    void only_isTheOneOrAnErrorThatShowsAll() {
+    void only_returnsTheSingleEventOrFailsWithAllEvents() {
         assertThat(events.only(Event.ClassWoven.class)).isSameAs(other);
         assertThatThrownBy(() -> events.only(Event.CallRecovered.class))
                 .isInstanceOf(AssertionError.class)
@@ -43,7 +43,7 @@ class RecordedEventsTest {
     }
 
     @Test
-    void byCode_eventsAndValues() {
+    void lookupByCode_returnsEventsAndValues() {
         assertThat(events.codes()).containsExactly("CALL_RECOVERED", "CLASS_WOVEN", "CALL_RECOVERED");
         assertThat(events.withCode(Kind.CALL_RECOVERED)).containsExactly(first, second);
         assertThat(events.valuesOf(Kind.CLASS_WOVEN)).containsEntry("class", "a.B");
@@ -51,7 +51,7 @@ class RecordedEventsTest {
     }
 
     @Test
-    void clear_forgetsButCopiesStay() {
+    void clear_removesEventsButKeepsEarlierCopies() {
         List<Event> before = events.all();
         events.clear();
         assertThat(events.all()).isEmpty();

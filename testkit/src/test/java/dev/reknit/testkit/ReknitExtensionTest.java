@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs {@link dev.reknit.testkit.samples.Samples} with each JUnit that the extension is made for. */
+/** Runs {@link dev.reknit.testkit.samples.Samples} with each supported JUnit version. */
 class ReknitExtensionTest {
     private static final String ADVICE = ". If that is intended: @ReknitTest(leakCheck = false)";
 
@@ -25,7 +25,7 @@ class ReknitExtensionTest {
 
     @ParameterizedTest
     @EnumSource
-    void failingTest_sameFailureAndItsSeed(JUnit junit) {
+    void failingTest_keepsItsFailureAndReportsItsSeed(JUnit junit) {
         Throwable failure = junit.failure("Failing");
         assertThat(failure).isInstanceOf(IllegalStateException.class).hasMessage("own");
         assertThat(failure.getSuppressed())
@@ -47,7 +47,7 @@ class ReknitExtensionTest {
 
     @ParameterizedTest
     @EnumSource
-    void seedGivenIsNoNumber_saysWhatIsAllowed(JUnit junit) {
+    void nonNumericSeed_isRejectedWithTheAllowedValues(JUnit junit) {
         assertThat(junit.failure("Seeded", "seven"))
                 .hasMessage("reknit.seed = \"seven\"; allowed: a whole number of 64 bits");
     }
@@ -65,7 +65,7 @@ class ReknitExtensionTest {
 
     @ParameterizedTest
     @EnumSource
-    void taskLeft_testFails(JUnit junit) {
+    void leakedTask_failsTheTest(JUnit junit) {
         assertThat(junit.failure("LeavesTask"))
                 .isInstanceOf(AssertionError.class)
                 .hasMessage("the test left behind scheduled tasks, due in [PT0.001S]:"
@@ -74,7 +74,7 @@ class ReknitExtensionTest {
 
     @ParameterizedTest
     @EnumSource
-    void taskLeftByAFailingTest_onlyItsOwnFailureIsShown(JUnit junit) {
+    void taskLeakedByAFailingTest_showsOnlyTheTestsOwnFailure(JUnit junit) {
         Throwable failure = junit.failure("LeavesTaskAndFails");
         assertThat(failure).hasMessage("own");
         assertThat(failure.getSuppressed()).hasSize(1);
@@ -106,14 +106,14 @@ class ReknitExtensionTest {
 
     @ParameterizedTest
     @EnumSource
-    void sleeperLeft_testFails(JUnit junit) {
+    void leakedSleeper_failsTheTest(JUnit junit) {
         assertThat(junit.failure("LeavesSleeper"))
                 .hasMessage("the test left behind 1 sleeping threads: move time, or interrupt them" + ADVICE);
     }
 
     @ParameterizedTest
     @EnumSource
-    void permitLeft_testFails(JUnit junit) {
+    void leakedPermit_failsTheTest(JUnit junit) {
         assertThat(junit.failure("LeavesPermit"))
                 .hasMessage("the test left behind 2 permits of Samples$LeavesPermit.leaves(Environment) that were not"
                         + " released: finish the calls that hold them" + ADVICE);
@@ -121,7 +121,7 @@ class ReknitExtensionTest {
 
     @ParameterizedTest
     @EnumSource
-    void attemptOnAThreadOfItsOwnLeft_testFails(JUnit junit) {
+    void leakedAttemptThread_failsTheTest(JUnit junit) {
         assertThat(junit.failure("LeavesAttempt"))
                 .hasMessage(
                         "the test left behind 1 attempts that still run on worker threads: let them finish" + ADVICE);
@@ -129,7 +129,7 @@ class ReknitExtensionTest {
 
     @ParameterizedTest
     @EnumSource
-    void faultForNothing_testFails(JUnit junit) {
+    void faultThatMatchesNoCall_failsTheTest(JUnit junit) {
         assertThat(junit.failure("FaultForNothing"))
                 .hasMessage("the test left behind faults that matched no call: [in Samples.fecth]" + ADVICE);
     }

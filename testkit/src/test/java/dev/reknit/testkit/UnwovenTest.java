@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.reknit.Retry;
 import org.junit.jupiter.api.Test;
 
-/** Nobody weaves the classes of this module, as in an IDE that compiles by itself. */
+/** The classes of this module are not woven, as in an IDE that compiles by itself. */
 class UnwovenTest {
-    /** Bears a policy. */
+    /** Has a policy. */
     static class Weather {
         @Retry
         String today() {
@@ -23,14 +23,14 @@ class UnwovenTest {
         }
     }
 
-    /** As tests are. */
+    /** A typical test class. */
     static class UsesWeather {
         String run() {
             return new Weather().today() + new Plain();
         }
     }
 
-    /** As other tests are. */
+    /** Another typical test class. */
     static class UsesNone {
         String run() {
             return new Plain().toString();
@@ -38,7 +38,7 @@ class UnwovenTest {
     }
 
     @Test
-    void annotatedClassThatNobodyWove_isNamedWithTheCure() {
+    void unwovenAnnotatedClass_isReportedWithTheRemedy() {
         assertThat(Unwoven.of(UsesWeather.class))
                 .hasMessageStartingWith("weaving is missing for " + Weather.class.getName() + ", so")
                 .hasMessageFindingMatch(
@@ -46,7 +46,7 @@ class UnwovenTest {
     }
 
     @Test
-    void nothingAnnotated_nothingIsSaid() {
+    void nothingAnnotated_nothingIsReported() {
         assertThat(Unwoven.of(UsesNone.class)).isNull();
     }
 }

@@ -39,7 +39,7 @@ class VirtualTimeTest {
     }
 
     @Test
-    void created_nothingHasPassed() {
+    void newClock_hasNoElapsedTime() {
         assertThat(auto.now()).isZero();
         assertThat(auto.pending()).isEmpty();
         assertThat(auto.advanceToNext()).isFalse();
@@ -91,7 +91,7 @@ class VirtualTimeTest {
     }
 
     @Test
-    void advanceInterrupted_goesOnAndKeepsTheFlag() {
+    void advanceInterrupted_continuesAndKeepsTheFlag() {
         Thread.currentThread().interrupt();
         auto.schedule(millis(10), () -> ran.add("task"));
         auto.advance(Duration.ofMillis(10));
@@ -100,7 +100,7 @@ class VirtualTimeTest {
     }
 
     @Test
-    void dueAtTheSameTime_inTheOrderOfScheduling() {
+    void tasksDueAtTheSameTime_runInSchedulingOrder() {
         for (String each : List.of("a", "b", "c")) {
             schedule(auto, 5, each);
         }
@@ -109,7 +109,7 @@ class VirtualTimeTest {
     }
 
     @Test
-    void dueAtOnce_waitsForTheNextMove() {
+    void taskDueImmediately_waitsForTheNextAdvance() {
         schedule(auto, 0, "zero");
         schedule(auto, -7, "negative");
         assertThat(ran).isEmpty();
@@ -166,7 +166,7 @@ class VirtualTimeTest {
     }
 
     @Test
-    void taskThrows_nobodyElseSeesIt() {
+    void taskThrows_failureIsRecordedAndOtherTasksRun() {
         RuntimeException failure = new IllegalStateException();
         auto.schedule(0, () -> {
             throw failure;
@@ -178,7 +178,7 @@ class VirtualTimeTest {
     }
 
     @Test
-    void advanceToNext_stopsThere() {
+    void advanceToNext_stopsAtTheNextTask() {
         schedule(auto, 10, "a");
         schedule(auto, 10, "b");
         schedule(auto, 20, "c");
@@ -188,7 +188,7 @@ class VirtualTimeTest {
     }
 
     @Test
-    void advanceBackwards_isRefused() {
+    void advanceBackwards_isRejected() {
         assertThatThrownBy(() -> auto.advance(Duration.ofMillis(-1)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("time cannot move by PT-0.001S; allowed: 0 or more");
@@ -207,7 +207,7 @@ class VirtualTimeTest {
     }
 
     @Test
-    void nanoTime_runsOverTheEndOfItsRange() {
+    void nanoTime_wrapsAround() {
         long begin = auto.nanoTime();
         auto.advance(Duration.ofMinutes(1));
         assertThat(auto.nanoTime()).isLessThan(begin);

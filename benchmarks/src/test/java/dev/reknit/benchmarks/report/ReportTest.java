@@ -85,7 +85,7 @@ class ReportTest {
     }
 
     @Test
-    void resultsOfAnotherJava_areAColumnOfOurs() throws Exception {
+    void resultsOfAnotherJava_addAColumnForReknit() throws Exception {
         Path newer = Files.createDirectories(directory.resolve("results/25"));
         Files.writeString(
                 newer.resolve("store.json"),

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Figures of a contender that does not go back, or always does, would be worth nothing. */
+/** The figures of a contender that never rolls back, or always does, would be worthless. */
 class ContendersTest {
     private static final long[] IDS = {99, 0, 41};
 
@@ -25,7 +25,7 @@ class ContendersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ByHand", "Reknit", "Kryo", "Fory", "JavaSerialization", "Narayana"})
-    void account_hasItsBalanceAgain(String by) {
+    void account_isRolledBackAfterAFailure(String by) {
         Account account = Account.of(by);
 
         account.fail(5);

@@ -34,7 +34,7 @@ class StoreContendersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"Reknit", "ReknitGroup", "RocksDB", "MVStore", "SQLite", "EclipseStore"})
-    void appendedRecords_areThere(String by) throws Exception {
+    void appendedRecords_areReadBack(String by) throws Exception {
         try (Journal journal = Journal.open(by, folder)) {
             for (long i = 1; i <= 3; i++) {
                 journal.append(record(i));
@@ -65,7 +65,7 @@ class StoreContendersTest {
     }
 
     @Test
-    void folder_isDeletedWithWhatIsInIt() throws Exception {
+    void folder_isDeletedWithItsContents() throws Exception {
         Path inner = Files.createDirectories(folder.resolve("inner"));
         Files.writeString(inner.resolve("file"), "text");
         Scratch.chill(inner);

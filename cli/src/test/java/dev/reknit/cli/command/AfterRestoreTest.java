@@ -580,7 +580,7 @@ class AfterRestoreTest {
     }
 
     @Test
-    void lostHistoryFiles_comeBackFromEachOther_orFromTheSite() throws IOException {
+    void lostHistoryFiles_areRestoredFromEachOther_orFromTheSite() throws IOException {
         replaceAt(sellTwice(2));
         service.assertStartsAndShips();
         Path first = service.folder.resolve("journal-history");

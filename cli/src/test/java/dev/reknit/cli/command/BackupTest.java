@@ -78,7 +78,7 @@ class BackupTest {
     }
 
     @Test
-    void replacing_sparesTheBackupsAndWhatWasLeftOut() throws IOException {
+    void replace_sparesTheBackupsAndExcludedFiles() throws IOException {
         Path within = data.resolve("kept/backups");
         Files.writeString(data.resolve("scratch.tmp"), "mine");
         Files.createLink(data.resolve("first"), data.resolve("reports/may"));
@@ -96,7 +96,7 @@ class BackupTest {
     }
 
     @Test
-    void replacing_isRefusedWhereItWouldDestroyMoreThanWasMeant() throws IOException {
+    void replace_isRejectedWhereItWouldDestroyMoreThanIntended() throws IOException {
         Shelf.fill(data.resolve("store"));
         Shelf.run("backup", data, "--to", target);
         for (String each : List.of("reports", "reports/may")) {
@@ -114,7 +114,7 @@ class BackupTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void badBackups_pushOutNoGoodOnesAndDeleteNothingThatTheyMissed() throws IOException {
+    void incompleteBackups_displaceNoGoodOnes_andDeleteNothingThatTheyMissed() throws IOException {
         Shelf.run("backup", data, "--to", target);
         Shelf.fill(data.resolve("store"));
         Path odd = data.resolve("store/00000000000000000099.log");
@@ -136,7 +136,7 @@ class BackupTest {
     }
 
     @Test
-    void damagedPiece_costsOneFileAndIsNotUsedByAFullBackup() throws IOException {
+    void damagedChunk_losesOneFileAndIsNotReusedByAFullBackup() throws IOException {
         Files.writeString(data.resolve("whole"), "other");
         Shelf.run("backup", data, "--to", target);
         try (RandomAccessFile pack =
@@ -154,7 +154,7 @@ class BackupTest {
     }
 
     @Test
-    void severalFolders_haveToBeNamed() throws IOException {
+    void severalFolders_mustBeNamed() throws IOException {
         Path other = Files.createDirectory(above.resolve("other"));
         Shelf.run("backup", data, "--to", target);
         Shelf.run("backup", other, "--to", target);
@@ -168,7 +168,7 @@ class BackupTest {
     }
 
     @Test
-    void wrongArguments_areRefusedBeforeAnythingIsDone() throws IOException {
+    void invalidArguments_areRejectedBeforeAnythingIsDone() throws IOException {
         assertThat(Shelf.run("backup", data, "--to", target, "--keep", "7 days"))
                 .satisfies(said -> assertThat(said.code()).isEqualTo(2))
                 .satisfies(said -> assertThat(said.err()).contains("allowed: rules such as 24 hourly"));
@@ -195,7 +195,7 @@ class BackupTest {
     }
 
     @Test
-    void store_isRestoredAsItWasAtABackupOrAPosition() throws IOException {
+    void store_isRestoredToABackupOrAPosition() throws IOException {
         Path store = above.resolve("store");
         Shelf.fill(store);
         assertThat(Shelf.run("backup", store, "--to", target).out()).startsWith("backup 1 of ");
@@ -217,7 +217,7 @@ class BackupTest {
     }
 
     @Test
-    void oneObject_goesBackAndTheOthersStay() throws IOException {
+    void oneObject_isRestoredWithoutAffectingTheOthers() throws IOException {
         Path store = above.resolve("store");
         Shelf.fill(store);
         Shelf.run("backup", store, "--to", target);

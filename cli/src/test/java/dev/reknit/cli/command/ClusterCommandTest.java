@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What {@code reknit cluster} asks of a program's bean, and makes of its answers. */
+/** How {@code reknit cluster} calls an application's bean and presents its answers. */
 @Timeout(120)
 @Tag("integration")
 class ClusterCommandTest {
-    /** A program whose bean knows two members, and refuses each action by its name. */
+    /** An application whose bean knows two members, and rejects each action with its name. */
     public static void main(String[] unused) throws Exception {
         Object bean = Proxy.newProxyInstance(
                 ClusterMXBean.class.getClassLoader(),

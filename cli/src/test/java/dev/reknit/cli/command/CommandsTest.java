@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What is not shown in {@code docs/cli.md}, which {@code DocumentTest} compares. */
+/** The cases that {@code docs/cli.md} does not show; {@code DocumentTest} checks that page. */
 @Timeout(60)
 class CommandsTest {
     @TempDir
@@ -44,7 +44,7 @@ class CommandsTest {
     }
 
     @Test
-    void json_hasWhatTheTablesHave() throws Exception {
+    void json_hasTheSameDataAsTheTables() throws Exception {
         JsonNode list = json(Shelf.run("list", folder, "--json"));
         assertThat(list.at("/objects/0/name").asText()).isEqualTo("com.acme.OrderBook");
         assertThat(list.at("/objects/0/checkpoints").size()).isEqualTo(3);
@@ -62,7 +62,7 @@ class CommandsTest {
 
     @ParameterizedTest
     @CsvSource({"verify", "list", "show OrderBook main", "show OrderBook main --json", "log OrderBook main"})
-    void storeThatHasBecomeACluster_isSaidToBeOld(String command) throws Exception {
+    void storeThatHasBecomeACluster_isReportedAsOutdated(String command) throws Exception {
         List<Object> words = new ArrayList<>(List.of(command.split(" ", -1)));
         words.add(1, folder);
         Shelf.Said before = Shelf.run(words.toArray());
@@ -78,7 +78,7 @@ class CommandsTest {
     }
 
     @Test
-    void backupOfAStoreThatHasBecomeACluster_isRefused(@TempDir Path backups) throws Exception {
+    void backupOfAStoreThatHasBecomeACluster_isRejected(@TempDir Path backups) throws Exception {
         addMember(folder);
         Shelf.Said said = Shelf.run("backup", folder, "--to", backups);
         assertThat(said.code()).isEqualTo(ExitCode.CANNOT);
@@ -87,7 +87,7 @@ class CommandsTest {
     }
 
     @Test
-    void memberThatWasNeverAlone_hasNoStore(@TempDir Path other) throws Exception {
+    void memberThatNeverRanStandalone_hasNoStore(@TempDir Path other) throws Exception {
         Path member = addMember(other);
         for (Shelf.Said each : List.of(
                 Shelf.run("show", other),
@@ -106,7 +106,7 @@ class CommandsTest {
     }
 
     @Test
-    void whatIsReferredToTwice_isShownOnceAndNamedElsewhere() throws Exception {
+    void objectReferencedTwice_isShownOnceAndNamedElsewhere() throws Exception {
         assertThat(Shelf.run("show", folder, "OrderBook", "spare").out()).isEqualTo("""
                         com.acme.OrderBook "spare", checkpoint 4 of 2026-11-21T21:00:00.000Z, position 13
                         com.acme.OrderBook #1
@@ -133,7 +133,7 @@ class CommandsTest {
     }
 
     @Test
-    void commandsThatChangeNothing_changeNothingAndNeedNoLock() throws Exception {
+    void readOnlyCommands_changeNothingAndNeedNoLock() throws Exception {
         try (var lock = DiskFolder.open(folder)) {
             assertThat(lock.list()).isNotEmpty();
             Map<Path, Long> before = contents();
@@ -163,7 +163,7 @@ class CommandsTest {
     }
 
     @Test
-    void objectsAndCheckpointsThatAreNotThere_areNamedWithThoseThatAre() {
+    void missingObjectsAndCheckpoints_areReportedWithTheExistingOnes() {
         assertThat(Shelf.run("show", folder, "Bookshelf").err())
                 .isEqualTo("reknit: There is no object Bookshelf in this store. There are: com.acme.OrderBook \"main\","
                         + " com.acme.OrderBook \"spare\".\n");
@@ -204,7 +204,7 @@ class CommandsTest {
     }
 
     @Test
-    void folderThatIsNoStore_isRefusedByEveryCommandAndStaysAsItWas(@TempDir Path above) throws Exception {
+    void folderThatIsNotAStore_isRejectedByEveryCommandAndLeftUnchanged(@TempDir Path above) throws Exception {
         Path empty = Files.createDirectory(above.resolve("empty"));
         Path other = Files.createDirectory(above.resolve("other"));
         Files.writeString(other.resolve("notes.txt"), "no store");
@@ -229,7 +229,7 @@ class CommandsTest {
     }
 
     @Test
-    void copy_isWholeWhetherTheStoreIsInUseOrNot(@TempDir Path above) throws Exception {
+    void copy_isCompleteWhetherOrNotTheStoreIsInUse(@TempDir Path above) throws Exception {
         Path target = above.resolve("copy");
         try (var lock = DiskFolder.open(folder)) {
             assertThat(lock.list()).isNotEmpty();
@@ -259,7 +259,7 @@ class CommandsTest {
         "2026-11-21T21:52:00.123Z, 2026-11-21T21:52:00.123Z, 2026-11-21T21:52:00.123999999Z",
         "2026-11-21 21:52 +03:00, 2026-11-21T18:52:00Z, 2026-11-21T18:52:59.999999999Z",
     })
-    void time_isReadAsPeopleWriteItAndIsLocalWithoutAnOffset(String text, Instant begin, Instant end) {
+    void time_isParsedInCommonFormatsAndIsLocalWithoutAnOffset(String text, Instant begin, Instant end) {
         PointInTime moment = new PointInTime.Converter(ZoneId.of("Europe/Berlin")).convert(text);
         assertThat(moment.begin()).isEqualTo(begin);
         assertThat(moment.end()).isEqualTo(end);
@@ -267,7 +267,7 @@ class CommandsTest {
     }
 
     @Test
-    void localTime_isToldWithItsZone() throws Exception {
+    void localTime_isPrintedWithItsZone() throws Exception {
         String zone = ZoneId.systemDefault().toString();
         assertThat(Shelf.run("show", folder, "OrderBook", "main", "--at", "2100-01-01")
                         .out())
@@ -279,7 +279,7 @@ class CommandsTest {
     }
 
     @Test
-    void momentThatCannotBeMeant_isRefused() {
+    void impossibleMoment_isRejected() {
         assertThat(Shelf.run("show", folder, "OrderBook", "main", "--at", "2026")
                         .err())
                 .isEqualTo("reknit: There is no position 2026 yet: the journal ends at 19. A time is written as"
@@ -291,7 +291,7 @@ class CommandsTest {
     }
 
     @Test
-    void argumentsThatTheJvmCouldNotRead_areTakenFromTheSystem() {
+    void argumentsThatTheJvmCannotDecode_areReadFromTheOperatingSystem() {
         byte[] given = "java\0-jar\0reknit.jar\0show\0store\0Österreich\0why?\0".getBytes(StandardCharsets.UTF_8);
         assertThat(Encoding.restored(new String[] {"show", "store", "??sterreich", "why?"}, given))
                 .containsExactly("show", "store", "Österreich", "why?");
@@ -300,7 +300,7 @@ class CommandsTest {
     }
 
     @Test
-    void wrongUse_showsTheUsageAndEndsWithTwo() {
+    void usageError_printsTheUsageAndExitsWithTwo() {
         assertThat(Shelf.run("frobnicate"))
                 .isEqualTo(
                         new Shelf.Said(

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Stores that are damaged, and such as cannot be read without a key. */
+/** Damaged stores, and stores that cannot be read without a key. */
 @Timeout(60)
 @Tag("integration")
 class DamageTest {
@@ -59,7 +59,7 @@ class DamageTest {
     }
 
     @Test
-    void damage_isFoundToldAndRepaired() throws Exception {
+    void damage_isDetectedReportedAndRepaired() throws Exception {
         Shelf.fill(folder);
         damage(SNAPSHOT, 150);
         damage(SEGMENT, 128 + 30);
@@ -98,20 +98,20 @@ class DamageTest {
 
     @ParameterizedTest
     @MethodSource("deletedCheckpoints")
-    void deletedCheckpoints_areNamedUntilTheyAreGivenUp(List<Integer> deleted) throws Exception {
+    void deletedCheckpoints_areReportedUntilTheyAreAbandoned(List<Integer> deleted) throws Exception {
         Shelf.fill(folder);
         checkMissing(
                 deleted.stream().map(DamageTest::snapshot).toList(),
                 deleted.equals(List.of(1)) || deleted.equals(List.of(3)));
     }
 
-    /** One that another builds on: files 1, 2 and so on are a full checkpoint and what changed since the one before. */
+    /** Another checkpoint depends on it: file 1 is a full checkpoint, and the following files are increments. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
-    void deletedCheckpointInAChain_isNamedUntilItIsGivenUp(int deleted) throws Exception {
+    void deletedCheckpointInAChain_isReportedUntilItIsAbandoned(int deleted) throws Exception {
         fillAsAfterACrash(main -> {
             for (int i = 0; i < 500; i++) {
-                main.goRoundInCircles(); // What no increment has again.
+                main.goRoundInCircles(); // A change that no later increment repeats.
             }
             for (int i = 0; i < 4; i++) {
                 Checkpoints.checkpoint(main);
@@ -146,7 +146,7 @@ class DamageTest {
     }
 
     @Test
-    void damagedCheckpoint_isNotMissing() throws Exception {
+    void damagedCheckpoint_isNotReportedAsMissing() throws Exception {
         Shelf.fill(folder);
         damage(SNAPSHOT, 0);
         assertThat(Shelf.run("verify", folder).out())
@@ -155,7 +155,7 @@ class DamageTest {
     }
 
     @Test
-    void objectOfWhichNothingIsLeft_beginsAnewWhenThatIsAnswered() throws Exception {
+    void completelyLostObject_startsEmptyAfterConfirmation() throws Exception {
         Shelf.fill(folder);
         Files.delete(folder.resolve("00000000000000000004.snapshot"));
         Shelf.Said verify = Shelf.run("verify", folder);
@@ -173,7 +173,7 @@ class DamageTest {
     }
 
     @Test
-    void repairOfACheckpoint_saysNothingOfTheLog() throws Exception {
+    void repairOfACheckpoint_doesNotMentionTheLog() throws Exception {
         Shelf.fill(folder);
         damage(SNAPSHOT, 150);
         assertThat(Shelf.run("repair", folder, "--yes").out())
@@ -182,7 +182,7 @@ class DamageTest {
     }
 
     @Test
-    void list_tellsThatTheLogIsDamaged() throws Exception {
+    void list_reportsADamagedLog() throws Exception {
         Shelf.fill(folder);
         damage(SEGMENT, 128 + 60);
         Shelf.Said list = Shelf.run("list", folder);
@@ -195,7 +195,7 @@ class DamageTest {
     }
 
     @Test
-    void logThatWasDeleted_isDamageAndBeginsAnewBehindTheCheckpoints() throws Exception {
+    void deletedLog_isDamage_andRestartsAfterTheCheckpoints() throws Exception {
         Shelf.fill(folder);
         Files.delete(folder.resolve(SEGMENT));
         Shelf.Said verify = Shelf.run("verify", folder);
@@ -235,7 +235,7 @@ class DamageTest {
     }
 
     @Test
-    void repair_tellsWhatObjectsLoseBehindTheDamage() throws Exception {
+    void repair_reportsWhatObjectsLoseAfterTheDamage() throws Exception {
         fillSegments();
         damage(SEGMENT, offsets(Files.readAllBytes(folder.resolve(SEGMENT))).get(9) + 30);
         assertThat(Shelf.run("repair", folder, "--json").out())
@@ -272,7 +272,7 @@ class DamageTest {
     }
 
     @Test
-    void repair_saysWhatItDoesToTheLog() throws Exception {
+    void repair_reportsItsChangesToTheLog() throws Exception {
         Shelf.fill(folder);
         try (var snapshots = Files.newDirectoryStream(folder, "*.snapshot")) {
             for (Path each : snapshots) {
@@ -288,7 +288,7 @@ class DamageTest {
         assertThat(Shelf.run("log", folder).out()).contains("item = \"salt\"");
     }
 
-    /** Where the records of a segment begin. */
+    /** Returns the offsets of the records in a segment. */
     private static List<Integer> offsets(byte[] segment) {
         ByteBuffer bytes = ByteBuffer.wrap(segment);
         List<Integer> offsets = new ArrayList<>();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups that are deleted from the command line. The first has a file that the second has not. */
+/** Deleting backups from the command line. The first backup has a file that the second lacks. */
 @Timeout(300)
 class ForgetTest {
     @TempDir
@@ -41,7 +41,7 @@ class ForgetTest {
     }
 
     @Test
-    void backupWithAName_isDeletedAndTheOtherStaysWhole() throws IOException {
+    void namedBackup_isDeletedAndTheOtherStaysIntact() throws IOException {
         String which = " backup 1 (first) of " + data + ", 2026-11-21T21:00:00.000Z\n";
         assertThat(Shelf.run("forget", target, "first", "--dry-run").out())
                 .isEqualTo("would delete" + which + "Nothing has been changed.\n");
@@ -63,7 +63,7 @@ class ForgetTest {
     }
 
     @Test
-    void damagedBackup_keepsTheRoomUntilItIsDeleted() throws IOException {
+    void damagedBackup_retainsDiskSpaceUntilItIsDeleted() throws IOException {
         Files.writeString(target.resolve("00000000000000000002.backup"), "damaged");
         assertThat(Shelf.run("forget", target, 1))
                 .satisfies(said -> assertThat(said.code()).isEqualTo(1))
@@ -74,7 +74,7 @@ class ForgetTest {
     }
 
     @Test
-    void whatCannotBeDone_deletesNothing() throws IOException {
+    void invalidRequest_deletesNothing() throws IOException {
         assertThat(Shelf.run("forget", target, 1, "second"))
                 .isEqualTo(new Shelf.Said(
                         3,

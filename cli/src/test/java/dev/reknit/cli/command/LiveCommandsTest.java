@@ -11,13 +11,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What the commands say of a running program, and do in it. */
+/** Commands that inspect and control a running application. */
 @Timeout(120)
 @Tag("integration")
 class LiveCommandsTest {
 
     @Test
-    void breakerOfARunningProgram_isForced_andEventsTellOfIt() throws Exception {
+    void breakerOfARunningApplication_isForced_andEventsReportIt() throws Exception {
         Process program = ChildJvm.java()
                 .main(Calling.class)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code reknit log} shows besides what {@code docs/cli.md} has. */
+/** The output of {@code reknit log} beyond what {@code docs/cli.md} shows. */
 @Timeout(60)
 class LogTest {
     @TempDir
@@ -52,7 +52,7 @@ class LogTest {
                 .toList();
     }
 
-    /** As the runtime does when a call throws, and when the program is killed after it. */
+    /** Writes what the runtime writes when a call throws, and when the process is then killed. */
     private void append(RecordMaker... records) {
         try (FolderStore store = FolderStore.open(folder, Shelf.SETTINGS)) {
             for (RecordMaker each : records) {
@@ -77,7 +77,7 @@ class LogTest {
     }
 
     @Test
-    void callsThatDidNotHappenAndRunsThatFailed_areMarked() {
+    void rolledBackCallsAndFailedRuns_areMarked() {
         append(
                 new RecordMaker(RecordType.ABORT, to -> to.putLong(2).putLong(16)),
                 new RecordMaker(
@@ -118,7 +118,7 @@ class LogTest {
     }
 
     @Test
-    void callsOfAnObjectThatNothingDeclares_areShownAsSuch() {
+    void callsOfAnUndeclaredObject_areShownAsSuch() {
         append(new RecordMaker(
                 RecordType.CALL,
                 to -> to.putLong(99).putInt(0).putLong(0).putLong(0).putLong(0).putLong(0)));
@@ -160,7 +160,7 @@ class LogTest {
     }
 
     @Test
-    void show_tellsOfCallsThatAreNotInTheCheckpoint() {
+    void show_reportsCallsThatAreNotInTheCheckpoint() {
         assertThat(Shelf.run("show", folder, "OrderBook", "main", "--checkpoint", "3")
                         .out())
                 .endsWith("1 call after this checkpoint is in the journal: reknit log " + folder

@@ -83,7 +83,7 @@ class RepairFromCopyTest {
     }
 
     @Test
-    void deletedObject_doesNotComeBackFromTheBackup() throws IOException {
+    void deletedObject_isNotRestoredFromTheBackup() throws IOException {
         fill(() -> shops.delete(51));
         Files.delete(fileWith(folder, ".snapshot", town(50)));
 

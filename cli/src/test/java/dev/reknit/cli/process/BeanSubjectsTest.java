@@ -33,7 +33,7 @@ class BeanSubjectsTest {
     }
 
     @Test
-    void namesakes_areToldApart() {
+    void sameNamedSubjects_areDistinguished() {
         assertThat(subjects(
                         "class=\"com.acme.a.Mirror\",method=\"fetch()\"",
                         "class=\"com.acme.b.Mirror\",method=\"fetch()\"",

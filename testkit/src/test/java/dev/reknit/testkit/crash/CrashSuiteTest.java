@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The crash suite on a class of a user, whole and with what such classes get wrong. */
+/** The crash suite on an application class, both correct and with typical mistakes. */
 class CrashSuiteTest {
     private static final List<Integer> NUMBERS = List.of(3, 1, 4, 1, 5);
 
@@ -43,7 +43,7 @@ class CrashSuiteTest {
     }
 
     @Test
-    void classThatKeepsItsPromise_passes() {
+    void correctClass_passes() {
         CrashSuite.Report report = suite(Ledger::new).thorough().run();
         assertThat(report.operations()).isEqualTo(15);
         assertThat(report.crashes()).isGreaterThan(1_000);
@@ -51,7 +51,7 @@ class CrashSuiteTest {
     }
 
     @Test
-    void classThatForgetsToForce_isFoundOutAndSaysWhere() {
+    void classThatOmitsTheFsync_isDetectedWithTheCrashPoint() {
         Opening forgetful = folder -> new Ledger(folder) {
             @Override
             void force(DataFile file) {}
@@ -62,7 +62,7 @@ class CrashSuiteTest {
     }
 
     @Test
-    void classThatForgetsTheFolder_isFoundOut() {
+    void classThatOmitsTheFolderFsync_isDetected() {
         Opening forgetful = folder -> new Ledger(folder) {
             @Override
             void sync(Folder other) {}

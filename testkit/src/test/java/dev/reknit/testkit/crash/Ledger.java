@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A class as a user may write it: keeps numbers in a file, eight bytes each with their complement. */
+/** A typical application class, which stores numbers in a file, each as eight bytes with its complement. */
 class Ledger {
     private static final int BYTES = 8;
 

@@ -29,7 +29,7 @@ class SimulatedDiskTest {
         return new String(disk.files().get(name));
     }
 
-    /** A file of which "abcd" is safe, and changed to "ABCDef". */
+    /** Returns a folder with a file whose durable content is "abcd" and whose current content is "ABCDef". */
     private Folder changed() throws IOException {
         Folder folder = disk.open();
         DataFile file = folder.create("file");
@@ -41,7 +41,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void whatWasNotForced_isLostOrKeptSectorBySector() throws IOException {
+    void unsyncedData_isLostOrKeptSectorBySector() throws IOException {
         Set<String> seen = new HashSet<>();
         for (int i = 0; i < 200; i++) {
             SimulatedDiskTest each = new SimulatedDiskTest();
@@ -54,7 +54,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void crash_keepsNothingOrAllOrTheSystemsMemory() throws IOException {
+    void crash_keepsNothingEverythingOrThePageCache() throws IOException {
         changed();
         disk.crash(PROCESS_ONLY);
         assertThat(content("file")).isEqualTo("ABCDef");
@@ -79,7 +79,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void failedForce_losesForEverWhatIsStillRead() throws IOException {
+    void failedFsync_losesDataThatStaysReadableUntilACrash() throws IOException {
         Folder folder = changed();
         disk.failAt(disk.operations() + 2, Fault.EIO);
         DataFile file = folder.open("file");
@@ -91,7 +91,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void shortWrite_isDoneByHalf() throws IOException {
+    void shortWrite_writesHalfTheBytes() throws IOException {
         Folder folder = changed();
         DataFile file = folder.open("file");
         disk.failAt(disk.operations() + 1, Fault.SHORT_WRITE);
@@ -100,7 +100,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void crashedProcess_reachesTheDiskNoMore() throws IOException {
+    void crashedProcess_canNoLongerAccessTheDisk() throws IOException {
         Folder folder = changed();
         disk.crashAt(disk.operations() + 1);
         assertThatThrownBy(folder::sync).hasMessage("the simulated process is not there any more");
@@ -111,7 +111,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void folder_isOpenOnce() {
+    void folder_cannotBeOpenedTwice() {
         disk.open();
         assertThatThrownBy(disk::open).isInstanceOf(StoreLockedException.class);
     }

@@ -57,7 +57,7 @@ class CounterSampleTest {
     }
 
     @Test
-    void command_saysThatAllIsAsBefore() {
+    void command_reportsThatTheStateIsRestored() {
         assertThat(run("--orders", "10,2000", "--batch", "20")).isZero();
         assertThat(out.toString())
                 .contains("Counter at 8, limit 10, add(5): the counter would pass its limit; it is at 8")
@@ -74,7 +74,7 @@ class CounterSampleTest {
     }
 
     @Test
-    void optionOutOfRange_namedWithWhatIsAllowed() {
+    void optionOutOfRange_isReportedWithTheAllowedValues() {
         assertThat(run("--orders", "0")).isEqualTo(2);
         assertThat(err.toString()).contains("--orders has 0; allowed: 1 to 10000000 each");
     }

@@ -26,7 +26,7 @@ class DistributedFileStoreTest {
     }
 
     @Test
-    void noRounds_areRefused() {
+    void zeroRounds_areRejected() {
         assertThat(command.execute("--rounds", "0")).isEqualTo(2);
         assertThat(said.toString()).contains("--rounds is 0; allowed: 1 to 1000");
     }

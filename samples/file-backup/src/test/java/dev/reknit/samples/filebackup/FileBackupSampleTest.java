@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FileBackupSampleTest {
     @Test
     @Timeout(300)
-    void folder_comesBackByteByByte(@TempDir Path folder) throws IOException {
+    void folder_isRestoredByteForByte(@TempDir Path folder) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         boolean isAll = FileBackupSample.run(folder, new PrintStream(out, true, StandardCharsets.UTF_8));
         String told = out.toString(StandardCharsets.UTF_8);

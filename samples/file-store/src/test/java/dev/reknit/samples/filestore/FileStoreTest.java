@@ -33,7 +33,7 @@ class FileStoreTest {
     }
 
     @Test
-    void optionOutOfRange_namedWithWhatIsAllowed() {
+    void optionOutOfRange_isReportedWithTheAllowedValues() {
         assertThat(run("torture", "--rounds", "0")).isEqualTo(2);
         assertThat(err.toString()).contains("--rounds is 0; allowed: 1 to 100000");
     }

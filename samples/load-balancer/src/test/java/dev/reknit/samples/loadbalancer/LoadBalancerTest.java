@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class LoadBalancerTest {
     @Test
-    void serversFail_noCallOfAClientDoes() throws Exception {
+    void serversFail_noClientCallFails() throws Exception {
         assertThat(LoadBalancer.run(250)).isZero();
     }
 }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each fault as the client meets it. */
+/** Each fault as the client sees it. */
 @Tag("integration")
 final class MirrorServerTest {
     private static final Duration SHORT = Duration.ofMillis(600);
@@ -63,7 +63,7 @@ final class MirrorServerTest {
 
     @ParameterizedTest
     @EnumSource(names = {"STALL", "RESET", "CORRUPT", "TRUNCATE"})
-    void fileIsSpoilt_clientFails(Fault fault) throws IOException {
+    void faultOnAFile_failsTheClient(Fault fault) throws IOException {
         start(script(fault));
 
         Throwable failure = catchThrowable(() -> fetch(fault == Fault.STALL ? SHORT : LONG));
@@ -76,7 +76,7 @@ final class MirrorServerTest {
 
     @ParameterizedTest
     @EnumSource(names = {"STALL", "RESET", "CORRUPT", "TRUNCATE"})
-    void manifestIsSpoilt_clientFails(Fault fault) throws IOException {
+    void faultOnTheManifest_failsTheClient(Fault fault) throws IOException {
         start(script(fault));
         HttpMirror mirror = mirror(fault == Fault.STALL ? SHORT : LONG);
 
@@ -100,7 +100,7 @@ final class MirrorServerTest {
     }
 
     @Test
-    void nothingIsSpoilt_everyFileArrives() throws IOException {
+    void noFaults_everyFileArrives() throws IOException {
         tree = Trees.random(source, 7);
         start(script());
         HttpMirror mirror = mirror(LONG);
@@ -128,7 +128,7 @@ final class MirrorServerTest {
     }
 
     @Test
-    void emptyFile_isNeverSpoilt() throws IOException {
+    void emptyFile_getsNoFault() throws IOException {
         tree = Trees.of(source.resolve("a b%c"), "empty", new byte[0]);
         start(script(Fault.RESET));
 
@@ -171,7 +171,7 @@ final class MirrorServerTest {
         mirror(timeout).fetch(tree.manifest().entries().get(0), target.resolve("file"));
     }
 
-    /** These faults, one for each request, then none. */
+    /** Returns a plan with these faults, one per request, and none afterwards. */
     private static Faults script(Fault... faults) {
         Deque<Fault> left = new ArrayDeque<>(Arrays.asList(faults));
         return (mirror, path) -> {

@@ -21,7 +21,7 @@ final class MirrorSyncTest {
     private final StringWriter err = new StringWriter();
 
     @Test
-    void sourceIsNoFolder_saysSo() {
+    void sourceIsNotAFolder_isReported() {
         assertThat(execute("--source", "nowhere", "--target", "copy")).isEqualTo(2);
         assertThat(err.toString())
                 .startsWith("--source: ")
@@ -29,7 +29,7 @@ final class MirrorSyncTest {
     }
 
     @Test
-    void targetIsNotEmpty_saysSo() throws IOException {
+    void targetIsNotEmpty_isReported() throws IOException {
         Files.createDirectories(folder.resolve("source"));
         Files.createDirectories(folder.resolve("copy/old"));
 
@@ -38,7 +38,7 @@ final class MirrorSyncTest {
     }
 
     @Test
-    void tooFewMirrors_saysHowMany() throws IOException {
+    void tooFewMirrors_reportsTheAllowedRange() throws IOException {
         Files.createDirectories(folder.resolve("source"));
 
         assertThat(execute("--source", "source", "--target", "copy", "--mirrors", "1"))
@@ -47,7 +47,7 @@ final class MirrorSyncTest {
     }
 
     @Test
-    void unknownLevel_saysWhichThereAre() {
+    void unknownLevel_listsTheValidOnes() {
         assertThat(execute("--source", "source", "--target", "copy", "--faults", "lots"))
                 .isEqualTo(2);
         assertThat(err.toString()).contains("lots", "NONE, SOME, MANY");

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Outcomes for tests of what is made of them. */
+/** Sample outcomes for the tests of reports and verdicts. */
 final class Outcomes {
     static final Tally.Counts NOTHING = new Tally.Counts(0, 0, 0, 0, 0, 0, 0);
     static final Tally.Counts PLENTY = new Tally.Counts(7, 6, 5, 4, 3, 2, 1);

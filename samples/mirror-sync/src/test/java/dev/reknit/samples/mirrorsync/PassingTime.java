@@ -5,10 +5,7 @@ import dev.reknit.runtime.time.Scheduler;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
-/**
- * Time that passes only while somebody waits, which takes none; what falls due meanwhile runs on
- * the waiting thread.
- */
+/** Time that advances only, and instantly, while a thread waits. Tasks that fall due run on the waiting thread. */
 final class PassingTime implements Clock, Scheduler {
     private final PriorityQueue<Task> tasks = new PriorityQueue<>(Comparator.comparingLong(Task::due));
     private long now;
@@ -39,7 +36,7 @@ final class PassingTime implements Clock, Scheduler {
         tasks.remove(task);
     }
 
-    /** The next task that is due by then; null, and the time is then, if there is none. */
+    /** Returns the next task that is due by then. If there is none, advances to that time and returns null. */
     private synchronized Task next(long end) {
         Task first = tasks.peek();
         if (first == null || first.due() > end) {

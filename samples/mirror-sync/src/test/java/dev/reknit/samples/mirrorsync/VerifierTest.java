@@ -52,7 +52,7 @@ final class VerifierTest {
     }
 
     @Test
-    void fileTooMany_namesIt() throws IOException {
+    void extraFile_isNamed() throws IOException {
         Files.writeString(target.resolve("folder/two.part"), "");
 
         assertThat(Verifier.compare(source, target))

@@ -21,7 +21,7 @@ final class ManifestTest {
     }
 
     @Test
-    void anyByteChanged_isRefused() {
+    void anyByteChanged_isRejected() {
         byte[] bytes = MANIFEST.toBytes();
         for (int at = 0; at < bytes.length; at++) {
             byte[] spoilt = bytes.clone();
@@ -33,7 +33,7 @@ final class ManifestTest {
     }
 
     @Test
-    void anyLengthCut_isRefused() {
+    void truncatedToAnyLength_isRejected() {
         byte[] bytes = MANIFEST.toBytes();
         for (int length = 0; length < bytes.length; length++) {
             byte[] cut = Arrays.copyOf(bytes, length);
@@ -45,7 +45,7 @@ final class ManifestTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"../x", "/etc/passwd", "a/../../x", ".", "a/.."})
-    void pathOutsideTheTree_isRefused(String path) {
+    void pathOutsideTheTree_isRejected(String path) {
         byte[] bytes = new Manifest(List.of(new Entry(path, 1, "00"))).toBytes();
 
         assertThatThrownBy(() -> Manifest.parse(bytes))

@@ -21,17 +21,17 @@ final class FaultPlanTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, 1, 2026, -7})
-    void sameSeed_sameFates(long seed) {
+    void sameSeed_givesTheSameFaults(long seed) {
         assertThat(fates(plan(seed, Level.MANY), 200)).isEqualTo(fates(plan(seed, Level.MANY), 200));
     }
 
     @Test
-    void otherSeed_otherFates() {
+    void otherSeed_givesOtherFaults() {
         assertThat(fates(plan(1, Level.MANY), 200)).isNotEqualTo(fates(plan(2, Level.MANY), 200));
     }
 
     @Test
-    void none_spoilsNothing() {
+    void levelNone_injectsNothing() {
         FaultPlan plan = plan(1, Level.NONE);
 
         assertThat(fates(plan, 200)).containsOnlyNulls();
@@ -41,7 +41,7 @@ final class FaultPlanTest {
     }
 
     @Test
-    void many_dealsEachKindBeforeAnyComesAgain() {
+    void levelMany_injectsEachKindBeforeRepeatingAny() {
         List<Fault> dealt = fates(plan(5, Level.MANY), 300).stream()
                 .filter(Objects::nonNull)
                 .filter(each -> each != Fault.DIE)
@@ -55,7 +55,7 @@ final class FaultPlanTest {
     }
 
     @Test
-    void many_everyMirrorDiesOnce() {
+    void levelMany_killsEveryMirrorOnce() {
         FaultPlan plan = plan(5, Level.MANY);
 
         for (int mirror = 0; mirror < MIRRORS; mirror++) {
@@ -64,7 +64,7 @@ final class FaultPlanTest {
     }
 
     @Test
-    void blackedOutFile_isSpoiltOnEveryMirrorAsOftenAsAsked() {
+    void blackedOutFile_failsOnEveryMirrorAsOftenAsRequested() {
         FaultPlan plan = plan(3, Level.SOME);
         List<String> dark = new ArrayList<>();
         for (Entry each : FILES) {
