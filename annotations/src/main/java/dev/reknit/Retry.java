@@ -177,7 +177,8 @@ public @interface Retry {
 
     /**
      * Whether retries pause while fewer than one in twenty succeed. This is judged separately for each exception class
-     * or status, and for each attempt number. One retry a second is still made, and a success ends the pause.
+     * or status, and for each attempt number. A retry succeeds if its call does. One retry a second is still
+     * made, and a success ends the pause.
      */
     boolean pauseWhenFutile() default false;
 }

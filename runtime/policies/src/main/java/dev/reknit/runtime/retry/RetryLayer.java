@@ -33,7 +33,10 @@ final class RetryLayer implements Layer, LongSupplier {
     /** The {@linkplain RetryPolicy#answers answers of the callee} when this layer last saw an attempt fail. */
     private @Nullable Integer answersSeen;
 
-    /** The {@linkplain RetryPolicy#kindOfRetry kind} of the running retry; null if no pause applies to it. */
+    /** The {@linkplain RetryPolicy#kindOfRetry kinds} of the retries that were not rejected; null until there is one. */
+    private @Nullable List<Object> kinds;
+
+    /** The kind of the running retry; null if no pause applies to it. */
     private @Nullable Object kind;
 
     private boolean retried;
@@ -177,17 +180,26 @@ final class RetryLayer implements Layer, LongSupplier {
 
     /** Passes the outcome of an attempt on to the calls that await a recovery, and to the pause of retries. */
     private void learn(boolean failedAgain) {
-        if (kind == null && !policy.awaitsRecovery()) {
-            return;
+        if (kind != null && !wasRejected()) {
+            kinds = kinds == null ? new ArrayList<>() : kinds;
+            kinds.add(kind);
         }
-        boolean answered = !failedAgain && !run.verdict().failure();
-        if ((answered || failedAgain) && !wasRejected()) {
+        if (!failedAgain && (kinds != null || policy.awaitsRecovery())) {
+            boolean answered = !run.verdict().failure() && !wasRejected();
             if (answered) {
                 policy.answered(run.self(), run.key());
             }
-            if (kind != null) {
-                policy.retried(kind, answered);
+            judgeRetries(answered);
+        }
+    }
+
+    /** Judges the retries by the end of their call, since a failed one may have led to a later one that succeeded. */
+    private void judgeRetries(boolean answered) {
+        if (kinds != null) {
+            for (Object each : kinds) {
+                policy.retried(each, answered);
             }
+            kinds = null;
         }
     }
 
@@ -260,6 +272,7 @@ final class RetryLayer implements Layer, LongSupplier {
     }
 
     private void gaveUp(String reason, End end) {
+        judgeRetries(false);
         count(end);
         attachEarlier();
         publishGaveUp(reason);

@@ -185,7 +185,7 @@ final class RetryPolicy implements Policy {
         return true;
     }
 
-    /** Records whether a retry of a kind was answered. */
+    /** Records whether the call that made a retry of a kind was answered. */
     void retried(Object kind, boolean answered) {
         if (futile != null && answered) {
             futile.succeeded(kind);

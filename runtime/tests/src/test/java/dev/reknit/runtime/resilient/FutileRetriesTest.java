@@ -115,6 +115,21 @@ class FutileRetriesTest {
     }
 
     @Test
+    void retriesThatAlwaysFail_continueIfALaterOneSucceeds() {
+        failures = 3;
+        for (int i = 0; i < 300; i++) {
+            assertThat(attemptsOf(this::blocking, new IOException())).isEqualTo(4);
+        }
+    }
+
+    @Test
+    void pause_isForgottenBeforeTheNextIncident(VirtualTime time) {
+        exhaust(this::blocking);
+        time.advance(Duration.ofSeconds(5));
+        exhaust(this::blocking);
+    }
+
+    @Test
     void oneSuccessInTen_keepsTheFirstRetry() {
         for (int i = 0; i < 500; i++) {
             failures = i % 10 == 0 ? 1 : Integer.MAX_VALUE;

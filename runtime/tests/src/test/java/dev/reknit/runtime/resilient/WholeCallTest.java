@@ -236,7 +236,6 @@ class WholeCallTest {
         };
     }
 
-    @SuppressWarnings("unchecked")
     private Callable<String> call(Form form, boolean batch) {
         Woven woven = new Woven();
         Remote proxy = Guard.client(Remote.class, (Remote) Proxy.newProxyInstance(
