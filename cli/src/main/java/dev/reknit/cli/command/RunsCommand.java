@@ -8,6 +8,7 @@ import dev.reknit.cli.inspect.SavedRuns;
 import dev.reknit.cli.location.StoreArguments;
 import dev.reknit.cli.process.LiveProcess;
 import dev.reknit.cli.render.RunTexts;
+import dev.reknit.cli.render.TraceSecrets;
 import dev.reknit.cli.text.Table;
 import dev.reknit.cli.text.Texts;
 import dev.reknit.console.Secrets;
@@ -36,6 +37,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -312,7 +314,7 @@ public final class RunsCommand implements Callable<Integer> {
                             "" + run.version(),
                             word(run.state()),
                             time(run.created()),
-                            Texts.cut(detail(each), REASON_COLUMNS));
+                            Texts.cut(detail(each, Secrets::maskWhole), REASON_COLUMNS));
                 }
             }
             if (!json && found) {
@@ -353,7 +355,8 @@ public final class RunsCommand implements Callable<Integer> {
 
     /** Shows a run, and returns whether it is blocked. */
     private boolean show(RunReader runs, Report stored, PrintWriter out) {
-        Report report = json ? stored : masked(stored);
+        UnaryOperator<String> mask = new TraceSecrets(stored.records())::mask;
+        Report report = json ? stored : masked(stored, mask);
         Run run = report.summary().run();
         List<RunReader.Unread> unread = runs.unread(run.name(), run.key());
         List<Summary> children = RunTexts.awaitedChildren(runs, stored);
@@ -373,8 +376,8 @@ public final class RunsCommand implements Callable<Integer> {
             }
             out.println(Json.of(all));
         } else {
-            out.println(headline(report.summary()));
-            children.forEach(each -> out.println("Awaited child: " + headline(each)));
+            out.println(headline(report.summary(), mask));
+            children.forEach(each -> out.println("Awaited child: " + headline(each, mask)));
             if (published != null) {
                 out.println("Published: " + Texts.plain(published));
             }
@@ -384,18 +387,17 @@ public final class RunsCommand implements Callable<Integer> {
         return run.state() == RunState.BLOCKED;
     }
 
-    private static Report masked(Report report) {
+    private static Report masked(Report report, UnaryOperator<String> mask) {
         return new Report(
                 report.summary(),
                 report.records().stream()
-                        .map(each -> new Detail(
-                                each.entry(), Secrets.maskWhole(each.message()), Secrets.maskWhole(each.trace())))
+                        .map(each -> new Detail(each.entry(), mask.apply(each.message()), mask.apply(each.trace())))
                         .toList());
     }
 
-    private static String headline(Summary summary) {
+    private static String headline(Summary summary, UnaryOperator<String> mask) {
         Run run = summary.run();
-        String detail = detail(summary);
+        String detail = detail(summary, mask);
         return RunTexts.label(run.name(), run.key()) + ", version " + run.version() + ", " + word(run.state())
                 + (detail.isEmpty() ? "" : ": " + detail);
     }
@@ -434,10 +436,10 @@ public final class RunsCommand implements Callable<Integer> {
         }
     }
 
-    private static String detail(Summary summary) {
+    private static String detail(Summary summary, UnaryOperator<String> mask) {
         // Masks only the message, because "TokenException: expired" would look like the assignment of a secret.
         String message = summary.message();
-        return Texts.plain(RunTexts.detail(summary, RunsCommand::time).replace(message, Secrets.maskWhole(message)));
+        return Texts.plain(RunTexts.detail(summary, RunsCommand::time).replace(message, mask.apply(message)));
     }
 
     private static String count(int value) {
