@@ -32,12 +32,13 @@ public @interface Workflow {
      */
     Class<? extends Exception>[] failOn() default {};
 
-    /** How long an ended run and its key are retained, such as {@code 30m} or {@code 7d}. */
+    /** How long an ended run and its key are retained, such as {@code 30m} or {@code 7d}; at least a second. */
     String keep() default "24h";
 
     /**
      * How long a run is retained if it failed without compensating a step, so that an operator can retry the run. If
-     * {@link #keep} is longer, it applies instead.
+     * {@link #keep} is longer, it applies instead. A failed child is not retained for longer than its parent can be
+     * retried.
      */
     String keepFailed() default "30d";
 

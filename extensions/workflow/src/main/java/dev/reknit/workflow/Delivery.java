@@ -8,6 +8,9 @@ public enum Delivery {
     ACCEPTED,
     /** A message with the same name and id was already sent to the run, so this one was dropped. */
     DUPLICATE,
-    /** The run has ended. It receives the message only if it has failed and is retried. */
+    /**
+     * The run has ended. It receives the message only if it has failed and is retried. The next run with its key does
+     * not, so send the message again once that run has started.
+     */
     RUN_ENDED
 }

@@ -9,6 +9,7 @@ import dev.reknit.workflow.internal.RunStore.Message;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.WorkflowCode;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
@@ -21,20 +22,27 @@ import org.jspecify.annotations.Nullable;
  * The rows of {@code reknit_message}, a table that is created when it is first needed. Thread-safe.
  *
  * <p>A sender only inserts, so its transaction locks no run. Every process looks for messages that are marked as fresh,
- * and wakes their runs. A message keeps this mark while its run is RUNNING, because the current execution may have read
- * the table before the message was committed. Any later execution sees the message.
+ * and wakes their runs. While a run is RUNNING, its execution may have read the table before the message was committed,
+ * so only the owner's {@link MessageFeeds} remove the mark. Any later execution sees the message.
  */
 final class PostgresInbox implements RunStore.Inbox {
     private static final int WAKE_BATCH = 500;
     private static final long TABLE_CHECK_MILLIS = 2000;
     private static final long RECHECK_MILLIS = TimeUnit.HOURS.toMillis(1);
-    private static final String ITS_RUN = "(r.name, r.key, r.store) = (m.name, m.key, m.store)";
+    static final String ITS_RUN = "(r.name, r.key, r.store) = (m.name, m.key, m.store)";
+
+    /**
+     * Updates the messages that the query {@code f} has locked. Joins by their addresses, because PostgreSQL plans a
+     * lookup of several ids as a scan of all messages while the table is small, and caches that plan.
+     */
+    static final String CLEAR_FRESH = " update reknit_message m set fresh = false from f where m.ctid = f.ctid";
 
     private final PostgresRunStore runs;
     private final Database database;
     private final UUID store;
     private final StepRows payloads;
     private final RunTransactions transactions;
+    private final MessageFeeds feeds;
     private volatile boolean exists;
     private volatile long nextTableCheck;
 
@@ -45,11 +53,16 @@ final class PostgresInbox implements RunStore.Inbox {
         this.store = store;
         this.payloads = payloads;
         this.transactions = transactions;
+        feeds = new MessageFeeds(runs, this, store);
     }
 
     /** Returns whether any process has created the table. */
     boolean exists() {
-        if (!exists && runs.call("find the messages", (connection, again) -> Table.MESSAGE.exists(connection))) {
+        return exists || runs.call("find the messages", (connection, again) -> exists(connection));
+    }
+
+    boolean exists(Connection connection) throws SQLException {
+        if (!exists && Table.MESSAGE.exists(connection)) {
             exists = true;
         }
         return exists;
@@ -84,10 +97,11 @@ final class PostgresInbox implements RunStore.Inbox {
      */
     private Delivery insert(Connection connection, Message message, StepRows.Sealed payload, boolean again)
             throws SQLException {
+        // With the state in its condition, the query could scan the index of all ended runs.
         String sql = "with m as (insert into reknit_message select ?, ?, ?, ?, ?, ?, ?, true, ?, ? where true"
                 + PostgresRunStore.DURABLY + " on conflict do nothing returning id)"
-                + " select exists (select from m), exists (select from reknit_run"
-                + " where store = ? and name = ? and key = ? and " + PostgresRunStore.ENDED + ")";
+                + " select exists (select from m), coalesce((select " + PostgresRunStore.ENDED
+                + " from reknit_run where store = ? and name = ? and key = ?), false)";
         boolean[] result = Objects.requireNonNull(Sql.first(
                 connection,
                 sql,
@@ -115,21 +129,32 @@ final class PostgresInbox implements RunStore.Inbox {
     @Override
     public @Nullable Message next(StoredRun run, String topic, long sentBy, Set<UUID> received) {
         createTable();
-        String sql = "select id, sent, expires, key_id, payload from reknit_message where name = ? and key = ?"
-                + " and store = ? and topic = ? and sent <= ? and id not in (select unnest(?)::uuid) order by number limit 1";
-        Object[] parameters = {
-            run.name(),
-            run.key(),
-            store,
-            topic,
-            sentBy,
-            received.stream().map(UUID::toString).toArray(String[]::new)
-        };
+        return first(
+                run,
+                "name = ? and key = ? and store = ? and topic = ? and sent <= ?"
+                        + " and id not in (select unnest(?)::uuid) order by number limit 1",
+                run.name(),
+                run.key(),
+                store,
+                topic,
+                sentBy,
+                received.stream().map(UUID::toString).toArray(String[]::new));
+    }
+
+    @Override
+    public RunStore.Feed open(StoredRun run) {
+        return feeds.open(run);
+    }
+
+    /** Reads the first message of a run that meets a condition; null if there is none. */
+    @Nullable
+    Message first(StoredRun run, String condition, Object... parameters) {
+        String sql = "select id, topic, sent, expires, key_id, payload from reknit_message where " + condition;
         Sql.RowMapper<Message> message = row -> {
             UUID id = row.getObject(1, UUID.class);
-            StepRows.Sealed sealed = new StepRows.Sealed(row.getString(4), row.getBytes(5));
+            StepRows.Sealed sealed = new StepRows.Sealed(row.getString(5), row.getBytes(6));
             byte[] payload = payloads.open(run.name(), id, StepRows.MESSAGE, sealed);
-            return new Message(id, run.name(), run.key(), topic, row.getLong(2), row.getLong(3), payload);
+            return new Message(id, run.name(), run.key(), row.getString(2), row.getLong(3), row.getLong(4), payload);
         };
         return runs
                 .call("read a message", (connection, again) -> Sql.list(connection, sql, message, parameters))
@@ -178,45 +203,53 @@ final class PostgresInbox implements RunStore.Inbox {
         if (!existedRecently()) {
             return false;
         }
-        String sql = "with f as materialized (select m.id, case when r.reason = ? || m.topic then r.id end as run"
+        String sql = "with f as materialized (select m.ctid, case when r.reason = ? || m.topic then r.id end as run"
                 + " from reknit_message m left join lateral (select id, state, reason from reknit_run r where "
                 + ITS_RUN
                 + " limit 1) r on true where m.store = ? and m.fresh and r.state is distinct from 'RUNNING'"
                 + " limit " + WAKE_BATCH + " for update of m skip locked),"
                 + " w as (update reknit_run set due = least(due, " + runs.nowInSql() + ")"
-                + " where id = any (array(select run from f)) and state = 'WAITING' and starts_with(reason, ?))"
-                + " update reknit_message set fresh = false where store = ? and id = any (array(select id from f))";
-        return runs.call(
+                + " from f where id = f.run and state = 'WAITING' and starts_with(reason, ?))" + CLEAR_FRESH;
+        int delivered = runs.call(
                 "deliver messages",
-                (connection, again) ->
-                        Sql.update(connection, sql, StoredRun.RECEIVING, store, StoredRun.RECEIVING, store) > 0);
+                (connection, again) -> Sql.update(connection, sql, StoredRun.RECEIVING, store, StoredRun.RECEIVING));
+        if (delivered < WAKE_BATCH) { // Otherwise the feeds would read the whole backlog after each batch.
+            feeds.collect();
+        }
+        return delivered > 0;
     }
 
     @Override
     public int purge(int limit) {
-        String sql = "with e as materialized (select id, exists (select from reknit_run r where " + ITS_RUN
+        String sql = "with e as materialized (select ctid, exists (select from reknit_run r where " + ITS_RUN
                 + ") as needed from reknit_message m where store = ? and expires <= ? limit ? for update skip locked),"
-                + " k as (update reknit_message set expires = ? where store = ?"
-                + " and id = any (array(select id from e where needed))),"
-                + " d as (delete from reknit_message where store = ?"
-                + " and id = any (array(select id from e where not needed)) returning name, key, topic)"
+                + " k as (update reknit_message m set expires = ? from e where m.ctid = e.ctid and needed),"
+                + " d as (delete from reknit_message m using e where m.ctid = e.ctid and not needed"
+                + " returning name, key, topic)"
                 + " select null, null, null, count(*) from e union all select name, key, topic, count(*) from d group by 1, 2, 3";
         long now = runs.now();
-        return !exists
-                ? 0
-                : deleteAndReport("delete messages", sql, store, now, limit, now + RECHECK_MILLIS, store, store);
+        return !exists ? 0 : deleteAndReport("delete messages", sql, store, now, limit, now + RECHECK_MILLIS);
     }
 
     /**
-     * Runs a deletion, and reports the unread messages that it has deleted. Its rows have a workflow, key, topic and
-     * number of messages, except for one row without the first three, whose number this method returns.
+     * A row that a deletion returns: a workflow, key and topic with their number of unread messages. One row lacks the
+     * first three, and has the deletion's own count.
      */
+    record Deleted(@Nullable String workflow, String key, String topic, long count) {
+        static Deleted of(ResultSet row) throws SQLException {
+            return new Deleted(row.getString(1), row.getString(2), row.getString(3), row.getLong(4));
+        }
+    }
+
+    /** Runs a deletion whose rows are {@link Deleted}, and passes them to {@link #report}. */
     int deleteAndReport(String action, String sql, Object... parameters) {
-        record Deleted(@Nullable String workflow, String key, String topic, long count) {}
-        Sql.RowMapper<Deleted> deleted =
-                row -> new Deleted(row.getString(1), row.getString(2), row.getString(3), row.getLong(4));
+        return report(runs.call(action, (connection, again) -> Sql.list(connection, sql, Deleted::of, parameters)));
+    }
+
+    /** Reports the unread messages that a deletion has deleted, and returns its own count. */
+    int report(List<Deleted> rows) {
         long total = 0;
-        for (Deleted each : runs.call(action, (connection, again) -> Sql.list(connection, sql, deleted, parameters))) {
+        for (Deleted each : rows) {
             if (each.workflow == null) {
                 total = each.count;
             } else if (each.count > 0 && !each.topic.equals(Message.INTERNAL)) {

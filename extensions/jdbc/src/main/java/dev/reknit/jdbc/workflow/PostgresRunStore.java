@@ -5,6 +5,7 @@ import dev.reknit.jdbc.lease.Leases;
 import dev.reknit.jdbc.lease.ProcessLease;
 import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.Sql;
+import dev.reknit.jdbc.workflow.PostgresInbox.Deleted;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.store.KeyProvider;
 import dev.reknit.runtime.store.StoreException;
@@ -64,6 +65,14 @@ public final class PostgresRunStore implements RunStore {
 
     private static final String OWNED =
             " where id = ? and epoch = ? and owner <> '' and " + Dialect.POSTGRESQL.locking() + " is not null";
+
+    /** Ends a {@link #deletion}, and returns the number of its runs. */
+    private static final String COUNT = " select count(*) from r";
+
+    /** Ends a {@link #deletion} with messages, and returns rows for {@link Deleted}. */
+    private static final String COUNT_UNREAD = " select null, null, null, count(*) from r union all"
+            + " select name, key, topic, count(*) - (select count(*) from reknit_step t where t.run = m.run"
+            + " and t.kind = 'MESSAGE' and t.name = ? || m.topic) from m group by run, name, key, topic";
 
     /** The number of successful polls during which an unanswered statement may still arrive. */
     private static final int TICKET_POLLS = 100_000;
@@ -197,12 +206,21 @@ public final class PostgresRunStore implements RunStore {
 
     @Override
     public StoredRun replace(StoredRun ended, StoredRun run, StoredRecord start) {
-        String sql = deletion("id = ? and epoch = ? for update");
-        Sql.Work<Long> delete = connection -> Sql.number(connection, sql, store, ended.id(), ended.epoch());
-        if (transactions.isActive()) {
-            transactions.join(false, delete);
-        } else {
-            call("delete a run", (connection, again) -> delete.run(connection));
+        String condition = "id = ? and epoch = ? for update";
+        Object[] parameters = {store, ended.id(), ended.epoch(), StoredRun.RECEIVING};
+        // Uses only the given connection, because the pool of a transaction may have no second one.
+        Sql.Work<List<Deleted>> delete = connection -> {
+            if (inbox.exists(connection)) {
+                return Sql.list(connection, deletion(condition, true) + COUNT_UNREAD, Deleted::of, parameters);
+            }
+            Sql.number(connection, deletion(condition, false) + COUNT, store, ended.id(), ended.epoch());
+            return List.of();
+        };
+        List<Deleted> deleted = transactions.isActive()
+                ? transactions.join(false, delete)
+                : call("delete a run", (connection, again) -> delete.run(connection));
+        if (ended.due() <= now()) {
+            inbox.report(deleted);
         }
         return begin(run, start);
     }
@@ -415,6 +433,11 @@ public final class PostgresRunStore implements RunStore {
         }
     }
 
+    /** Like {@link #owner}, but does not renew the lease. */
+    String ownerName() {
+        return Objects.requireNonNull(lease).name();
+    }
+
     @Override
     public @Nullable StoredRun find(String name, String key) {
         checkKey(name, key);
@@ -509,7 +532,7 @@ public final class PostgresRunStore implements RunStore {
 
     @Override
     public boolean delete(StoredRun run) {
-        String sql = deletion("id = ? for update");
+        String sql = deletion("id = ? for update", inbox.exists()) + COUNT;
         return call("delete a run", (connection, again) -> Sql.number(connection, sql, store, run.id()) > 0);
     }
 
@@ -517,18 +540,11 @@ public final class PostgresRunStore implements RunStore {
     public int purge(int limit) {
         String condition = isDue() + " order by due limit ? for update skip locked";
         if (!inbox.exists()) {
-            String sql = deletion(condition, false) + " select count(*) from r";
+            String sql = deletion(condition, false) + COUNT;
             return call("delete runs", (connection, again) -> (int) Sql.number(connection, sql, store, limit));
         }
-        String sql = deletion(condition, true) + " select null, null, null, count(*) from r union all"
-                + " select name, key, topic, count(*) - (select count(*) from reknit_step t where t.run = m.run"
-                + " and t.kind = 'MESSAGE' and t.name = ? || m.topic) from m group by run, name, key, topic";
+        String sql = deletion(condition, true) + COUNT_UNREAD;
         return inbox.deleteAndReport("delete runs", sql, store, limit, StoredRun.RECEIVING);
-    }
-
-    /** Returns a statement that deletes ended runs, and returns their number. */
-    private String deletion(String condition) {
-        return deletion(condition, inbox.exists()) + " select count(*) from r";
     }
 
     /** Returns the clauses that delete the runs {@code r}, their records, and their messages {@code m}. */
@@ -540,7 +556,8 @@ public final class PostgresRunStore implements RunStore {
         return "with r as (delete from reknit_run where id = any (array(select id from reknit_run"
                 + " where store = ? and " + ENDED + " and " + condition + "))" + DURABLY
                 + " returning id, name, key, store),"
-                + " s as (delete from reknit_step where run = any (array(select id from r)))"
+                + " s as (delete from reknit_step where run = any (array(select id from r))"
+                + " and exists (select from r))" // Without this, a purge that finds no run may still scan all records.
                 + (withMessages ? messages : "");
     }
 

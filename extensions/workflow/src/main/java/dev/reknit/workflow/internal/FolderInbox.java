@@ -46,6 +46,9 @@ record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
         String id = FolderRunStore.id(letter.name(), letter.key());
         shard.addLetter(id, letter);
         StoredRun run = shard.get(id);
+        if (run != null) {
+            FolderFeed.notifyOf(store, run, letter.id());
+        }
         if (run != null
                 && run.state() == RunState.WAITING
                 && run.reason().equals(StoredRun.RECEIVING + letter.topic())) {
@@ -64,6 +67,11 @@ record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
                                         && !received.contains(each.id()))))
                 .map(Letter::toMessage)
                 .orElse(null);
+    }
+
+    @Override
+    public RunStore.Feed open(StoredRun run) {
+        return new FolderFeed(store, run);
     }
 
     @Override

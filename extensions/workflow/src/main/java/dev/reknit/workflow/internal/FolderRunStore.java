@@ -83,6 +83,8 @@ public final class FolderRunStore implements RunStore {
     /** The queues of unowned runs by workflow, and one further queue for the runs that have ended. */
     private final Map<String, NavigableSet<StoredRun>> queues = new ConcurrentHashMap<>();
 
+    final Map<FolderFeed.Claim, FolderFeed> feeds = new ConcurrentHashMap<>();
+
     private final Map<String, String> patchMarks = new ConcurrentHashMap<>();
     private volatile LongSupplier testOffsetMillis = () -> 0;
 
@@ -154,7 +156,7 @@ public final class FolderRunStore implements RunStore {
     }
 
     /** Runs work that changes no shard. A write to any other object would count as a change, and cause a checkpoint. */
-    private static void withoutUndoLog(Runnable work) {
+    static void withoutUndoLog(Runnable work) {
         UndoLog paused = UndoLog.pause();
         try {
             work.run();
@@ -310,9 +312,14 @@ public final class FolderRunStore implements RunStore {
         StoredRun run = start.run();
         RunShard shard = shard(run.key());
         StoredRun replaced = start.replaced();
-        if (replaced != null && !remove(shard, replaced, Long.MAX_VALUE) && shard.get(id(run)) != null) {
-            throw new RefusedCallException("The run " + run.key() + " of " + run.name()
-                    + " was retried while another one was started with its key. Repeat the call");
+        if (replaced != null) {
+            List<Message> lost = replaced.due() <= now() ? shard.unread(id(run), replaced.id()) : List.of();
+            if (remove(shard, replaced, Long.MAX_VALUE)) {
+                CallingThread.afterTransaction(() -> UnreadMessages.reportExpired(lost, environment));
+            } else if (shard.get(id(run)) != null) {
+                throw new RefusedCallException("The run " + run.key() + " of " + run.name()
+                        + " was retried while another one was started with its key. Repeat the call");
+            }
         }
         shard.append(run.id(), start.entry());
         put(shard, run, run.state() == RunState.RUNNING);

@@ -164,6 +164,11 @@ final class RunShard implements StoreChoice {
     }
 
     @Nullable
+    Letter letter(String id, UUID letter) {
+        return letters.getOrDefault(id, Map.of()).get(letter);
+    }
+
+    @Nullable
     Letter firstLetter(String id, Predicate<Letter> condition) {
         for (Letter each : letters.getOrDefault(id, Map.of()).values()) {
             if (condition.test(each)) {

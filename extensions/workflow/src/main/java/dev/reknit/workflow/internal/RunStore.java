@@ -34,7 +34,10 @@ public interface RunStore extends AutoCloseable {
     /** Inserts a run, which this process owns if it is RUNNING. If name and key exist, returns that run instead. */
     StoredRun begin(StoredRun run, StoredRecord start);
 
-    /** Like {@link #begin}, but first deletes the ended run that has the key, unless that run has changed. */
+    /**
+     * Like {@link #begin}, but first deletes the ended run that has the key, unless that run has changed. If it was
+     * due, reports its unread messages, as {@link #purge} does.
+     */
     default StoredRun replace(StoredRun ended, StoredRun run, StoredRecord start) {
         delete(ended);
         return begin(run, start);
@@ -198,6 +201,11 @@ public interface RunStore extends AutoCloseable {
         @Nullable
         Message next(StoredRun run, String topic, long sentBy, Set<UUID> received);
 
+        /** Opens the feed for an execution of an owned run. Only an older {@code reknit-jdbc} returns null. */
+        default @Nullable Feed open(StoredRun run) {
+            return null;
+        }
+
         /** Returns the messages for a name and key, received or not, oldest first and with empty payloads. */
         default List<Message> list(String name, String key) {
             return List.of();
@@ -208,6 +216,28 @@ public interface RunStore extends AutoCloseable {
 
         /** Deletes and reports some expired messages whose key has no run, and returns how many it has examined. */
         int purge(int limit);
+    }
+
+    /** Reports the messages of a run to one execution, at a cost that does not grow with the earlier messages. */
+    interface Feed extends AutoCloseable {
+        /**
+         * Returns the messages that have committed since the previous call, oldest first and with empty payloads. The
+         * first call returns all messages. A message may be returned again.
+         */
+        List<Message> poll();
+
+        /** Reads a message with its payload; null if it has been deleted. */
+        @Nullable
+        Message read(UUID id);
+
+        /** Begins a wait for a topic, in which the run may be released. Call it before the wait's first read. */
+        default void beginWait(String topic) {}
+
+        /** Ends a wait in which the run was not released. */
+        default void endWait() {}
+
+        @Override
+        void close();
     }
 
     /**

@@ -64,8 +64,8 @@ public final class Served extends WorkflowVersion {
      * <p>If another run has the key, its state decides:
      *
      * <ul>
-     *   <li>One that {@linkplain #freesKey frees its key}, such as a cancelled run, is replaced. If the store does not
-     *       replace it, it is awaited as in the next case.
+     *   <li>One that {@linkplain #freesKey frees its key}, such as a cancelled or expired run, is replaced. If the
+     *       store does not replace it, it is awaited as in the next case.
      *   <li>One that is still being cancelled is awaited once, unless the call is direct. If it is still in the way
      *       after that, the call is rejected.
      *   <li>Any other is returned if it was started with the same arguments. Otherwise the call is rejected.
@@ -96,11 +96,12 @@ public final class Served extends WorkflowVersion {
                 }
                 return new RunHandle(this, run, execute ? execute(run, start, /* background= */ false) : null);
             }
-            if (freesKey(run) && !run.equals(replaced)) {
+            boolean isFree = freesKey(run);
+            if (isFree && !run.equals(replaced)) {
                 replaced = run;
                 continue;
             }
-            if (freesKey(run) || (!direct && run.cancelled() && !run.state().hasEnded())) {
+            if (isFree || (!direct && run.cancelled() && !run.state().hasEnded())) {
                 if (run.id().equals(awaited)) {
                     throw Misuses.stillCancelling(run);
                 }

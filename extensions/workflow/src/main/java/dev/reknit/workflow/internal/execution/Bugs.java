@@ -84,7 +84,7 @@ public final class Bugs {
         if (!isBug(failure)) {
             return;
         }
-        execution.childRetries.retain(failure);
+        execution.childRetries.retain(failure, /* limit= */ Long.MAX_VALUE); // A blocked run does not expire.
         String bug = failOn.isEmpty() || hasMisuse(failure)
                 ? " has thrown a programming error"
                 : " has thrown an exception that failOn does not list";

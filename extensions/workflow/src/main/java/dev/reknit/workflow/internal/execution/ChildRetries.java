@@ -149,14 +149,14 @@ final class ChildRetries {
         StoredRun run = child.hasResult() ? null : child.find();
         ParentLink link =
                 run == null ? null : ParentLink.in(execution.engine.store().history(run));
-        return link == null ? child.attempt : link.attempt() + (isResumable(run) ? 1 : 0);
+        return link == null ? child.attempt : link.attempt() + (isResumable(run, execution.run) ? 1 : 0);
     }
 
-    private boolean isResumable(@Nullable StoredRun run) {
+    private boolean isResumable(@Nullable StoredRun run, StoredRun parent) {
         return run != null
                 && run.state() == RunState.FAILED
                 && new ChildFailure(run.name(), run.key(), "")
-                        .obstacle(execution.engine.store(), execution.run)
+                        .obstacle(execution.engine.store(), parent)
                         .isEmpty();
     }
 
@@ -240,23 +240,38 @@ final class ChildRetries {
     /**
      * Extends the retention of failed children to {@code keepFailed}, so that a retry still finds them. A child with a
      * key is left alone, because a later parent may need that key.
+     *
+     * @param limit the time at which the parent expires, after which no retry needs them
      */
-    void retain(Throwable failure) {
+    void retain(Throwable failure, long limit) {
         for (Child<?> each : execution.children.unseenBefore(origin(failure))) {
-            if (!each.workflow.hasKey() && !execution.onlyReplays()) {
-                execution.accessStore(() -> retain(each));
+            if (!each.workflow.hasKey() && !each.hasResult() && !execution.onlyReplays()) {
+                execution.accessStore(() -> retain(each.find(), execution.run, each.keepFailed, limit));
             }
         }
     }
 
-    private boolean retain(Child<?> child) {
+    private boolean retain(@Nullable StoredRun child, StoredRun parent, long keepFailed, long limit) {
         RunStore store = execution.engine.store();
-        StoredRun run = child.hasResult() ? null : child.find();
-        List<StoredRecord> history = run != null && isResumable(run) ? store.history(run) : List.of();
-        if (run == null || history.isEmpty()) {
+        List<StoredRecord> history = child != null && isResumable(child, parent) ? store.history(child) : List.of();
+        if (child == null || history.isEmpty()) {
             return false;
         }
-        long due = history.get(history.size() - 1).time() + child.keepFailed;
-        return due > run.due() && store.reset(run, RunState.FAILED, due, run.reason(), RetryRules.ALL_RECORDS);
+        long due = Math.min(limit, history.get(history.size() - 1).time() + keepFailed);
+        if (due <= child.due()) {
+            return false;
+        }
+        // Its own failed children expire with it. They come first, so that a crash cannot leave them out.
+        for (StoredRecord each : history) {
+            if (each.kind() == Kind.RESULT && each.name().startsWith(ChildFailure.STEP_PREFIX)) {
+                StoredRun grandchild = store.find(
+                        each.name().substring(ChildFailure.STEP_PREFIX.length()),
+                        ChildRuns.childId(child, each.position(), each.name()).toString());
+                if (grandchild != null) {
+                    retain(grandchild, child, execution.engine.keepFailed(grandchild), due);
+                }
+            }
+        }
+        return store.reset(child, RunState.FAILED, due, child.reason(), RetryRules.ALL_RECORDS);
     }
 }

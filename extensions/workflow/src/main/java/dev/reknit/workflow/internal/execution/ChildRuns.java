@@ -111,8 +111,7 @@ public final class ChildRuns {
         WorkflowVersion served = call.served();
         RunStore store = execution.engine.store();
         long now = execution.now();
-        // A parent that is restored from a backup starts the same child again, whose steps then have the same keys.
-        UUID id = WaitRecords.hash(execution.run.id().toString(), Integer.toString(position), name);
+        UUID id = childId(execution.run, position, name);
         String key = served.operation.hasKey() ? call.key(execution) : id.toString();
         // This process owns the child within the commit, so that it can append the link.
         StoredRun child = served.newRun(id, key, RunState.RUNNING, now, 0);
@@ -134,6 +133,14 @@ public final class ChildRuns {
         });
         execution.engine.wake(child.name());
         return record;
+    }
+
+    /**
+     * Derives the id of a child, which is also its key unless it has a {@code @Key}. A parent that is restored from a
+     * backup therefore starts the same child again, whose steps then have the same keys.
+     */
+    static UUID childId(StoredRun parent, int position, String recordName) {
+        return WaitRecords.hash(parent.id().toString(), Integer.toString(position), recordName);
     }
 
     private StoredRun begin(StoredRun child, StoredRecord start) {

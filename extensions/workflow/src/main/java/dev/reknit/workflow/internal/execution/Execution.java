@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Execution {
     /** A thousand years: effectively forever, but small enough to be added to any time without overflow. */
-    static final long FOREVER_MILLIS = TimeUnit.DAYS.toMillis(365_000);
+    public static final long FOREVER_MILLIS = TimeUnit.DAYS.toMillis(365_000);
 
     static final long STORE_RETRY_MILLIS = 1000;
 
@@ -62,6 +62,7 @@ public final class Execution {
     private static final int MAX_CLAIMS = 5;
 
     private static final int MAX_RESUMPTIONS = 10_000;
+    private static final String RESUMED_TOO_OFTEN = "it was resumed over " + MAX_RESUMPTIONS + " times";
     static final byte[] EMPTY = {};
     private static final ThreadLocal<@Nullable Execution> CURRENT = new ThreadLocal<>();
 
@@ -168,8 +169,9 @@ public final class Execution {
      */
     public @Nullable Outcome execute(@Nullable StoredRecord start) {
         CURRENT.set(this);
-        Runnable leaveLog = served.logContext.enter(run);
+        Runnable leaveLog = served.logContext.enter(run, background);
         try {
+            waits.openMailbox();
             if (start != null) {
                 notifyListeners(0, /* durable= */ true);
             }
@@ -192,6 +194,7 @@ public final class Execution {
         } catch (Throwable broken) {
             return ending.release(block("it cannot be executed", broken));
         } finally {
+            waits.closeMailbox();
             leaveLog.run();
             CURRENT.remove();
         }
@@ -251,15 +254,20 @@ public final class Execution {
         return pass.apply(other);
     }
 
-    /** Blocks a run that may be crashing its processes, or that is resumed so often that its replays are too costly. */
+    /**
+     * Blocks a run that may be crashing its processes, or that is resumed so often that its replays are too costly.
+     * Only an operator resumes the latter, so its resumptions are then counted from that block, by their records.
+     */
     private void checkProgress() {
         if (run.claims() > MAX_CLAIMS) {
             throw block("its process ended " + MAX_CLAIMS + " times without progress", null);
         }
-        long resumptions = Math.min(run.epoch() - continuation.firstEpoch(), history.size());
-        if (resumptions > MAX_RESUMPTIONS && !cancelled) {
+        long resumptions = Math.min(run.epoch() - continuation.firstEpoch(), history.sinceBlock(RESUMED_TOO_OFTEN));
+        if (resumptions > MAX_RESUMPTIONS && !cancelled && !isRetried()) {
             throw block(
-                    "it was resumed over " + MAX_RESUMPTIONS + " times; let a loop call Workflows.continueWith", null);
+                    RESUMED_TOO_OFTEN + "; let a loop call Workflows.continueWith, or give a @Retry a longer delay,"
+                            + " and retry the run",
+                    null);
         }
         if (resumptions == MAX_RESUMPTIONS / 10) {
             engine.environment()

@@ -15,26 +15,47 @@ final class LogContext {
     private @Nullable Method get;
     private @Nullable Method put;
     private @Nullable Method remove;
+    private @Nullable Method clear;
 
     LogContext(@Nullable ClassLoader loader) {
         try {
             Class<?> mdc = Class.forName("org.slf4j.MDC", true, loader);
             put = mdc.getMethod("put", String.class, String.class);
             remove = mdc.getMethod("remove", String.class);
+            clear = mdc.getMethod("clear");
             get = mdc.getMethod("get", String.class);
         } catch (ReflectiveOperationException | LinkageError absent) {
             get = null;
         }
     }
 
-    /** Sets the entries for this thread, and returns the task that restores the previous ones. */
-    Runnable enter(StoredRun run) {
+    /**
+     * Sets the entries for this thread, and returns the task that restores the previous ones. A background execution
+     * begins and ends with an empty MDC, because a wait leaves the body before that has removed its own entries.
+     */
+    Runnable enter(StoredRun run, boolean background) {
+        if (background) {
+            clear(); // Some providers let a new thread inherit the entries of its creator.
+        }
         Object workflow = replace(WORKFLOW, run.name());
         Object key = replace(KEY, run.key());
+        if (background) {
+            return this::clear;
+        }
         return () -> {
             replace(WORKFLOW, workflow);
             replace(KEY, key);
         };
+    }
+
+    private void clear() {
+        try {
+            if (clear != null) {
+                clear.invoke(null);
+            }
+        } catch (ReflectiveOperationException brokenProvider) {
+            // Logging must not stop a run.
+        }
     }
 
     private @Nullable Object replace(String name, @Nullable Object value) {

@@ -98,7 +98,7 @@ public final class RunEnding {
             }
             compensate();
         } else {
-            execution.childRetries.retain(failure);
+            execution.childRetries.retain(failure, execution.now() + retention(RunState.FAILED));
         }
         String reason = failure.getClass().getName();
         finish(RunState.FAILED, reason, failure, Failures.encode(failure, execution.workflow.values));
@@ -142,12 +142,7 @@ public final class RunEnding {
 
         StoredRecord last = execution.record(0, Kind.END, execution.bugs.origin(failure), 0, failure, payload);
         ParentLink parent = ParentLink.in(execution.history().records());
-        // A failed run that an operator can retry, being neither compensated nor a child, is retained for keepFailed.
-        boolean allowsRetry = state == RunState.FAILED && !execution.isUndoing() && parent == null;
-        // The application may reuse the key after keep, so the retention must not depend on whether the children that
-        // were not awaited happened to have ended.
-        boolean freesKey = execution.workflow.hasKey() && execution.children.hasUnreceivedOutcome();
-        long keep = allowsRetry && !freesKey ? Math.max(run.keep(), execution.served.keepFailed) : run.keep();
+        long keep = retention(state);
         execution.notifyListeners(last.index(), false);
         engine.tests()
                 .remember(run, state, keep, reason, last, execution.history().records());
@@ -162,6 +157,17 @@ public final class RunEnding {
             return last;
         }));
         execution.waits.reportUnread(execution.history().records());
+    }
+
+    /** Returns the milliseconds for which the run is retained after it has ended in a state. */
+    private long retention(RunState state) {
+        // A failed run that an operator can retry, being neither compensated nor a child, is retained for keepFailed.
+        boolean allowsRetry =
+                state == RunState.FAILED && !execution.isUndoing() && ParentLink.in(execution.records()) == null;
+        // The application may reuse the key after keep, so the retention must not depend on whether the children that
+        // were not awaited happened to have ended.
+        boolean freesKey = execution.workflow.hasKey() && execution.children.hasUnreceivedOutcome();
+        return allowsRetry && !freesKey ? Math.max(run.keep(), execution.served.keepFailed) : run.keep();
     }
 
     /** Releases a run that has not ended. Returns the failure to report to its caller, if there is one. */

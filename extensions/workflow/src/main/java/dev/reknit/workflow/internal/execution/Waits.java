@@ -5,7 +5,6 @@ import static dev.reknit.workflow.internal.history.WaitRecords.messageId;
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.time.Simulation;
 import dev.reknit.workflow.Workflows;
-import dev.reknit.workflow.internal.RunStore;
 import dev.reknit.workflow.internal.RunStore.Message;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
@@ -61,6 +60,9 @@ public final class Waits {
     /** The ids of the messages that the body has received. They stay in the inbox, so each read must skip them. */
     private final Set<UUID> received = new HashSet<>();
 
+    /** Null if the execution only verifies a history. */
+    private @Nullable Mailbox mailbox;
+
     /** Has a permit if this process has sent the run a message. */
     private final Semaphore arrivals = new Semaphore(0);
 
@@ -80,6 +82,16 @@ public final class Waits {
             return type.getMethod(name, parameters);
         } catch (NoSuchMethodException impossible) {
             throw new AssertionError(impossible);
+        }
+    }
+
+    void openMailbox() {
+        mailbox = new Mailbox(execution.engine.store().inbox(), execution.run);
+    }
+
+    void closeMailbox() {
+        if (mailbox != null) {
+            mailbox.close();
         }
     }
 
@@ -244,6 +256,7 @@ public final class Waits {
     private @Nullable Message awaitMessage(Wanted wanted, long due, boolean begun, boolean beginsNow) {
         execution.checkLive();
         String topic = wanted.topic;
+        mailbox().beginWait(topic);
         boolean forChild = topic.equals(Message.INTERNAL);
         String name = StoredRun.RECEIVING + topic;
         long keepsThreadUntil = begun || received.size() < LOOP_MESSAGES
@@ -255,6 +268,7 @@ public final class Waits {
             boolean expired = execution.now() >= due;
             Message message = next(topic, beginsNow && !recorded ? Long.MAX_VALUE : due);
             if (message != null || expired) {
+                mailbox().endWait();
                 return message;
             }
             boolean canUnwind = Unwinding.isSafe(workflow, wanted.called);
@@ -276,10 +290,13 @@ public final class Waits {
     }
 
     private @Nullable Message next(String topic, long sentBy) {
-        RunStore store = execution.engine.store();
         return execution
-                .accessStore(() -> Optional.ofNullable(store.inbox().next(execution.run, topic, sentBy, received)))
+                .accessStore(() -> Optional.ofNullable(mailbox().next(topic, sentBy, received)))
                 .orElse(null);
+    }
+
+    private Mailbox mailbox() {
+        return Objects.requireNonNull(mailbox);
     }
 
     private @Nullable StoredRecord replay(int position, String name) {

@@ -23,7 +23,7 @@ public abstract class WorkflowVersion {
     public final Object receiver;
     final LogContext logContext;
     protected final long keep;
-    final long keepFailed;
+    public final long keepFailed;
 
     /** The names that this code passes to {@code Workflows.patched}, as encoded by {@link PatchMarks}. */
     public final String patchMark;
@@ -56,10 +56,13 @@ public abstract class WorkflowVersion {
     }
 
     /**
-     * Returns whether a new run may take the key of this run. An abandoned run keeps its key, because its steps have
-     * not been compensated.
+     * Returns whether a new run may take the key of this run. An abandoned run keeps its key until it expires,
+     * because its steps have not been compensated.
      */
     public boolean freesKey(StoredRun run) {
+        if (run.state().hasEnded() && run.due() <= owner.store().now()) {
+            return true; // It has expired, and only waits for the next purge.
+        }
         return switch (run.state()) {
             case CANCELLED -> !run.reason().equals(RetryRules.ABANDONED);
             case FAILED -> run.cancelled() || operation.workflow().restartFailed();

@@ -250,6 +250,15 @@ public final class Replay {
         progressed |= record.kind() != Kind.CLOCK;
     }
 
+    /** Returns the number of stored records after the latest block whose reason has a prefix; all if there is none. */
+    public int sinceBlock(String prefix) {
+        int i = all.size() - 1;
+        while (i >= 0 && !(all.get(i).kind() == Kind.BLOCK && all.get(i).name().startsWith(prefix))) {
+            i--;
+        }
+        return all.size() - 1 - i;
+    }
+
     /** Returns the record with which the run was blocked before, for the same reason and without progress since. */
     public @Nullable StoredRecord sameBlock(String reason) {
         for (int i = size() - 1; i > 0 && i < all.size() && all.get(i).kind() == Kind.BLOCK; i--) {

@@ -1,0 +1,86 @@
+package dev.reknit.workflow.internal.execution;
+
+import dev.reknit.workflow.internal.RunStore.Feed;
+import dev.reknit.workflow.internal.RunStore.Inbox;
+import dev.reknit.workflow.internal.RunStore.Message;
+import dev.reknit.workflow.internal.StoredRun;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the next message for one execution. Received messages stay in the inbox, so a search of the inbox has to skip
+ * them all. That is cheapest for the first few. Afterwards, the mailbox queues the messages that the store's
+ * {@link Feed} reports, so that each is read a constant number of times.
+ */
+final class Mailbox {
+    private static final int MAX_SKIPPED = 16;
+
+    private final Inbox inbox;
+    private final StoredRun run;
+    private final @Nullable Feed feed;
+
+    /** The reported messages of each topic, oldest first and without their payloads. */
+    private final Map<String, Map<UUID, Message>> queues = new HashMap<>();
+
+    Mailbox(Inbox inbox, StoredRun run) {
+        this.inbox = inbox;
+        this.run = run;
+        feed = inbox.open(run);
+    }
+
+    /** Returns the same message as {@link Inbox#next}. */
+    @Nullable
+    Message next(String topic, long sentBy, Set<UUID> received) {
+        if (feed == null || received.size() <= MAX_SKIPPED) {
+            return inbox.next(run, topic, sentBy, received);
+        }
+        Message queued = firstQueued(feed, topic, sentBy, received);
+        if (queued != null) {
+            return queued;
+        }
+        feed.poll().forEach(each -> queue(each.topic()).putIfAbsent(each.id(), each));
+        return firstQueued(feed, topic, sentBy, received);
+    }
+
+    private @Nullable Message firstQueued(Feed source, String topic, long sentBy, Set<UUID> received) {
+        for (Iterator<Message> queue = queue(topic).values().iterator(); queue.hasNext(); ) {
+            Message each = queue.next();
+            if (received.contains(each.id())) {
+                queue.remove();
+            } else if (each.sent() <= sentBy) {
+                Message stored = source.read(each.id());
+                if (stored != null) {
+                    return stored;
+                }
+            }
+        }
+        return null;
+    }
+
+    private Map<UUID, Message> queue(String topic) {
+        return queues.computeIfAbsent(topic, any -> new LinkedHashMap<>());
+    }
+
+    void beginWait(String topic) {
+        if (feed != null) {
+            feed.beginWait(topic);
+        }
+    }
+
+    void endWait() {
+        if (feed != null) {
+            feed.endWait();
+        }
+    }
+
+    void close() {
+        if (feed != null) {
+            feed.close();
+        }
+    }
+}
