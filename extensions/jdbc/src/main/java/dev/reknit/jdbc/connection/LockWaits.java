@@ -1,6 +1,7 @@
 package dev.reknit.jdbc.connection;
 
 import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.PostgresSql;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.SqlAdvice;
 import java.lang.reflect.InvocationHandler;
@@ -90,8 +91,7 @@ final class LockWaits {
     private boolean mayRunBlocks(Connection connection) throws SQLException {
         Boolean known = mayRunBlocks;
         if (known == null) {
-            String sql = "select 1 from pg_language where lanname = 'plpgsql' and has_language_privilege(oid, 'usage')";
-            known = !Sql.run(connection, sql).isEmpty();
+            known = !Sql.run(connection, PostgresSql.MAY_RUN_BLOCKS).isEmpty();
             mayRunBlocks = known;
         }
         return known;
@@ -101,15 +101,11 @@ final class LockWaits {
         return dialect == Dialect.POSTGRESQL && activeUntil - System.nanoTime() > 0;
     }
 
-    /**
-     * Returns the statement that sets the limit. In auto-commit mode, a plain {@code set local} would log a warning. A
-     * query of {@code set_config} fails with {@code prepareThreshold=-1}, where the driver confuses two result sets.
-     */
+    /** Returns the statement that sets the limit. */
     private static String setting(Connection connection, long deadline) throws SQLException {
         long left = Math.min(Integer.MAX_VALUE, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime()));
         long millis = left < 2 * MARGIN_MILLIS ? Math.max(1, left / 2) : (left / MARGIN_MILLIS - 1) * MARGIN_MILLIS;
-        String set = "set local lock_timeout = " + millis;
-        return connection.getAutoCommit() ? "do $$ begin " + set + "; end $$" : set;
+        return PostgresSql.limitLockWaits(millis, connection.getAutoCommit());
     }
 
     private static PreparedStatement withoutFirstResult(PreparedStatement statement) {

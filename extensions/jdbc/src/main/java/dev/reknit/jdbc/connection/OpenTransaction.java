@@ -1,6 +1,7 @@
 package dev.reknit.jdbc.connection;
 
 import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.MySqlSql;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.SqlAdvice;
 import dev.reknit.runtime.durable.shared.Semaphores;
@@ -143,8 +144,7 @@ public final class OpenTransaction implements AutoCloseable {
         Connection connection = used.begin(nanos, used.dialect() == Dialect.MYSQL);
         if (used.dialect() == Dialect.MYSQL) {
             long seconds = (idleMillis + 999) / 1_000;
-            Sql.execute(
-                    connection, "set @reknit_wait_timeout = @@session.wait_timeout, session wait_timeout = " + seconds);
+            Sql.execute(connection, MySqlSql.limitIdleTime(seconds));
         }
         connection.setAutoCommit(false);
         if (used.dialect() == Dialect.MYSQL) {

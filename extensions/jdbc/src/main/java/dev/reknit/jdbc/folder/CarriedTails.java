@@ -1,6 +1,7 @@
 package dev.reknit.jdbc.folder;
 
 import dev.reknit.jdbc.lease.Leases;
+import dev.reknit.jdbc.sql.PostgresSql;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.runtime.atomic.LogParticipant;
 import dev.reknit.runtime.store.LogTail;
@@ -69,10 +70,7 @@ public final class CarriedTails {
         if (sql == null) {
             sql = !isIn(connection, schema)
                     ? ""
-                    : (Pieces.INSERT + " select id, ?, ?, ?, ? from reknit_lease where "
-                                    + LastWrite.CONDITION
-                                    + " and current_setting('transaction_isolation') = 'read committed'"
-                                    + " for key share returning 1")
+                    : PostgresSql.insertTail(Pieces.INSERT, LastWrite.CONDITION)
                             .replace("reknit_", schema + ".reknit_");
             inserts.put(identity, sql);
         }

@@ -91,7 +91,7 @@ public record Pieces(long folder) {
 
     /** Deletes the contents from a position on. */
     public void cut(Updates to, Dialect dialect, long file, long end) throws SQLException {
-        String length = dialect == Dialect.MYSQL ? "? - position" : "cast(? - position as integer)";
+        String length = dialect.sql().asInteger("? - position");
         to.add("delete" + OF_FILE + " and position >= ?", folder, file, end);
         to.add(
                 "update reknit_piece set data = substring(data from 1 for " + length + ")"

@@ -2,6 +2,7 @@ package dev.reknit.jdbc.lease;
 
 import dev.reknit.jdbc.connection.Database;
 import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.PostgresSql;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.runtime.internal.KeyedLockNames;
 import dev.reknit.runtime.lock.LeaseStore;
@@ -123,7 +124,7 @@ public record Leases(Database database) {
             Sql.update(connection, sql, parameters);
             return find(connection, name);
         }
-        Row written = Sql.first(connection, sql + " returning " + columns(), Leases::row, parameters);
+        Row written = Sql.first(connection, PostgresSql.returning(sql, columns()), Leases::row, parameters);
         return written != null ? written : find(connection, name);
     }
 

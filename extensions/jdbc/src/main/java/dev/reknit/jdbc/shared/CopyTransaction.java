@@ -7,6 +7,7 @@ import dev.reknit.jdbc.folder.Pieces;
 import dev.reknit.jdbc.lease.Leases;
 import dev.reknit.jdbc.sql.Batch;
 import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.PostgresSql;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.SqlAdvice;
 import dev.reknit.jdbc.sql.Table;
@@ -82,11 +83,7 @@ public final class CopyTransaction implements SharedStoreLocator.Transaction {
 
     public void beginReading() {
         run("read the objects", connection -> {
-            // Below this level, H2 takes a separate snapshot of each table.
-            begin(
-                    dialect() == Dialect.H2
-                            ? Connection.TRANSACTION_SERIALIZABLE
-                            : Connection.TRANSACTION_REPEATABLE_READ);
+            begin(dialect().sql().snapshotIsolation());
             return setLimits();
         });
     }
@@ -106,24 +103,12 @@ public final class CopyTransaction implements SharedStoreLocator.Transaction {
 
     private void begin(int isolation) throws SQLException {
         connection.setNetworkTimeout(Runnable::run, TIMEOUT_MILLIS);
-        if (dialect() == Dialect.POSTGRESQL) {
-            // The driver would set the level of a session, which PgBouncer then gives to other clients.
-            String level = isolation == Connection.TRANSACTION_READ_COMMITTED ? "read committed" : "repeatable read";
-            Sql.execute(connection, "begin isolation level " + level + (connection.isReadOnly() ? " read only" : ""));
-        } else {
-            connection.setTransactionIsolation(isolation);
-        }
-        connection.setAutoCommit(false);
+        dialect().sql().begin(connection, isolation);
     }
 
     private List<String> setLimits() throws SQLException {
         if (dialect() == Dialect.POSTGRESQL) {
-            // A scan that was planned for an empty table would be reused for the full one. The penalty for a scan that
-            // cannot be avoided would start the JIT compiler.
-            Sql.run(
-                    connection,
-                    "select set_config(name, 'off', true) from pg_settings"
-                            + " where name in ('enable_seqscan', 'enable_nestloop', 'jit')");
+            Sql.run(connection, PostgresSql.AVOID_SCANS);
         }
         return Sql.run(connection, "select " + dialect().lockingFor(TIMEOUT_MILLIS, true));
     }

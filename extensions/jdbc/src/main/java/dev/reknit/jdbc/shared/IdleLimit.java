@@ -1,5 +1,7 @@
 package dev.reknit.jdbc.shared;
 
+import dev.reknit.jdbc.sql.PostgresSql;
+
 /**
  * How long the server lets a transaction with row locks be idle, so that a paused process delays the others by less
  * than its lease. The limit is half the lease.
@@ -18,11 +20,7 @@ record IdleLimit(long leaseMillis) {
 
     /** Wraps a locking query of PostgreSQL, so that the limit is reduced once a row is locked. */
     String deductingWait(String query) {
-        String waited = "cast(extract(epoch from clock_timestamp() - statement_timestamp()) * 1000 as bigint)";
-        String left =
-                "greatest(" + Math.max(SHORTEST_MILLIS, leaseMillis / 20) + ", " + millis() + " - " + waited + ")";
-        return "select *, set_config('idle_in_transaction_session_timeout', cast(" + left + " as text), true) from ("
-                + query + ") locked";
+        return PostgresSql.deductingWait(query, millis(), Math.max(SHORTEST_MILLIS, leaseMillis / 20));
     }
 
     /** Returns whether a wait has left too little time for the next keep-alive query, which comes after a third. */
@@ -31,6 +29,6 @@ record IdleLimit(long leaseMillis) {
     }
 
     String restoring() {
-        return "set local idle_in_transaction_session_timeout = " + millis();
+        return PostgresSql.limitIdleTime(millis());
     }
 }

@@ -7,6 +7,7 @@ import dev.reknit.jdbc.folder.Pieces;
 import dev.reknit.jdbc.lease.Leases;
 import dev.reknit.jdbc.lease.ProcessLease;
 import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.PostgresSql;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.Updates;
 import dev.reknit.runtime.event.StoreCode;
@@ -155,8 +156,7 @@ final class OwnedObject implements FolderRows {
     /** Returns false if the row has another version or owner. */
     private boolean send(List<Write> writes, long next) throws IOException {
         if (database.dialect() == Dialect.POSTGRESQL && writes.size() == 1 && writes.get(0) instanceof Piece piece) {
-            String sql = "with own as (" + rows.advance() + " returning id, version) " + Pieces.INSERT
-                    + " select id, ?, ?, version, ? from own";
+            String sql = PostgresSql.advanceWithPiece(rows.advance(), Pieces.INSERT);
             return database.execute((connection, again) -> Sql.update(
                             connection,
                             sql,

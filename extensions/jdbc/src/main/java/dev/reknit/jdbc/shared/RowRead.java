@@ -2,7 +2,6 @@ package dev.reknit.jdbc.shared;
 
 import dev.reknit.jdbc.connection.Database;
 import dev.reknit.jdbc.folder.ObjectName;
-import dev.reknit.jdbc.sql.Dialect;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.Table;
 import dev.reknit.runtime.durable.shared.VersionedStore.Image;
@@ -140,9 +139,7 @@ final class RowRead implements Version {
     /** A query for all files starts at {@code reknit_lease}, which also lists the objects that are not migrated. */
     private boolean select(Connection connection, @Nullable FileQuery query) throws SQLException {
         boolean isWhole = query != null && query.isWhole();
-        String kind = store.database().dialect() == Dialect.POSTGRESQL
-                ? "case when pg_is_in_recovery() then " + STANDBY + " else " + VERSION + " end"
-                : "" + VERSION;
+        String kind = store.database().dialect().sql().unlessStandby(VERSION, STANDBY);
         String sql = isWhole
                 ? "select " + kind + ", n.id, o.owner, o.version, o.since, null from (select 1 as x) one"
                         + " left join reknit_lease n on n.name = ? left join reknit_object o on o.id = n.id"

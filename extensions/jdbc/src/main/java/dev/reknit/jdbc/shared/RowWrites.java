@@ -4,6 +4,7 @@ import dev.reknit.jdbc.connection.Database;
 import dev.reknit.jdbc.folder.ObjectName;
 import dev.reknit.jdbc.lease.Leases;
 import dev.reknit.jdbc.sql.Batch;
+import dev.reknit.jdbc.sql.PostgresSql;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.runtime.durable.shared.VersionedStore.Claim;
 import dev.reknit.runtime.durable.shared.VersionedStore.Image;
@@ -252,7 +253,7 @@ final class RowWrites {
     private static boolean insertAgain(Connection connection, long id, ObjectName name) throws SQLException {
         String lease =
                 "insert into reknit_lease (id, name, token, holder, process, expires) values (?, ?, 1, '', '', ?)";
-        if (Sql.update(connection, lease + " on conflict do nothing", id, name.ofLease(), Leases.FENCED) == 0) {
+        if (Sql.update(connection, lease + PostgresSql.UNLESS_PRESENT, id, name.ofLease(), Leases.FENCED) == 0) {
             return false;
         }
         ObjectRows.insert(connection, id, name, ObjectRows.EVERYBODY, false);

@@ -7,6 +7,7 @@ import dev.reknit.jdbc.folder.SharedMarker;
 import dev.reknit.jdbc.lease.Holder;
 import dev.reknit.jdbc.lease.Leases;
 import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.PostgresSql;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.SqlAdvice;
 import java.io.IOException;
@@ -76,9 +77,8 @@ record SharedMigration(Database database, String store) {
         boolean isPostgres = database.dialect() == Dialect.POSTGRESQL;
         String sql = "insert into reknit_lease (name, token, holder, process, expires) values (?, 1, ?, '', ?)";
         try {
-            return Sql.update(
-                            connection, isPostgres ? sql + " on conflict do nothing" : sql, name, holder, Leases.FENCED)
-                    == 1;
+            String insert = isPostgres ? sql + PostgresSql.UNLESS_PRESENT : sql;
+            return Sql.update(connection, insert, name, holder, Leases.FENCED) == 1;
         } catch (SQLException e) {
             if (isPostgres || !SqlAdvice.isDuplicateKey(e)) {
                 throw e;

@@ -8,13 +8,6 @@ import java.util.List;
 public final class PreparedTransactions {
     private static final int MAX_NAMED = 5;
 
-    /** The locks of a prepared transaction have no process, and share a virtual id with the lock on its own id. */
-    private static final String ON_TABLE_IN_POSTGRESQL = "select gid from pg_prepared_xacts p"
-            + " where database = current_database() and exists (select 1 from pg_locks own"
-            + " join pg_locks other on other.virtualtransaction = own.virtualtransaction"
-            + " where own.transactionid = p.transaction and own.pid is null and other.relation = to_regclass(?))"
-            + " order by prepared";
-
     private PreparedTransactions() {}
 
     /**
@@ -24,27 +17,7 @@ public final class PreparedTransactions {
      * @return an empty list if the user may not list them
      */
     public static List<String> on(Connection connection, String table) throws SQLException {
-        Dialect dialect = Dialect.of(connection);
-        if (dialect == Dialect.POSTGRESQL) {
-            return Sql.run(connection, ON_TABLE_IN_POSTGRESQL, table);
-        }
-        try {
-            return Sql.run(
-                    connection,
-                    dialect == Dialect.H2
-                            ? "select transaction_name from information_schema.in_doubt"
-                            : "xa recover convert xid");
-        } catch (SQLException notMySql) {
-            return dialect == Dialect.H2 ? List.of() : inMariaDb(connection);
-        }
-    }
-
-    private static List<String> inMariaDb(Connection connection) {
-        try {
-            return Sql.run(connection, "xa recover format = 'SQL'");
-        } catch (SQLException notAllowed) {
-            return List.of();
-        }
+        return Dialect.of(connection).sql().preparedTransactions(connection, table);
     }
 
     /** Returns the reason and the remedy for a wait on the named transactions, without the final full stop. */

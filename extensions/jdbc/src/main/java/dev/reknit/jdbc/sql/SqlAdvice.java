@@ -101,7 +101,7 @@ public final class SqlAdvice {
 
     /** Returns whether the database has chosen this transaction as the victim of a deadlock. */
     public static boolean isDeadlock(SQLException failure, Dialect dialect) {
-        return state(failure).equals(dialect == Dialect.POSTGRESQL ? "40P01" : "40001") && !isLockTimeout(failure);
+        return state(failure).equals(dialect.sql().deadlockState()) && !isLockTimeout(failure);
     }
 
     /** Returns whether only the statement failed, so that the connection and its server are still usable. */
@@ -132,7 +132,7 @@ public final class SqlAdvice {
     private static boolean isRollback(Connection connection, SQLException failure) throws SQLException {
         // MySQL's driver reports a lock timeout with the SQL state of a deadlock.
         if (failure.getErrorCode() == LOCK_TIMEOUT_IN_MYSQL) {
-            return Sql.number(connection, "select @@innodb_rollback_on_timeout + 0") != 0;
+            return Sql.number(connection, MySqlSql.ROLLS_BACK_ON_TIMEOUT) != 0;
         }
         return state(failure).matches("40...|08...|25S03") || ROLLBACKS_IN_MYSQL.contains(failure.getErrorCode());
     }

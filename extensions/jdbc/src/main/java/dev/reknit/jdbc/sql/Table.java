@@ -26,18 +26,7 @@ public enum Table {
 
     /** Returns whether a connection sees this table. Does not abort its transaction. */
     public boolean exists(Connection connection) throws SQLException {
-        if (Dialect.of(connection) == Dialect.POSTGRESQL) {
-            return Sql.number(connection, "select count(to_regclass('" + this + "'))") > 0;
-        }
-        try {
-            Sql.execute(connection, "select 1 from " + this + " where 1 = 0");
-            return true;
-        } catch (SQLException e) {
-            if (SqlAdvice.isTableMissing(e)) {
-                return false;
-            }
-            throw e;
-        }
+        return Dialect.of(connection).sql().hasTable(connection, toString());
     }
 
     /**

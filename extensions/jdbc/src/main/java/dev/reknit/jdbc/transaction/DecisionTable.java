@@ -3,7 +3,9 @@ package dev.reknit.jdbc.transaction;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.jdbc.folder.CarriedTails;
 import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.MySqlSql;
 import dev.reknit.jdbc.sql.Places;
+import dev.reknit.jdbc.sql.PostgresSql;
 import dev.reknit.jdbc.sql.PreparedTransactions;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.SqlAdvice;
@@ -44,27 +46,6 @@ public final class DecisionTable {
     /** Rows are deleted in batches of this size. */
     private static final int BATCH = 50;
 
-    /**
-     * The SQL condition that all sessions that were open when a row was written have ended. A session whose start time
-     * this user may not see counts as old. The extra minute allows for a clock that was set back.
-     */
-    private static final String SESSIONS_ENDED =
-            "not exists (select 1 from pg_stat_activity where datname = current_database()"
-                    + " and usename is not null and pid <> pg_backend_pid()"
-                    + " and coalesce(extract(epoch from backend_start) * 1000, 0) <= written + 60000)";
-
-    /**
-     * Makes the commit durable, limits how long a paused process blocks readers, identifies the server, and reads the
-     * {@link TransactionCounter}.
-     */
-    private static final String RETURNING =
-            " returning case when cast(current_setting('idle_in_transaction_session_timeout') as interval)"
-                    + " not between '1 ms' and '10 s'"
-                    + " then set_config('idle_in_transaction_session_timeout', '10000', true) end,"
-                    + " case when current_setting('synchronous_commit') not in ('on', 'remote_apply')"
-                    + " then set_config('synchronous_commit', 'on', true) end,"
-                    + " date_part('epoch', pg_postmaster_start_time())::text, " + TransactionCounter.Setting.VALUE;
-
     private final Dialect dialect;
     private final String place;
     private final String identity;
@@ -90,7 +71,7 @@ public final class DecisionTable {
         this.name = Deciders.PREFIX + place + " " + identity;
         this.table = table;
         this.insert = "insert into " + table + COLUMNS + "(?, true, ?, ?, ?)"
-                + (dialect == Dialect.POSTGRESQL ? RETURNING : "");
+                + dialect.sql().afterDecision();
     }
 
     /** Returns the table that a connection sees; null if it is not set up. Safe inside a transaction. */
@@ -131,7 +112,7 @@ public final class DecisionTable {
             }
         }
         try {
-            String durably = Dialect.of(connection) == Dialect.POSTGRESQL ? RETURNING : "";
+            String durably = Dialect.of(connection).sql().afterDecision();
             Sql.run(
                     connection,
                     "insert into reknit_decision" + COLUMNS + "(?, false, 0, ?, 0)" + durably,
@@ -146,10 +127,7 @@ public final class DecisionTable {
     }
 
     private static String visibleName(Connection connection) throws SQLException {
-        String schema = Dialect.of(connection) == Dialect.POSTGRESQL
-                ? "select nspname from pg_namespace n join pg_class c on relnamespace = n.oid"
-                        + " where c.oid = to_regclass('reknit_decision')"
-                : "select schema()";
+        String schema = Dialect.of(connection).sql().schemaOf("reknit_decision");
         return qualified(connection, Sql.run(connection, schema).get(0));
     }
 
@@ -199,8 +177,7 @@ public final class DecisionTable {
         if (tail != null) {
             List<Object> all = new ArrayList<>(tail.parameters());
             Collections.addAll(all, row);
-            String both = withTail.computeIfAbsent(
-                    tail.sql(), sql -> "with tail as (" + sql + ") " + insert + ", exists (table tail)");
+            String both = withTail.computeIfAbsent(tail.sql(), sql -> PostgresSql.decideWithTail(sql, insert));
             return Sql.list(
                             connection,
                             both,
@@ -218,7 +195,7 @@ public final class DecisionTable {
         }
         List<String> server = Sql.run(connection, insert, row);
         if (dialect == Dialect.MYSQL) {
-            server = Sql.run(connection, "select concat_ws(' ', @@hostname, @@port, @@server_id)");
+            server = Sql.run(connection, MySqlSql.SERVER);
         }
         return new Inserted(String.join("", server), false, "");
     }
@@ -289,11 +266,7 @@ public final class DecisionTable {
             Object[] ids = units.subList(from, Math.min(units.size(), from + BATCH)).stream()
                     .map(UUID::toString)
                     .toArray();
-            // Force the primary key in MySQL, which would otherwise scan a small table and wait for the rows of other
-            // transactions.
-            String delete = dialect == Dialect.MYSQL
-                    ? "delete d from " + table + " d force index (primary)"
-                    : "delete from " + table;
+            String delete = dialect.sql().deleteByKey(table);
             Sql.run(
                     connection,
                     delete + " where id in (?" + ", ?".repeat(ids.length - 1) + ") and stores <= " + mostStores,
@@ -347,7 +320,8 @@ public final class DecisionTable {
     void sweep(Connection connection) {
         try {
             if (dialect == Dialect.POSTGRESQL) {
-                Sql.run(connection, "delete from " + table + " where not kept and id <> ? and " + SESSIONS_ENDED, SELF);
+                String delete = "delete from " + table + " where not kept and id <> ? and ";
+                Sql.run(connection, delete + PostgresSql.SESSIONS_ENDED, SELF);
             }
         } catch (SQLException failure) {
             // Leftover rows do no harm, and the next start tries again.

@@ -3,6 +3,7 @@ package dev.reknit.jdbc.transaction;
 import dev.reknit.jdbc.connection.Connections;
 import dev.reknit.jdbc.connection.NetworkDeadline;
 import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.MySqlSql;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.runtime.atomic.AtomicUnit;
 import dev.reknit.runtime.atomic.Participant;
@@ -330,7 +331,7 @@ public final class JoinedTransaction extends DecidingTransaction {
         try {
             if (mayHaveWritten()) {
                 beginDeciding(of, others);
-                limitIdleTime("@reknit_wait_timeout = @@session.wait_timeout, session wait_timeout = 10");
+                limitIdleTime(MySqlSql.limitIdleTime(10));
                 return true;
             }
             complete(true);
@@ -397,7 +398,7 @@ public final class JoinedTransaction extends DecidingTransaction {
         over = true;
         try {
             try {
-                limitIdleTime("session wait_timeout = @reknit_wait_timeout");
+                limitIdleTime(MySqlSql.RESTORE_IDLE_TIME);
             } finally {
                 owner.returned(connection);
             }
@@ -410,9 +411,9 @@ public final class JoinedTransaction extends DecidingTransaction {
      * Limits the idle time of a MySQL session that records an outcome. The lookup waits for its rows, so MySQL must not
      * keep the session of a lost client for hours.
      */
-    private void limitIdleTime(String assignments) throws SQLException {
+    private void limitIdleTime(String statement) throws SQLException {
         if (recordsOutcome() && Dialect.of(connection) == Dialect.MYSQL) {
-            onConnection(own -> Sql.run(own, "set " + assignments));
+            onConnection(own -> Sql.run(own, statement));
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.reknit.jdbc.transaction;
 
 import dev.reknit.RefusedCallException;
 import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.PostgresSql;
 import dev.reknit.jdbc.sql.Rider;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.AtomicUnit;
@@ -314,9 +315,7 @@ final class ObjectSavepoints {
     /** Returns a query that {@linkplain #confirm confirms} the counter; null if none is needed or possible. */
     @Nullable
     Rider confirmation() {
-        return canBeConfirmed()
-                ? new Rider("select " + TransactionCounter.Setting.VALUE, List.of(), this::confirm)
-                : null;
+        return canBeConfirmed() ? new Rider("select " + PostgresSql.Counter.VALUE, List.of(), this::confirm) : null;
     }
 
     /** Accepts the value of the counter that another statement has read, so that {@link #verify} need not ask. */

@@ -4,6 +4,7 @@ import dev.reknit.jdbc.connection.Database;
 import dev.reknit.jdbc.shared.ApplicationTransactions;
 import dev.reknit.jdbc.shared.JdbcSharedStore;
 import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.PostgresSql;
 import dev.reknit.jdbc.sql.Rider;
 import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.jdbc.sql.SqlAdvice;
@@ -34,12 +35,6 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
      */
     private static final long RECHECK_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private static final String PERMITTED = "select count(*) filter (where has_schema_privilege(n.oid, 'usage')"
-            + " and has_table_privilege(c.oid, 'select') and has_table_privilege(c.oid, 'insert')"
-            + " and has_table_privilege(c.oid, 'update') and has_table_privilege(c.oid, 'delete')) = count(*)"
-            + " and count(*) >= 4 from pg_class c join pg_namespace n on n.oid = c.relnamespace where n.nspname = ?"
-            + " and c.relname in ('reknit_lease', 'reknit_object', 'reknit_file', 'reknit_piece', 'reknit_outbox')";
-
     private final JdbcSharedStore store;
     private final Database database;
     private final String schema;
@@ -60,10 +55,7 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
     private SharedStoreTransactions(JdbcSharedStore store) throws IOException {
         this.store = store;
         this.database = store.database();
-        String query = database.dialect() == Dialect.POSTGRESQL
-                ? "select nspname from pg_namespace n join pg_class c on relnamespace = n.oid"
-                        + " where c.oid = to_regclass('reknit_object')"
-                : "select schema()";
+        String query = database.dialect().sql().schemaOf("reknit_object");
         this.schema = database.execute(
                 (connection, again) -> Sql.run(connection, query).get(0));
     }
@@ -161,7 +153,7 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
         Dialect dialect = Dialect.of(connection);
         if (dialect != database.dialect()
                 || (dialect == Dialect.POSTGRESQL
-                        && !Sql.list(connection, PERMITTED, row -> row.getBoolean(1), schema)
+                        && !Sql.list(connection, PostgresSql.MAY_USE_STORE, row -> row.getBoolean(1), schema)
                                 .get(0))) {
             return false;
         }
@@ -183,8 +175,7 @@ public final class SharedStoreTransactions implements ApplicationTransactions {
     }
 
     private String qualify(String sql) {
-        String quote = database.dialect() == Dialect.MYSQL ? "`" : "\"";
-        return sql.replace(" reknit_", " " + quote + schema.replace(quote, quote + quote) + quote + ".reknit_");
+        return sql.replace(" reknit_", " " + database.dialect().sql().quote(schema) + ".reknit_");
     }
 
     private final class JoinedUnit implements Joined {

@@ -1,6 +1,7 @@
 package dev.reknit.jdbc.transaction;
 
-import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.DialectSql;
+import dev.reknit.jdbc.sql.PostgresSql.Counter;
 import dev.reknit.jdbc.sql.Rider;
 import dev.reknit.jdbc.sql.Sql;
 import java.sql.Connection;
@@ -45,13 +46,6 @@ sealed interface TransactionCounter {
      * would need a snapshot.
      */
     final class Setting implements TransactionCounter {
-        private static final String NAME = "reknit.changes";
-
-        /** An expression for the text of the setting, which {@link #parse} reads. */
-        static final String VALUE = "coalesce(current_setting('" + NAME + "', true), '')";
-
-        private static final String WITNESS = "pg_catalog.pg_ts_template";
-
         private static final String COMMITTED = " committed";
 
         /** Distinguishes this transaction from earlier ones of the session. */
@@ -62,16 +56,14 @@ sealed interface TransactionCounter {
 
         @Override
         public long read(Connection connection) throws SQLException {
-            return parse(Sql.run(connection, "show " + NAME).get(0));
+            return parse(Sql.run(connection, Counter.SHOW).get(0));
         }
 
         @Override
         public boolean replace(Connection connection, long expected, long next) throws SQLException {
-            String value = NAME + " = '" + prefix + next;
-            String set = "set " + value + COMMITTED + "'; set local " + value + "'; lock table " + WITNESS
-                    + " in access share mode";
+            String set = Counter.set(prefix + next + COMMITTED, prefix + next);
             try (Statement statement = connection.createStatement()) {
-                if (!statement.execute(expected == 0 ? set : "show " + NAME + "; " + set)) {
+                if (!statement.execute(expected == 0 ? set : Counter.SHOW + "; " + set)) {
                     return true;
                 }
                 try (ResultSet shown = statement.getResultSet()) {
@@ -87,16 +79,13 @@ sealed interface TransactionCounter {
 
         @Override
         public boolean wasReset(Connection connection) throws SQLException {
-            String locks = "select count(*) from pg_catalog.pg_locks where pid = pg_backend_pid() and relation = '"
-                    + WITNESS + "'::regclass and " + VALUE + " = ''";
-            return wasCommitted || Sql.number(connection, locks) > 0; // No rollback reaches behind a commit.
+            // No rollback reaches behind a commit.
+            return wasCommitted || Sql.number(connection, Counter.WAS_RESET) > 0;
         }
 
         /** Returns a query that sets the number without a check. */
         Rider setting(long number, Consumer<String> done) {
-            String sql = "select set_config('" + NAME + "', ?, false) || set_config('" + NAME + "', ?, true)"
-                    + " where not exists (select from " + WITNESS + " where false)";
-            return new Rider(sql, List.of(prefix + number + COMMITTED, prefix + number), done);
+            return new Rider(Counter.SET_BY_QUERY, List.of(prefix + number + COMMITTED, prefix + number), done);
         }
 
         long parse(String value) {
@@ -116,12 +105,12 @@ sealed interface TransactionCounter {
     /** A row of the {@link DecisionTable} that never commits. The variables of MySQL and H2 ignore rollbacks. */
     final class Row implements TransactionCounter {
         private final String table;
-        private final boolean isMySql;
+        private final DialectSql sql;
         private final String id = "changes " + UUID.randomUUID();
 
         Row(DecisionTable decisions) {
             this.table = decisions.schema() + ".reknit_decision";
-            this.isMySql = decisions.dialect() == Dialect.MYSQL;
+            this.sql = decisions.dialect().sql();
         }
 
         @Override
@@ -135,19 +124,14 @@ sealed interface TransactionCounter {
                 String insert = "insert into " + table + " (id, kept, stores, method, written)";
                 return Sql.update(connection, insert + " values (?, false, 0, '', ?)", id, next) == 1;
             }
-            String update = "update " + byKey() + " set written = ? where id = ? and written = ?";
+            String update = "update " + sql.byKey(table) + " set written = ? where id = ? and written = ?";
             return Sql.update(connection, update, next, id, expected) == 1;
         }
 
         @Override
         public boolean remove(Connection connection, long expected) throws SQLException {
-            String delete = (isMySql ? "delete d from " : "delete from ") + byKey() + " where id = ? and written = ?";
+            String delete = sql.deleteByKey(table) + " where id = ? and written = ?";
             return Sql.update(connection, delete, id, expected) == 1;
-        }
-
-        /** MySQL would otherwise scan a small table, and wait for the rows of other transactions. */
-        private String byKey() {
-            return isMySql ? table + " d force index (primary)" : table;
         }
     }
 }

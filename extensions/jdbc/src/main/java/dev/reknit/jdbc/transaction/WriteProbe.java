@@ -1,6 +1,9 @@
 package dev.reknit.jdbc.transaction;
 
 import dev.reknit.jdbc.sql.Dialect;
+import dev.reknit.jdbc.sql.H2Sql;
+import dev.reknit.jdbc.sql.MySqlSql;
+import dev.reknit.jdbc.sql.PostgresSql;
 import dev.reknit.jdbc.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -15,16 +18,6 @@ import java.util.List;
 record WriteProbe(List<String> baseline) {
     /** For a transaction whose start was not observed. */
     static final WriteProbe LATE = new WriteProbe(List.of());
-
-    private static final String COUNTERS =
-            "show session status where variable_name in ('Handler_write', 'Handler_update', 'Handler_delete')";
-
-    private static final String READ_ONLY =
-            "show session variables where variable_name in ('tx_read_only', 'transaction_read_only')";
-
-    /** Ignores the row of a {@link TransactionCounter}. */
-    private static final String WRITTEN_IN_H2 = "select 1 from information_schema.locks where session_id = session_id()"
-            + " and upper(table_name) <> 'REKNIT_DECISION' and transaction_id() is not null";
 
     enum Answer {
         WROTE,
@@ -46,7 +39,7 @@ record WriteProbe(List<String> baseline) {
 
     /** Reads the baseline, before the first statement of a transaction. */
     static WriteProbe atStart(Connection connection) throws SQLException {
-        return new WriteProbe(Sql.run(connection, COUNTERS));
+        return new WriteProbe(Sql.run(connection, MySqlSql.WRITE_COUNTERS));
     }
 
     boolean hasBaseline() {
@@ -56,21 +49,18 @@ record WriteProbe(List<String> baseline) {
     /** @throws SQLException also if a failed statement has aborted the transaction */
     Answer ask(Connection connection) throws SQLException {
         return switch (Dialect.of(connection)) {
-            case POSTGRESQL -> isAssigned(connection);
-            case H2 -> Sql.run(connection, WRITTEN_IN_H2).isEmpty() ? Answer.ONLY_READ : Answer.WROTE;
+            case POSTGRESQL -> byQuery(connection, PostgresSql.HAS_WRITTEN);
+            case H2 -> byQuery(connection, H2Sql.HAS_WRITTEN);
             case MYSQL -> {
                 if (baseline.isEmpty()) {
-                    yield Sql.run(connection, READ_ONLY).contains("ON") ? Answer.ONLY_READ : Answer.UNKNOWN;
+                    yield Sql.run(connection, MySqlSql.READ_ONLY).contains("ON") ? Answer.ONLY_READ : Answer.UNKNOWN;
                 }
-                yield baseline.equals(Sql.run(connection, COUNTERS)) ? Answer.ONLY_READ : Answer.WROTE;
+                yield baseline.equals(Sql.run(connection, MySqlSql.WRITE_COUNTERS)) ? Answer.ONLY_READ : Answer.WROTE;
             }
         };
     }
 
-    private static Answer isAssigned(Connection connection) throws SQLException {
-        return Sql.run(connection, "select 1 where txid_current_if_assigned() is not null")
-                        .isEmpty()
-                ? Answer.ONLY_READ
-                : Answer.WROTE;
+    private static Answer byQuery(Connection connection, String hasWritten) throws SQLException {
+        return Sql.run(connection, hasWritten).isEmpty() ? Answer.ONLY_READ : Answer.WROTE;
     }
 }
