@@ -45,3 +45,8 @@ logged() {
         return 1
     }
 }
+
+# last_release COLUMN: prints the number (1), the commit (2) or the store format (3) of the last release.
+last_release() {
+    awk -v column="$1" '!/^#/ && NF { value = $column } END { print value }' api/releases.txt
+}
