@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures how many calls each guard gets answered during incidents, in a few minutes of CPU. Options:
+# Measures how many calls each guard gets answered during incidents and in applications, in a few minutes of CPU. Options:
 #   rates=200,2,2000 clients=1,10   the traffic
 #   incidents=REGEX guards=REGEX    rows and columns, by their whole names
 #   http=true                       real time and HTTP instead of virtual time; 45 seconds a cell at 200 calls a second

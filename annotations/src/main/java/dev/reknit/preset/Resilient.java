@@ -85,8 +85,8 @@ public @interface Resilient {
     Class<? extends Throwable>[] answers() default {};
 
     /**
-     * Whether a call waits for the server to recover instead of failing, for up to {@link #callTimeout()}, which must be
-     * set. Use it in a batch, whose workers would otherwise discard its items during an outage.
+     * Whether a call waits for the server to recover instead of failing, for up to {@link #callTimeout()}, which must
+     * be set. Use it in a batch, whose workers would otherwise discard its items during an outage.
      *
      * @see Retry#awaitRecovery()
      */

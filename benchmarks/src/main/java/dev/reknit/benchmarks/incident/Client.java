@@ -8,7 +8,11 @@ import java.util.concurrent.CompletableFuture;
 record Client(String name, Endpoint server, long timeoutNanos, EventLoop loop) implements Endpoint {
     @Override
     public CompletableFuture<String> send() {
-        CompletableFuture<String> response = server.send();
+        return send(server);
+    }
+
+    CompletableFuture<String> send(Endpoint request) {
+        CompletableFuture<String> response = request.send();
         Cancellable timer =
                 loop.schedule(timeoutNanos, () -> response.completeExceptionally(new SocketTimeoutException()));
         var unused = response.whenComplete((value, failure) -> timer.cancel());

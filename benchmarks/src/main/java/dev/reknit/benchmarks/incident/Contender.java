@@ -31,23 +31,22 @@ enum Contender {
     }
 
     Endpoint guard(Client client) {
+        Caller caller = caller(client);
+        return () -> caller.call(client.server());
+    }
+
+    Caller caller(Client client) {
         return switch (this) {
-            case NONE -> client;
-            case RESILIENT ->
-                reknit(
-                        client,
-                        client.server(),
-                        policy(Resilient.class).with(Resilient::timeout, client.timeoutMillis()));
-            case RETRY -> reknit(client, client, policy(Retry.class));
+            case NONE -> client::send;
+            case RESILIENT -> reknit(client, policy(Resilient.class).with(Resilient::timeout, client.timeoutMillis()));
+            case RETRY -> withClientTimeout(client, policy(Retry.class));
             case RETRY_BREAKER ->
-                reknit(
-                        client,
+                withClientTimeout(
                         client,
                         policy(Retry.class).with(Retry::abortOn, CircuitBreakerOpenException.class),
                         policy(CircuitBreaker.class));
             case ADAPTIVE ->
-                reknit(
-                        client,
+                withClientTimeout(
                         client,
                         policy(Bulkhead.class)
                                 .with(Bulkhead::value, 2_000)
@@ -60,8 +59,13 @@ enum Contender {
         };
     }
 
-    private static Endpoint reknit(Client client, Endpoint target, PolicySettings<?>... policies) {
+    private static Caller withClientTimeout(Client client, PolicySettings<?>... policies) {
+        Caller guarded = reknit(client, policies);
+        return request -> guarded.call(() -> client.send(request));
+    }
+
+    static Caller reknit(Client client, PolicySettings<?>... policies) {
         Guard guard = Guard.of(Contender.class, client.name(), policies);
-        return () -> guard.stage(target::send).toCompletableFuture();
+        return request -> guard.stage(request::send).toCompletableFuture();
     }
 }

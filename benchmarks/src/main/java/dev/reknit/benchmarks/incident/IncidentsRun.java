@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
-/** Runs each {@link Contender} through each {@link Incident}, and prints Markdown tables. See {@code incidents.sh}. */
+/**
+ * Runs each {@link Contender} through each {@link Incident} and {@link Situation}, and prints Markdown tables. See
+ * {@code incidents.sh}.
+ */
 public final class IncidentsRun {
     private static final Map<String, String> DEFAULTS = Map.of(
             "rates",
@@ -63,6 +66,37 @@ public final class IncidentsRun {
         }
         Traffic traffic = Traffic.of(200, 1);
         compare("A pool of five, 200 calls a second", Pools.incidents(traffic), Pools.guards(traffic), any -> 100);
+        if (!Boolean.parseBoolean(option("http"))) {
+            compare("Request handlers, 100 calls a second", Situation.handlers());
+            compare("Batches", Situation.batches());
+        }
+    }
+
+    private void compare(String title, List<Situation> situations) {
+        Map<String, Application.Guards> guards = new LinkedHashMap<>();
+        for (Contender each : Contender.values()) {
+            guards.put(each.title, Application.guards(each));
+            if (each == Contender.RESILIENT) {
+                guards.put("guide's form", Application::asInTheGuide);
+            }
+        }
+        long seed = Long.parseLong(option("seed"));
+        Map<Situation, Map<String, Application.Result>> rows = new LinkedHashMap<>();
+        for (Situation situation : situations) {
+            guards.forEach((name, guard) -> {
+                if (situation.name().matches(option("incidents")) && name.matches(option("guards"))) {
+                    rows.computeIfAbsent(situation, any -> new LinkedHashMap<>())
+                            .put(name, Application.run(situation, guard, seed));
+                }
+            });
+        }
+        if (!rows.isEmpty()) {
+            System.out.println("## " + title + "\n");
+            print("% of good calls answered", rows, Situation::name, Application.Result::answered, "%.1f");
+            print("requests for 100 calls", rows, Situation::name, Application.Result::load, "%.0f");
+            print("% of unrelated requests served", rows, Situation::name, Application.Result::unrelated, "%.0f");
+            print("seconds", rows, Situation::name, Application.Result::seconds, "%,.0f");
+        }
     }
 
     private void compare(
@@ -105,11 +139,11 @@ public final class IncidentsRun {
                 : Trial.inVirtualTime(incident, guard, seed);
     }
 
-    private static void print(
+    private static <R, C> void print(
             String title,
-            Map<Incident, Map<String, Outcomes>> rows,
-            Function<Incident, String> label,
-            ToDoubleFunction<Outcomes> figure,
+            Map<R, Map<String, C>> rows,
+            Function<R, String> label,
+            ToDoubleFunction<C> figure,
             String format) {
         StringBuilder body = new StringBuilder();
         rows.forEach((incident, row) -> {

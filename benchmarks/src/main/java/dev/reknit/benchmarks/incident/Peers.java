@@ -9,6 +9,9 @@ import dev.failsafe.Policy;
 import dev.failsafe.RetryPolicy;
 import dev.failsafe.spi.DefaultScheduledFuture;
 import dev.failsafe.spi.Scheduler;
+import dev.reknit.RetryAfter;
+import dev.reknit.benchmarks.incident.KeyedServer.NoSuchKey;
+import dev.reknit.benchmarks.incident.KeyedServer.TooManyRequests;
 import io.github.resilience4j.bulkhead.Bulkhead;
 import io.github.resilience4j.bulkhead.BulkheadConfig;
 import io.github.resilience4j.circuitbreaker.CallNotPermittedException;
@@ -35,7 +38,7 @@ import java.util.function.Supplier;
 
 /**
  * Other libraries, on the clock of the event loop. Their tuned settings copy the retry and the breaker of
- * {@code @Resilient} as far as possible.
+ * {@code @Resilient} as far as possible. They also obey {@code Retry-After}, and know the application's exception.
  */
 final class Peers {
     /** A bulkhead that suits one client at 200 calls a second, also during the overload. */
@@ -45,37 +48,48 @@ final class Peers {
 
     private Peers() {}
 
-    static Endpoint resilience4j(Client client, boolean tuned) {
+    static Caller resilience4j(Client client, boolean tuned) {
         InstantSource time = () -> Instant.EPOCH.plusNanos(client.loop().nanoTime());
         CircuitBreakerConfig.Builder settings = CircuitBreakerConfig.custom().clock(time.withZone(ZoneOffset.UTC));
         if (tuned) {
             settings.failureRateThreshold(95)
+                    .recordException(failure -> !(failure instanceof NoSuchKey))
                     .permittedNumberOfCallsInHalfOpenState(1)
                     .waitIntervalFunctionInOpenState(IntervalFunction.ofExponentialBackoff(100, 1.25, 1_000));
         }
-        Supplier<CompletionStage<String>> attempt =
-                CircuitBreaker.of(client.name(), settings.build()).decorateCompletionStage(client::send);
+        CircuitBreaker breaker = CircuitBreaker.of(client.name(), settings.build());
+        Caller attempt = request ->
+                breaker.executeCompletionStage(() -> client.send(request)).toCompletableFuture();
         if (!tuned) {
             return retrying(RetryConfig.ofDefaults(), attempt, client);
         }
         Bulkhead bulkhead = Bulkhead.of(
                 client.name(),
                 BulkheadConfig.custom().maxConcurrentCalls(PERMITS).build());
-        return retrying(tunedRetry(), Bulkhead.decorateCompletionStage(bulkhead, attempt), client);
+        return retrying(
+                tunedRetry(),
+                request -> bulkhead.executeCompletionStage(() -> attempt.call(request))
+                        .toCompletableFuture(),
+                client);
     }
 
     private static RetryConfig tunedRetry() {
+        IntervalFunction backoff = IntervalFunction.ofExponentialRandomBackoff(100, 2, 0.5);
         return RetryConfig.custom()
                 .maxAttempts(ATTEMPTS)
-                .intervalFunction(IntervalFunction.ofExponentialRandomBackoff(100, 2, 0.5))
-                .ignoreExceptions(CallNotPermittedException.class)
+                .intervalBiFunction((attempt, outcome) -> backoff.apply(attempt)
+                        + (outcome.getLeft() instanceof RetryAfter busy
+                                ? busy.retryAfter().toMillis()
+                                : 0))
+                .ignoreExceptions(CallNotPermittedException.class, NoSuchKey.class)
                 .build();
     }
 
-    private static Endpoint retrying(RetryConfig settings, Supplier<CompletionStage<String>> attempt, Client client) {
+    private static Caller retrying(RetryConfig settings, Caller attempt, Client client) {
         Retry retry = Retry.of(client.name(), settings);
-        return () -> {
-            RetriedCall call = new RetriedCall(retry.asyncContext(), attempt, client.loop(), new CompletableFuture<>());
+        return request -> {
+            RetriedCall call = new RetriedCall(
+                    retry.asyncContext(), () -> attempt.call(request), client.loop(), new CompletableFuture<>());
             call.run();
             return call.result;
         };
@@ -107,7 +121,7 @@ final class Peers {
     }
 
     /** Failsafe's breaker reads the system clock, so the event loop ends its delay. */
-    static Endpoint failsafe(Client client, boolean tuned) {
+    static Caller failsafe(Client client, boolean tuned) {
         long delayNanos = (tuned ? 1 : 60) * EventLoop.SECOND;
         AtomicReference<dev.failsafe.CircuitBreaker<String>> built = new AtomicReference<>();
         var settings = dev.failsafe.CircuitBreaker.<String>builder()
@@ -115,11 +129,17 @@ final class Peers {
                 .onOpen(event -> client.loop().schedule(delayNanos, Objects.requireNonNull(built.get())::halfOpen));
         var retry = RetryPolicy.<String>builder();
         if (tuned) {
-            settings.withFailureThreshold(95, 100).withSuccessThreshold(1);
+            settings.withFailureThreshold(95, 100)
+                    .withSuccessThreshold(1)
+                    .handleIf((value, failure) -> failure != null && !(failure instanceof NoSuchKey));
             retry.withMaxAttempts(ATTEMPTS)
                     .withBackoff(Duration.ofMillis(100), Duration.ofMinutes(1))
                     .withJitter(0.5)
-                    .abortOn(CircuitBreakerOpenException.class);
+                    .withDelayFnOn(
+                            context ->
+                                    context.<TooManyRequests>getLastException().retryAfter(),
+                            TooManyRequests.class)
+                    .abortOn(List.of(CircuitBreakerOpenException.class, NoSuchKey.class));
         }
         var breaker = settings.build();
         built.set(breaker);
@@ -131,11 +151,11 @@ final class Peers {
                 ? List.of(retry.build(), dev.failsafe.Bulkhead.of(PERMITS), breaker)
                 : List.of(retry.build(), breaker);
         var executor = Failsafe.with(policies).with(scheduler);
-        return () -> executor.getStageAsync(client::send);
+        return request -> executor.getStageAsync(() -> client.send(request));
     }
 
     /** The default is Vegas. The tuned setting is AIMD, inside Resilience4j's retry since the library has none. */
-    static Endpoint netflix(Client client, boolean tuned) {
+    static Caller netflix(Client client, boolean tuned) {
         SimpleLimiter.Builder settings = SimpleLimiter.newBuilder().nanoClock(client.loop()::nanoTime);
         if (tuned) {
             settings.limit(AIMDLimit.newBuilder()
@@ -145,15 +165,16 @@ final class Peers {
                     .build());
         }
         Limiter<String> limiter = settings.build();
-        return tuned ? retrying(tunedRetry(), () -> limited(limiter, client), client) : () -> limited(limiter, client);
+        Caller attempt = request -> limited(limiter, () -> client.send(request));
+        return tuned ? retrying(tunedRetry(), attempt, client) : attempt;
     }
 
-    private static CompletableFuture<String> limited(Limiter<String> limiter, Client client) {
+    private static CompletableFuture<String> limited(Limiter<String> limiter, Endpoint request) {
         Limiter.Listener permit = limiter.acquire("").orElse(null);
         if (permit == null) {
             return CompletableFuture.failedFuture(new RejectedExecutionException());
         }
-        return client.send().whenComplete((value, failure) -> {
+        return request.send().whenComplete((value, failure) -> {
             if (failure == null) {
                 permit.onSuccess();
             } else if (failure instanceof SocketTimeoutException) {

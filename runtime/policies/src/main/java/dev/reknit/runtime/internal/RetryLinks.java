@@ -5,10 +5,10 @@ public final class RetryLinks {
     /** For a timeout: the {@code callTimeout} of the retry in nanoseconds, as a {@link Long}. */
     public static final String CALL_NANOS = "callNanos";
 
-    /** For a timeout: a {@code ToLongFunction} from a run to the nanoseconds that are left of its {@code callTimeout}. */
+    /** For a timeout: a {@code ToLongFunction} from a run to the nanoseconds left of its {@code callTimeout}. */
     public static final String CALL_NANOS_LEFT = "callNanosLeft";
 
-    /** For a retry: a {@code ToIntBiFunction} from a receiver and a key to a hash that is equal for calls of one breaker. */
+    /** For a retry: a {@code ToIntBiFunction} from a receiver and a key to a hash that identifies their breaker. */
     public static final String CALLEE_HASH = "calleeHash";
 
     private RetryLinks() {}

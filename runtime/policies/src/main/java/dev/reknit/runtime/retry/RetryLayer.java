@@ -33,7 +33,7 @@ final class RetryLayer implements Layer, LongSupplier {
     /** The {@linkplain RetryPolicy#answers answers of the callee} when this layer last saw an attempt fail. */
     private @Nullable Integer answersSeen;
 
-    /** The {@linkplain RetryPolicy#kindOfRetry kinds} of the retries that were not rejected; null until there is one. */
+    /** The {@linkplain RetryPolicy#kindOfRetry kinds} of the retries that were not rejected; null for none. */
     private @Nullable List<Object> kinds;
 
     /** The kind of the running retry; null if no pause applies to it. */

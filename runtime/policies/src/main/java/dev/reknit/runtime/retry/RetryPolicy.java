@@ -129,8 +129,8 @@ final class RetryPolicy implements Policy {
 
     /**
      * Returns whether {@code maxDuration} is measured from the start of a call, which is the case if it differs from
-     * the default, is a {@code callTimeout}, or the method is intercepted. Otherwise it is measured from the first failure, because reading the
-     * clock costs 25 ns, twenty times as much as the rest of a call.
+     * the default, is a {@code callTimeout}, or the method is intercepted. Otherwise it is measured from the first
+     * failure, because reading the clock costs 25 ns, twenty times as much as the rest of a call.
      */
     boolean timesCalls() {
         return settings.maxDurationNanos() != 0
@@ -161,7 +161,7 @@ final class RetryPolicy implements Policy {
         return calleeHash == null ? 0 : calleeHash.applyAsInt(self, key);
     }
 
-    /** Returns the kind of a retry after the current outcome, for {@link FutileRetries}; null if retries never pause. */
+    /** Returns the kind of a retry after the current outcome, for {@link FutileRetries}; null without a pause. */
     @Nullable
     Object kindOfRetry(Run run, int number) {
         if (futile == null) {
