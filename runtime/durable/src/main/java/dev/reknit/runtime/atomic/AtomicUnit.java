@@ -455,7 +455,9 @@ public final class AtomicUnit extends HeldLocks {
         if (outer != null && !participants.contains(outer)) {
             outer.takeBack(this);
         }
-        participants.forEach(each -> each.takeBack(this));
+        for (int i = 0; i < participants.size(); i++) { // Without a lambda or iterator, which would need heap.
+            participants.get(i).takeBack(this);
+        }
         participants.clear();
     }
 

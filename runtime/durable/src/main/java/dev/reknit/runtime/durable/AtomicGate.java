@@ -84,10 +84,16 @@ public final class AtomicGate {
         unit.enter();
         long began = sampleWeight == 0 ? 0 : Environment.current().clock().nanoTime();
         try {
-            Scope scope = PoolOrder.isUsed()
-                    ? reserveConnectionsAndOpen(self, arguments, unit)
-                    : gate.open(self, arguments, unit);
-            return new AtomicCall(scope, unit, this, meters, sampleWeight, began);
+            // One expression, so that the call is allocated before its scope takes the locks.
+            return new AtomicCall(
+                    PoolOrder.isUsed()
+                            ? reserveConnectionsAndOpen(self, arguments, unit)
+                            : gate.open(self, arguments, unit),
+                    unit,
+                    this,
+                    meters,
+                    sampleWeight,
+                    began);
         } catch (Throwable refused) {
             unit.takeBack(); // Locking a shared object may have begun a transaction.
             meters.rolledBack();
@@ -166,9 +172,12 @@ public final class AtomicGate {
          */
         public void failed(Throwable failure) {
             if (meters != null) { // The outermost call rolls back the whole unit.
-                unit.takeBack();
-                meters.rolledBack();
-                scope.failed(failure);
+                try {
+                    unit.takeBack();
+                    meters.rolledBack();
+                } finally {
+                    scope.failed(failure);
+                }
                 return;
             }
             try {
@@ -201,9 +210,13 @@ public final class AtomicGate {
          *     which
          */
         public void succeeded(@Nullable Object result) {
-            if (CopyRules.isCopied(result)) {
-                // The untracked result may be a part of any of the locked objects.
-                unit.forEachLock(each -> each.returned(result));
+            try {
+                if (CopyRules.isCopied(result)) {
+                    // The untracked result may be a part of any of the locked objects.
+                    unit.forEachLock(each -> each.returned(result));
+                }
+            } catch (VirtualMachineError exhausted) {
+                // As in InstanceLock.returned: the call has to end, and the next checkpoint compares the result.
             }
             if (meters == null) { // An enclosing call or transaction commits.
                 scope.succeeded(result);
@@ -211,14 +224,16 @@ public final class AtomicGate {
                 unit.leave();
                 return;
             }
+            Runnable commit;
             try {
+                commit = () -> scope.succeeded(result, unit);
                 unit.applyDeferred();
             } catch (Throwable failure) {
                 failed(failure);
                 throw failure;
             }
             try {
-                TransactionUnit.end(unit, meters, () -> scope.succeeded(result, unit));
+                TransactionUnit.end(unit, meters, commit);
             } catch (RolledBackException byTheApplication) {
                 return;
             }

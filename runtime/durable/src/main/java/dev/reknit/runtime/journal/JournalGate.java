@@ -116,11 +116,8 @@ public final class JournalGate {
         Scope scope = gate.open(self, null);
         UndoLog log = scope.log();
         JournalOwner owner = log == null ? null : JournalOwner.of(self);
-        if (owner == null || log == null) {
-            return new JournaledCall(scope);
-        }
         try {
-            return open(owner, scope, log, scopeStart, waits);
+            return owner == null || log == null ? new JournaledCall(scope) : open(owner, scope, log, scopeStart, waits);
         } catch (Throwable refused) {
             scope.succeeded(); // Only closes the scope: the body has not run.
             throw refused;

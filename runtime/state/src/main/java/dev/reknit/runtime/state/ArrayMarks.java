@@ -242,7 +242,12 @@ final class ArrayMarks {
             overBudget.clear();
         }
         if (usages.size() > MAX_RETAINED) {
-            usages = new IdentityHashMap<>();
+            usages.clear();
+            try {
+                usages = new IdentityHashMap<>();
+            } catch (OutOfMemoryError exhausted) {
+                // The large table is kept, since the scope must end.
+            }
         } else if (!usages.isEmpty()) {
             usages.clear();
         }

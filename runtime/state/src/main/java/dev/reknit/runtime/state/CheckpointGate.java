@@ -117,6 +117,7 @@ public final class CheckpointGate {
         if (known.isEmpty() || self == null) {
             return Scope.UNGUARDED;
         }
+        ScopeHeadroom.require();
         CheckpointPlan plan = known.get();
         CommitListener listener = InstanceLock.listenerOf(self);
         if (listener != null
@@ -273,6 +274,7 @@ public final class CheckpointGate {
         if (log.isBusy()) {
             return Scope.UNGUARDED;
         }
+        ScopeHeadroom.require();
         unit.setLockTimeoutIfAbsent(plan.lockNanos());
         boolean isNew = log.unit() != unit;
         if (isNew) {

@@ -31,6 +31,10 @@ abstract class EntryStack {
     private static final int INITIAL_CAPACITY = 64;
     private static final int MAX_RETAINED = 1 << 14;
 
+    // Shared, because clearing precedes the release of a lock, and must not need heap.
+    private static final @Nullable Object[] NO_REFERENCES = {};
+    private static final long[] NO_NUMBERS = {};
+
     /** Up to this many references, entries are cleared one by one. */
     private static final int FEW = 32;
 
@@ -53,9 +57,9 @@ abstract class EntryStack {
     private final LoggedEntries entries = new LoggedEntries(this);
 
     @Nullable
-    Object[] references = new @Nullable Object[0];
+    Object[] references = NO_REFERENCES;
 
-    long[] numbers = new long[0];
+    long[] numbers = NO_NUMBERS;
 
     /**
      * The cursor for writing or reading an entry, as a position in the references; the next field is the position in
@@ -176,10 +180,10 @@ abstract class EntryStack {
         numberCount = 0;
         numbersDone = 0;
         if (references.length > MAX_RETAINED) {
-            references = new @Nullable Object[0];
+            references = NO_REFERENCES;
         }
         if (numbers.length > MAX_RETAINED) {
-            numbers = new long[0];
+            numbers = NO_NUMBERS;
         }
     }
 

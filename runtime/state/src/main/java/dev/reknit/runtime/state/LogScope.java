@@ -547,6 +547,18 @@ final class LogScope extends CopyingScope {
 
     /** Reports committed changes, passes entries and copies to the enclosing scope, and releases the lock. */
     private void end() {
+        try {
+            report();
+        } catch (Throwable failure) {
+            if (depth == 0) {
+                close(); // No enclosing scope would release the lock.
+            }
+            throw failure;
+        }
+        close();
+    }
+
+    private void report() {
         InstanceLock held = lock;
         // After a nested journaled call, entries must be reported before handOver() can drop them.
         boolean isInterim = depth > 0 && log.interim().isBetweenRepeatables();
@@ -578,6 +590,10 @@ final class LogScope extends CopyingScope {
         if (isInterim) {
             log.interim().ended(this, !undone);
         }
+    }
+
+    private void close() {
+        InstanceLock held = lock;
         ScopeTouches own = touches;
         if (own != null) {
             touches = null;

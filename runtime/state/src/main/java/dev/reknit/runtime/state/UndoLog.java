@@ -529,7 +529,6 @@ public final class UndoLog extends EntryStack {
      * runs.
      */
     void begin(HeldLocks begun) {
-        deferred.add(0, this::endUnit);
         unit = begun;
     }
 
@@ -595,9 +594,9 @@ public final class UndoLog extends EntryStack {
     void ended(boolean isRolledBack) {
         Residence.Completion first = completion;
         try {
+            completion = null;
+            endUnit(); // Before the deferred tasks, whose list needs heap.
             if (first != null) {
-                completion = null;
-                endUnit();
                 first.complete(isRolledBack);
             }
         } finally {

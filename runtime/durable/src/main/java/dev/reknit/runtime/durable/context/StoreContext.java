@@ -161,8 +161,12 @@ public final class StoreContext {
 
     /** Reports a failed checkpoint. After the store has failed, only the first is reported. */
     public void failed(ObjectContext object, Throwable failure) {
-        if (store.failure() == null || !failureReported.getAndSet(true)) {
-            environment.publish(new CheckpointEvent.Failed(object.toString(), name, failure));
+        try {
+            if (store.failure() == null || !failureReported.getAndSet(true)) {
+                environment.publish(new CheckpointEvent.Failed(object.toString(), name, failure));
+            }
+        } catch (VirtualMachineError unreported) {
+            // The caller may be a call that has committed, and must return.
         }
     }
 
