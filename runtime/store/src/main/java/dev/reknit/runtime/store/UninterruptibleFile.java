@@ -13,6 +13,9 @@ import java.nio.file.StandardOpenOption;
  * Writes and fsyncs a disk file on an application's thread, through descriptors that an interrupt does not close. It
  * needs two: a {@code RandomAccessFile} would also fsync the modification time, and an {@code AsynchronousFileChannel}
  * would write on another thread.
+ *
+ * <p>The JDK guarantees {@code force} only for changes that were made through the same channel. This class assumes that
+ * it covers the whole file, as the {@code fdatasync} that OpenJDK calls does.
  */
 final class UninterruptibleFile implements Closeable {
     private final AsynchronousFileChannel fsyncs;
