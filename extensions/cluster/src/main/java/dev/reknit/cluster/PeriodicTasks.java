@@ -2,6 +2,7 @@ package dev.reknit.cluster;
 
 import dev.reknit.cluster.internal.monitor.Monitor;
 import dev.reknit.cluster.internal.rpc.RequestException;
+import dev.reknit.runtime.time.Daemons;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -39,14 +40,14 @@ final class PeriodicTasks implements AutoCloseable {
     }
 
     void start(String name, Task task) {
-        Thread thread = new Thread(() -> repeat(task), "reknit-cluster-" + name);
+        Thread thread = new Thread(Daemons.supervised(() -> repeat(task)), "reknit-cluster-" + name);
         thread.setDaemon(true);
         thread.start();
     }
 
     private void repeat(Task task) {
         try {
-            boolean over = false;
+            boolean over = closed.getCount() == 0;
             while (!over) {
                 over = closed.await(step(task) ? CALM_MILLIS : BUSY_MILLIS, TimeUnit.MILLISECONDS);
             }

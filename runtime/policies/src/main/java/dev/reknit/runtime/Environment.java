@@ -5,6 +5,7 @@ import dev.reknit.runtime.config.Target;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.ExtensionEvent;
 import dev.reknit.runtime.event.Listener;
+import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.internal.ClosedOnShutdown;
 import dev.reknit.runtime.internal.ReplanAware;
@@ -26,6 +27,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
@@ -129,10 +131,11 @@ public final class Environment {
 
     static {
         SystemTime.INSTANCE.onExhausted(SYSTEM.callbacks);
+        SystemTime.INSTANCE.onFailure(SYSTEM.callbacks);
     }
 
-    /** Receives the callbacks of the metrics and of the thread pool. One class is faster to load than three lambdas. */
-    private final class Callbacks implements Runnable, BiConsumer<Object, Throwable>, IntConsumer {
+    /** Receives the callbacks of the metrics and of the thread pool. One class is faster to load than four lambdas. */
+    private final class Callbacks implements Runnable, BiConsumer<Object, Throwable>, IntConsumer, Consumer<Throwable> {
         /** Called when the counting of successes is switched on or off. */
         @Override
         public void run() {
@@ -147,6 +150,11 @@ public final class Environment {
         @Override
         public void accept(int busyThreads) {
             publish(new Event.ThreadsExhausted(busyThreads));
+        }
+
+        @Override
+        public void accept(Throwable ofBackgroundTask) {
+            current().publish(RuntimeCode.BACKGROUND_TASK_FAILED.with(ofBackgroundTask), ofBackgroundTask);
         }
     }
 

@@ -6,6 +6,7 @@ import dev.reknit.jdbc.sql.Sql;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.internal.ExitHook;
+import dev.reknit.runtime.time.Daemons;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.io.IOException;
 import java.sql.PreparedStatement;
@@ -110,10 +111,11 @@ public final class LeaseKeeper {
     }
 
     private synchronized void renewLater() {
-        stop();
-        if (!working().isEmpty()) {
+        if (working().isEmpty()) {
+            stop();
+        } else {
             long third = TimeUnit.MILLISECONDS.toNanos(millis) / Leases.RENEWALS;
-            next = leases.database().environment().scheduler().schedule(third, this::renew);
+            next = Daemons.reschedule(next, leases.database().environment().scheduler(), third, this::renew);
         }
     }
 

@@ -8,6 +8,7 @@ import dev.reknit.jdbc.sql.SqlAdvice;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.event.StoreEvent;
 import dev.reknit.runtime.store.RemoteFolder;
+import dev.reknit.runtime.time.Daemons;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.io.IOException;
 import java.sql.Connection;
@@ -248,7 +249,7 @@ public final class WriteChain {
 
     private synchronized void probeLater(long limitMillis) {
         if (!closed && !hasFailed()) {
-            probe = database.environment().scheduler().schedule(PROBE_PAUSE_NANOS, () -> probe(limitMillis));
+            probe = Daemons.schedule(database.environment().scheduler(), PROBE_PAUSE_NANOS, () -> probe(limitMillis));
         }
     }
 

@@ -8,6 +8,7 @@ import dev.reknit.runtime.internal.ExitHook;
 import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.RemoteFolder;
 import dev.reknit.runtime.time.Clock;
+import dev.reknit.runtime.time.Daemons;
 import dev.reknit.runtime.time.Scheduler;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import dev.reknit.runtime.time.SystemTime;
@@ -170,10 +171,9 @@ public final class ProcessLease implements AutoCloseable {
     }
 
     private synchronized void renewLater() {
-        cancelTimer();
         if (!closed) {
             long pause = outage == null ? millis / Leases.RENEWALS : RETRY_MILLIS;
-            timer = scheduler.schedule(TimeUnit.MILLISECONDS.toNanos(pause), this::renewAndReport);
+            timer = Daemons.reschedule(timer, scheduler, TimeUnit.MILLISECONDS.toNanos(pause), this::renewAndReport);
         }
     }
 

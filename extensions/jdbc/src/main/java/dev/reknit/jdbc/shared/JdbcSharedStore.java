@@ -16,6 +16,7 @@ import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreLockedException;
+import dev.reknit.runtime.time.Daemons;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -337,27 +338,32 @@ public final class JdbcSharedStore implements VersionedStore {
                         || !abandoned.isEmpty()
                         || lease.term() > confirmedTerm)
                 && !recovering.getAndSet(true)) {
-            var unused = database.environment().scheduler().schedule(RECOVERY_PAUSE_NANOS, this::recover);
+            try {
+                var unused = Daemons.schedule(database.environment().scheduler(), RECOVERY_PAUSE_NANOS, this::recover);
+            } catch (Error unscheduled) {
+                recovering.set(false);
+                throw unscheduled;
+            }
         }
     }
 
     /** Resumes objects after an outage, and finds those that were taken while the lease was revoked. */
     private void recover() {
-        try {
-            suspended.forEach(OwnedObject::resume);
-            if (suspended.isEmpty() && outageReported.getAndSet(false)) {
-                database.environment().publish(StoreCode.DATABASE_AVAILABLE.at(this));
-            }
-            List.copyOf(abandoned).forEach(this::releaseAbandoned);
-            long term = lease.term();
-            if (term > confirmedTerm) {
-                held.values().forEach(each -> each.ifPresent(JdbcSharedStore::confirm));
-                confirmedTerm = term;
-            }
-        } finally {
-            recovering.set(false);
-            recoverLater();
+        if (closed) {
+            return;
         }
+        suspended.forEach(OwnedObject::resume);
+        if (suspended.isEmpty() && outageReported.getAndSet(false)) {
+            database.environment().publish(StoreCode.DATABASE_AVAILABLE.at(this));
+        }
+        List.copyOf(abandoned).forEach(this::releaseAbandoned);
+        long term = lease.term();
+        if (term > confirmedTerm) {
+            held.values().forEach(each -> each.ifPresent(JdbcSharedStore::confirm));
+            confirmedTerm = term;
+        }
+        recovering.set(false);
+        recoverLater();
     }
 
     /** Releases an abandoned object. Locking its row waits for any acquisition whose commit is still in flight. */

@@ -22,6 +22,7 @@ import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreSettings;
 import dev.reknit.runtime.store.Stores;
 import dev.reknit.runtime.store.internal.History;
+import dev.reknit.runtime.time.Daemons;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import dev.reknit.runtime.time.SystemTime;
 import java.io.IOException;
@@ -235,7 +236,7 @@ public final class BackupSchedule {
     }
 
     private void runIn(Duration delay) {
-        timer = environment.scheduler().schedule(delay.toNanos(), this::run);
+        timer = Daemons.schedule(environment.scheduler(), delay.toNanos(), this::run);
     }
 
     private void run() {
@@ -247,11 +248,10 @@ public final class BackupSchedule {
             Duration next = soon(period);
             try {
                 next = period.minus(since(backUp(BackupOptions.DEFAULTS, period).ended()));
-            } catch (RuntimeException failure) {
+            } catch (RuntimeException | Error failure) {
                 report(failure);
-            } finally {
-                runIn(next.isNegative() ? Duration.ZERO : next);
             }
+            runIn(next.isNegative() ? Duration.ZERO : next);
         }
     }
 
@@ -281,7 +281,7 @@ public final class BackupSchedule {
                     lastFailure = "";
                     return backup;
                 }
-            } catch (RuntimeException failure) {
+            } catch (RuntimeException | Error failure) {
                 lastFailure = Objects.toString(failure.getMessage(), failure.toString());
                 meters.failed();
                 throw failure;
@@ -444,7 +444,7 @@ public final class BackupSchedule {
         }
     }
 
-    private void report(RuntimeException failure) {
+    private void report(Throwable failure) {
         environment.publish(StoreCode.BACKUP_FAILED.at(backsUpCopies ? name : source.get(), name, target, failure));
     }
 

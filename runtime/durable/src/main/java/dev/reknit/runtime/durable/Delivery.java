@@ -85,6 +85,7 @@ public final class Delivery<T> {
         this.thread = new ThreadPoolExecutor(
                 1, 1, idleMillis, TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), task -> thread(self, task));
         thread.allowCoreThreadTimeOut(true);
+        Daemons.replaceThreads(thread);
         Delivery<T> earlier = outbox.delivery();
         // Only the lock of a shared object has SharedOutboxes. After a reload, keep the earlier delegate.
         this.shared = !(owner.lock().residence() instanceof SharedOutboxes object)
@@ -126,7 +127,12 @@ public final class Delivery<T> {
         if (shared != null) {
             shared.begin();
         } else if (!paused && !due.getAndSet(true)) {
-            thread.execute(this::run);
+            try {
+                thread.execute(Daemons.supervised(this::run));
+            } catch (Error notStarted) {
+                due.set(false);
+                throw notStarted;
+            }
         }
     }
 
@@ -220,10 +226,15 @@ public final class Delivery<T> {
 
     private void pause(long nanos) {
         paused = true;
-        var unused = environment.scheduler().schedule(nanos, () -> {
+        try {
+            var unused = Daemons.schedule(environment.scheduler(), nanos, () -> {
+                paused = false;
+                begin();
+            });
+        } catch (Error unscheduled) {
             paused = false;
-            begin();
-        });
+            throw unscheduled;
+        }
     }
 
     /**
@@ -249,14 +260,14 @@ public final class Delivery<T> {
         long position;
         T next;
         if (!owner.lock().await()) { // Acquires the lock, unless a transaction holds it for too long.
-            var unused = environment.scheduler().schedule(BUSY_RETRY_NANOS, this::begin);
+            var unused = Daemons.schedule(environment.scheduler(), BUSY_RETRY_NANOS, this::begin);
             return null;
         }
         try {
             next = owner.state() == ObjectState.READY ? outbox.next() : null;
             position = owner.journal().last();
             if (next != null && !owner.isSettled()) { // An enclosing call may still roll the message back.
-                var unused = environment.scheduler().schedule(BUSY_RETRY_NANOS, this::begin);
+                var unused = Daemons.schedule(environment.scheduler(), BUSY_RETRY_NANOS, this::begin);
                 return null;
             }
         } finally {

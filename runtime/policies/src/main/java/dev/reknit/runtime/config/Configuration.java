@@ -3,8 +3,8 @@ package dev.reknit.runtime.config;
 import dev.reknit.runtime.event.ConfigurationEvent;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.time.Daemons;
 import dev.reknit.runtime.time.Scheduler;
-import dev.reknit.runtime.time.SystemTime;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -125,7 +125,7 @@ public final class Configuration {
     public void watchNow() {
         Scheduler scheduler = watch.getAndSet(null);
         if (scheduler != null) {
-            pollAndRepeat(scheduler);
+            Daemons.supervised(scheduler, () -> pollAndRepeat(scheduler)).run();
         }
     }
 
@@ -393,16 +393,13 @@ public final class Configuration {
     private void schedulePoll(Scheduler scheduler) {
         long wait = pollNanos();
         if (wait > 0) {
-            SystemTime.scheduleUpkeep(scheduler, wait, () -> pollAndRepeat(scheduler));
+            Daemons.scheduleUpkeep(scheduler, wait, () -> pollAndRepeat(scheduler));
         }
     }
 
     private void pollAndRepeat(Scheduler scheduler) {
-        try {
-            poll();
-        } finally {
-            schedulePoll(scheduler);
-        }
+        poll();
+        schedulePoll(scheduler);
     }
 
     private long pollNanos() {

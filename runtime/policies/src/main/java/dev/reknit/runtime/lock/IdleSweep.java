@@ -1,5 +1,6 @@
 package dev.reknit.runtime.lock;
 
+import dev.reknit.runtime.time.Daemons;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import dev.reknit.runtime.time.SystemTime;
 import java.io.IOException;
@@ -49,7 +50,7 @@ public final class IdleSweep implements AutoCloseable {
     }
 
     private void schedule() {
-        next = closed ? null : SystemTime.INSTANCE.schedule(delayNanos, this::sweep);
+        next = closed ? null : Daemons.schedule(SystemTime.INSTANCE, delayNanos, this::sweep);
         delayNanos = PERIOD_NANOS;
     }
 

@@ -187,7 +187,7 @@ final class NamedLock {
             first.completeExceptionally(first.unusable.apply(misconfigured));
             scheduleNext();
             return;
-        } catch (RuntimeException unreachable) {
+        } catch (RuntimeException | VirtualMachineError unreachable) {
             refusal = "the lock store is unavailable: " + unreachable.getMessage();
             askLater(first, pause);
             return;

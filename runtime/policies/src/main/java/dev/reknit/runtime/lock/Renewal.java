@@ -3,6 +3,7 @@ package dev.reknit.runtime.lock;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.time.Clock;
+import dev.reknit.runtime.time.Daemons;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -110,7 +111,7 @@ final class Renewal {
 
     private synchronized void renewAfter(long nanos) {
         if (!stopped) {
-            next = environment.scheduler().schedule(nanos, this::renew);
+            next = Daemons.schedule(environment.scheduler(), nanos, this::renew);
         }
     }
 
@@ -126,7 +127,7 @@ final class Renewal {
             return;
         }
         if (left > 0) {
-            end = environment.scheduler().schedule(left, this::watch);
+            end = Daemons.schedule(environment.scheduler(), left, this::watch);
         } else {
             lose(lease + " could not be renewed in time");
         }

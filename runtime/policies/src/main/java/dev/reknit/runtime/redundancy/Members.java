@@ -7,6 +7,7 @@ import dev.reknit.runtime.event.PoolEvent;
 import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.internal.Locations;
 import dev.reknit.runtime.internal.Redaction;
+import dev.reknit.runtime.time.Daemons;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import dev.reknit.runtime.time.SystemTime;
 import java.io.IOException;
@@ -240,7 +241,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
         Members<?> members = reference.get();
         if (members != null && !members.closed && environment.scheduler() == SystemTime.INSTANCE) {
             members.refreshIfDue(environment);
-            SystemTime.scheduleUpkeep(environment.scheduler(), MIN_GAP_NANOS, () -> keepFresh(reference, environment));
+            Daemons.scheduleUpkeep(environment.scheduler(), MIN_GAP_NANOS, () -> keepFresh(reference, environment));
         }
     }
 
@@ -256,7 +257,12 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
         // In virtual time, the list is read on the caller's thread, because a scheduled task would not run until the
         // test advances the clock.
         if (inBackground && environment.scheduler() == SystemTime.INSTANCE) {
-            environment.scheduler().schedule(0, () -> refreshWithTimeout(environment, own));
+            try {
+                Daemons.schedule(environment.scheduler(), 0, () -> refreshWithTimeout(environment, own));
+            } catch (Error unscheduled) {
+                reading.set(null);
+                throw unscheduled;
+            }
         } else {
             refresh(environment, own);
         }

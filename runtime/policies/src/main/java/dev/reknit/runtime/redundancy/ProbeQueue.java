@@ -1,5 +1,6 @@
 package dev.reknit.runtime.redundancy;
 
+import dev.reknit.runtime.time.Daemons;
 import dev.reknit.runtime.time.Scheduler;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import dev.reknit.runtime.time.SystemTime;
@@ -23,6 +24,7 @@ final class ProbeQueue {
 
     private final Scheduler scheduler;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private final Runnable worker = Daemons.supervised(this::work);
     private final int maxThreads;
     private int threads;
 
@@ -35,32 +37,43 @@ final class ProbeQueue {
     synchronized void add(Runnable probe) {
         waiting.add(probe);
         if (threads < maxThreads) {
+            scheduler.schedule(0, worker);
             threads++;
-            scheduler.schedule(0, this::work);
         }
     }
 
     private void work() {
-        for (Runnable probe = take(); probe != null; probe = take()) {
+        while (hasTaskOrLeaves()) {
+            // The task is taken after these allocations, so that their failure does not lose it.
             AtomicBoolean continued = new AtomicBoolean();
             Cancellable replacement = scheduler.schedule(BLOCKED_NANOS, () -> {
                 if (!continued.getAndSet(true)) {
-                    work();
+                    worker.run();
                 }
             });
-            probe.run();
-            replacement.cancel();
+            try {
+                Runnable probe = take();
+                if (probe != null) {
+                    probe.run();
+                }
+                replacement.cancel();
+            } catch (Throwable asIfBlocked) {
+                return;
+            }
             if (continued.getAndSet(true)) {
                 return;
             }
         }
     }
 
-    private synchronized @Nullable Runnable take() {
-        Runnable next = waiting.poll();
-        if (next == null) {
+    private synchronized boolean hasTaskOrLeaves() {
+        if (waiting.isEmpty()) {
             threads--;
         }
-        return next;
+        return !waiting.isEmpty();
+    }
+
+    private synchronized @Nullable Runnable take() {
+        return waiting.poll();
     }
 }

@@ -8,6 +8,7 @@ import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.InstanceEvent;
 import dev.reknit.runtime.internal.BackgroundTask;
 import dev.reknit.runtime.internal.Redaction;
+import dev.reknit.runtime.time.Daemons;
 import dev.reknit.runtime.time.Nanos;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import dev.reknit.runtime.time.SystemTime;
@@ -40,6 +41,10 @@ final class Prober {
     @GuardedBy("this")
     private @Nullable Environment scheduledIn;
 
+    /** The number of the round that was scheduled last. */
+    @GuardedBy("this")
+    private long rounds;
+
     Prober(Group group) {
         this.group = group;
     }
@@ -57,18 +62,21 @@ final class Prober {
         ProbePlan probe = plan.probe();
         if (probe != null && next == null && !stopped) {
             scheduledIn = environment;
-            next = schedule(new WeakReference<>(this), environment, probe.intervalNanos());
+            next = schedule(new WeakReference<>(this), environment, probe.intervalNanos(), rounds + 1);
+            rounds++;
         }
     }
 
-    private static Cancellable schedule(WeakReference<Prober> reference, Environment environment, long nanos) {
+    private static Cancellable schedule(
+            WeakReference<Prober> reference, Environment environment, long nanos, long number) {
         long due = environment.clock().nanoTime() + nanos;
         Runnable round = () -> {
             Prober prober = reference.get();
             if (prober != null) {
                 within(
                         environment,
-                        () -> prober.round(environment, environment.clock().nanoTime() - due > nanos / 2));
+                        () -> prober.round(
+                                environment, number, environment.clock().nanoTime() - due > nanos / 2));
             }
         };
         if (environment.scheduler() != SystemTime.INSTANCE) {
@@ -80,7 +88,8 @@ final class Prober {
             }));
         }
         // Rounds go through a queue, because pools that were created together all become due at the same time.
-        return SystemTime.scheduleUpkeep(environment.scheduler(), nanos, () -> ProbeQueue.ROUNDS.add(round));
+        Runnable supervised = Daemons.supervised(environment.scheduler(), round);
+        return Daemons.scheduleUpkeep(environment.scheduler(), nanos, () -> ProbeQueue.ROUNDS.add(supervised));
     }
 
     /** A timer that may be pending when a test ends. */
@@ -180,11 +189,11 @@ final class Prober {
         }
     }
 
-    private void round(Environment environment, boolean late) {
+    private void round(Environment environment, long number, boolean late) {
         FieldPlan plan = group.plan();
         synchronized (this) {
-            if (environment != scheduledIn) {
-                return; // The rounds have moved while this one was starting.
+            if (environment != scheduledIn || number != rounds) {
+                return; // The rounds have moved while this one was starting, or it has already scheduled the next.
             }
             suspend();
             start(plan);
@@ -212,14 +221,20 @@ final class Prober {
         if (!pulse.begin()) {
             return;
         }
-        if (pulse.underWay.get() >= MAX_UNDER_WAY) {
-            ended(plan, record, pulse, "earlier probes are still running, although they were interrupted");
-        } else if (plan.environment().scheduler() == SystemTime.INSTANCE && probe.phi() == 0) {
-            // The queue is not used with phi, because the detector would mistake time spent in the queue for silence of
-            // the member.
-            ProbeQueue.PROBES.add(() -> attempt(plan, record, pulse).runHere());
-        } else {
-            attempt(plan, record, pulse).start();
+        try {
+            if (pulse.underWay.get() >= MAX_UNDER_WAY) {
+                ended(plan, record, pulse, "earlier probes are still running, although they were interrupted");
+            } else if (plan.environment().scheduler() == SystemTime.INSTANCE && probe.phi() == 0) {
+                // The queue is not used with phi, because the detector would mistake time spent in the queue for
+                // silence of the member.
+                ProbeQueue.PROBES.add(
+                        Daemons.supervised(() -> attempt(plan, record, pulse).runHere()));
+            } else {
+                attempt(plan, record, pulse).start();
+            }
+        } catch (Error notStarted) {
+            pulse.discarded(); // The next round probes the member again.
+            throw notStarted;
         }
     }
 

@@ -7,6 +7,8 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +30,8 @@ public final class SystemTime implements Clock, Scheduler {
 
     private volatile @Nullable IntConsumer exhausted;
 
+    private volatile @Nullable Consumer<Throwable> failed;
+
     /** Whether a call of {@link WorkerPool#relieve} is scheduled. */
     private final AtomicBoolean relieving = new AtomicBoolean();
 
@@ -36,6 +40,12 @@ public final class SystemTime implements Clock, Scheduler {
     /** Sets the listener that receives the number of threads when the pool is exhausted and tasks are late. */
     public void onExhausted(IntConsumer listener) {
         exhausted = listener;
+    }
+
+    /** Sets the listener for the failures of {@linkplain Supervisor supervised} tasks. */
+    @Internal
+    public void onFailure(Consumer<Throwable> listener) {
+        failed = listener;
     }
 
     @Override
@@ -57,10 +67,12 @@ public final class SystemTime implements Clock, Scheduler {
         Future<?> pending;
         if (nanos <= 0) {
             FutureTask<?> now = new FutureTask<>(task, null);
-            run(now);
+            if (!Workers.POOL.execute(now)) {
+                relieveIn(WorkerPool.PATIENCE_NANOS);
+            }
             pending = now;
         } else {
-            pending = Timer.INSTANCE.schedule(() -> run(task), nanos, TimeUnit.NANOSECONDS);
+            pending = Timer.INSTANCE.schedule(() -> handOver(task), nanos, TimeUnit.NANOSECONDS);
         }
         return () -> pending.cancel(false);
     }
@@ -112,21 +124,45 @@ public final class SystemTime implements Clock, Scheduler {
         return Unloading.IS_POSSIBLE ? Math.min(nanos, PAUSE_CHECK_NANOS) : nanos;
     }
 
-    private void run(Runnable task) {
-        if (!Workers.POOL.execute(task) && relieving.compareAndSet(false, true)) {
-            relieveIn(WorkerPool.PATIENCE_NANOS);
+    /** Passes a due task to the pool. Waits for heap if necessary, since nothing else would run the task. */
+    private void handOver(Runnable task) {
+        boolean isQueued = false;
+        while (true) {
+            try {
+                if (isQueued || !Workers.POOL.execute(task)) {
+                    isQueued = true;
+                    relieveIn(WorkerPool.PATIENCE_NANOS);
+                }
+                return;
+            } catch (OutOfMemoryError exhausted) {
+                LockSupport.parkNanos(Supervisor.PAUSE_NANOS);
+            }
         }
     }
 
     private void relieveIn(long nanos) {
-        Timer.INSTANCE.schedule(this::relieve, nanos, TimeUnit.NANOSECONDS);
+        if (relieving.compareAndSet(false, true)) {
+            try {
+                Timer.INSTANCE.schedule(Daemons.supervised(this::relieve), nanos, TimeUnit.NANOSECONDS);
+            } catch (Error unscheduled) {
+                relieving.set(false);
+                throw unscheduled;
+            }
+        }
     }
 
     private void relieve() {
         relieving.set(false);
         long again = Workers.POOL.relieve();
-        if (again > 0 && relieving.compareAndSet(false, true)) {
+        if (again > 0) {
             relieveIn(again);
+        }
+    }
+
+    void reportFailure(Throwable failure) {
+        Consumer<Throwable> listener = failed;
+        if (listener != null) {
+            listener.accept(failure);
         }
     }
 
@@ -153,6 +189,7 @@ public final class SystemTime implements Clock, Scheduler {
         private static ScheduledThreadPoolExecutor create() {
             ScheduledThreadPoolExecutor timer =
                     new ScheduledThreadPoolExecutor(1, task -> Daemons.create("reknit-timer", task));
+            Daemons.replaceThreads(timer);
             timer.setRemoveOnCancelPolicy(true);
             timer.setKeepAliveTime(PAUSE_CHECK_NANOS, TimeUnit.NANOSECONDS);
             return timer;

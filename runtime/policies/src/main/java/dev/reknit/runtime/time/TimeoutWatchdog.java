@@ -168,10 +168,9 @@ final class TimeoutWatchdog implements Watch {
             LockSupport.unpark(thread);
             return;
         }
-        Thread created = Daemons.create("reknit-timeout", this::run);
-        thread = created;
         try {
-            created.start();
+            thread = Daemons.create("reknit-timeout", Daemons.supervised(this::run));
+            thread.start();
         } catch (Throwable noThreadLeft) {
             // The thread could not be started, so this call is not watched. The next call tries again.
             thread = null;

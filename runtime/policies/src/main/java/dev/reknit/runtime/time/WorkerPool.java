@@ -51,7 +51,11 @@ public final class WorkerPool {
     /** Signalled when a task arrives. The lock guards all fields below. */
     private final Condition arrival = lock.newCondition();
 
-    private final Deque<Runnable> waiting = new ArrayDeque<>();
+    private final Runnable worker = Daemons.supervised(this::work);
+    private final Runnable releasing = Daemons.supervised(this::release);
+
+    private int capacity = 16;
+    private Deque<Runnable> waiting = new ArrayDeque<>(capacity);
     private int threads;
 
     /** The number of threads without a task. */
@@ -118,6 +122,13 @@ public final class WorkerPool {
         int shortage;
         lock.lock();
         try {
+            if (waiting.size()
+                    == capacity) { // An ArrayDeque loses all its elements if it runs out of heap as it grows.
+                Deque<Runnable> larger = new ArrayDeque<>(2 * capacity);
+                larger.addAll(waiting);
+                waiting = larger;
+                capacity *= 2;
+            }
             waiting.addLast(task);
             arrival.signal();
             served = provide(ready);
@@ -168,9 +179,9 @@ public final class WorkerPool {
     }
 
     private boolean start() {
-        Thread thread = Daemons.create(name + ++created, this::work);
-        thread.setContextClassLoader(ClassLoader.getSystemClassLoader());
         try {
+            Thread thread = Daemons.create(name + ++created, worker);
+            thread.setContextClassLoader(ClassLoader.getSystemClassLoader());
             thread.start();
         } catch (OutOfMemoryError noneLeft) {
             refused = true;
@@ -197,14 +208,18 @@ public final class WorkerPool {
      * code.
      */
     private void report(int shortage) {
-        if (shortage != NOTHING) {
-            exhausted.accept(shortage);
+        try {
+            if (shortage != NOTHING) {
+                exhausted.accept(shortage);
+            }
+        } catch (OutOfMemoryError unreported) {
+            // The task is queued, so its owner must not take it for rejected.
         }
     }
 
     private void work() {
         while (runNext()) {
-            release();
+            releasing.run();
         }
     }
 

@@ -3,6 +3,7 @@ package dev.reknit.runtime.shipping;
 import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreFailedException;
+import dev.reknit.runtime.time.Daemons;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +42,7 @@ final class Worker {
      * @param failures receives the first failure of each series
      */
     Worker(String name, Duration pause, Job job, Consumer<Throwable> failures) {
-        this.thread = IoThread.create(name, this::run);
+        this.thread = IoThread.create(name, Daemons.supervised(this::run));
         this.pauseNanos = pause.toNanos();
         this.job = job;
         this.failures = failures;
@@ -78,8 +79,10 @@ final class Worker {
             CompletableFuture<Boolean> round = next;
             next = new CompletableFuture<>();
             long began = System.nanoTime();
+            boolean hasSucceeded = false;
             try {
                 job.run();
+                hasSucceeded = true;
                 retryNanos = 0;
             } catch (IOException | RuntimeException | Error e) {
                 if (!stopped && (retryNanos == 0 || e instanceof StoreFailedException)) {
@@ -91,8 +94,9 @@ final class Worker {
                     // store.
                     retryNanos += DAMAGE_BACKOFF * (System.nanoTime() - began);
                 }
+            } finally {
+                round.complete(hasSucceeded);
             }
-            round.complete(retryNanos == 0);
             long until = System.nanoTime() + (retryNanos == 0 ? pauseNanos : retryNanos);
             while (!stopped && (retryNanos > 0 || !asked) && until - System.nanoTime() > 0) {
                 LockSupport.parkNanos(until - System.nanoTime());

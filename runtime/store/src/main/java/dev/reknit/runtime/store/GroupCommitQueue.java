@@ -433,7 +433,9 @@ final class GroupCommitQueue {
     }
 
     private void end(boolean mark) {
-        lock.lock();
+        while (!lock.tryLock()) {
+            Thread.yield(); // Parking needs heap, and a lack of heap may have failed the log.
+        }
         try {
             if (mark && !closed && unmarked) {
                 filling.add(Frame.CLOSED, buffer -> {});

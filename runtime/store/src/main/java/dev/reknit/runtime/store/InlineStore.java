@@ -2,6 +2,7 @@ package dev.reknit.runtime.store;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.Durability;
+import dev.reknit.runtime.time.Daemons;
 import dev.reknit.runtime.time.SystemTime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -36,7 +37,7 @@ public final class InlineStore implements Store {
 
     private final GrowingSegments segments;
     private volatile long durable;
-    private volatile @Nullable StoreFailedException failure;
+    private final LazyFailure failure = new LazyFailure(this::describe);
 
     /** The position of the last appended record. Written under this object's monitor. */
     private volatile long appended;
@@ -71,7 +72,7 @@ public final class InlineStore implements Store {
         durable = segments.written();
         appended = durable;
         FolderStore.check(folder, snapshots.newest(), durable);
-        folder.onFailure(this::fail);
+        folder.onFailure(failure::set);
     }
 
     @Override
@@ -130,8 +131,8 @@ public final class InlineStore implements Store {
     }
 
     private synchronized void commitLater(long nanos) {
-        if (!scheduled && !closed && failure == null) {
-            var unused = SystemTime.INSTANCE.schedule(nanos, this::timerElapsed);
+        if (!scheduled && !closed && !failure.isSet()) {
+            var unused = Daemons.schedule(SystemTime.INSTANCE, nanos, this::timerElapsed);
             scheduled = true;
         }
     }
@@ -144,14 +145,14 @@ public final class InlineStore implements Store {
     @Override
     public void hasten(long position) {
         if (durable < position) {
-            BACKGROUND.execute(() -> {
+            BACKGROUND.execute(Daemons.supervised(() -> {
                 // Retry later: waiting for the lock in the shared pool would delay the commits of other objects.
                 if (writing.isLocked()) {
                     commitLater(Math.max(settings.delayNanos(Durability.ASYNC), 1_000_000));
                 } else {
                     tryCommit();
                 }
-            });
+            }));
         }
     }
 
@@ -202,7 +203,7 @@ public final class InlineStore implements Store {
     private void write(IoThread.Action action) {
         writing.lock();
         try {
-            if (failure == null) {
+            if (!failure.isSet()) {
                 action.run();
             }
         } catch (RemoteFolder.UnavailableException e) {
@@ -212,19 +213,18 @@ public final class InlineStore implements Store {
                             + ". The record is queued, and is written if the store resumes before this process ends.",
                     e);
         } catch (IOException | RuntimeException | Error e) {
-            fail(e);
+            failure.set(e);
         } finally {
             writing.unlock();
         }
     }
 
-    private void fail(Throwable cause) {
-        failure = new StoreFailedException(
-                "The store in " + folder + " has failed, and rejects writes: " + Advice.on(cause) + ".", cause);
+    private String describe(Throwable cause) {
+        return "The store in " + folder + " has failed, and rejects writes: " + Advice.on(cause) + ".";
     }
 
     private void checkNotFailed() {
-        StoreFailedException why = failure;
+        StoreFailedException why = failure.get();
         if (why != null) {
             throw new StoreFailedException("" + why.getMessage(), why.getCause());
         }
@@ -312,7 +312,7 @@ public final class InlineStore implements Store {
 
     @Override
     public @Nullable StoreFailedException failure() {
-        return failure;
+        return failure.get();
     }
 
     @Override
@@ -323,7 +323,7 @@ public final class InlineStore implements Store {
     /** Commits the queued records, unless the store has failed. */
     @Override
     public void end() {
-        if (failure == null) {
+        if (!failure.isSet()) {
             awaitDurable(appended);
         }
     }
@@ -333,8 +333,8 @@ public final class InlineStore implements Store {
         synchronized (this) {
             closed = true;
         }
-        if (!tryCommit() && failure == null) {
-            fail(new IOException("it was closed during an outage"));
+        if (!tryCommit() && !failure.isSet()) {
+            failure.set(new IOException("it was closed during an outage"));
         }
         FolderStore.close(folder);
     }

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.store;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.reknit.runtime.time.Daemons;
 import java.io.IOException;
 import java.security.AccessController;
 import java.security.PrivilegedAction;
@@ -82,6 +83,7 @@ public final class IoThread extends Thread {
                 return thread;
             });
             allowCoreThreadTimeOut(true);
+            Daemons.replaceThreads(this);
         }
 
         @Override

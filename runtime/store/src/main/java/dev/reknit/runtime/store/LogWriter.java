@@ -5,9 +5,8 @@ import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.internal.StackReserve;
 import java.io.IOException;
 import java.lang.reflect.Method;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,14 +44,14 @@ final class LogWriter implements Runnable {
 
     private Segment segment;
     private boolean allowsDirectCommits;
-    private @Nullable CompletableFuture<DataFile> prepared;
+    private @Nullable FutureTask<DataFile> prepared;
     private long written;
     private long forceNanos;
 
     /** Whether the next batch is to begin a new segment. */
     private volatile boolean turning;
 
-    private volatile @Nullable StoreFailedException failure;
+    private final LazyFailure failure = new LazyFailure(this::describe);
 
     /**
      * Creates the writer.
@@ -104,7 +103,7 @@ final class LogWriter implements Runnable {
                 prepareNext();
                 pending.finishTaken();
             }
-        } catch (IOException | RuntimeException | Error e) {
+        } catch (Throwable e) {
             fail(e);
         } finally {
             waiters.end();
@@ -190,7 +189,7 @@ final class LogWriter implements Runnable {
     /** As {@link Store#tail}. May be called by any thread. */
     @Nullable
     LogTail tail(long position) {
-        if (staged == null || failure != null) {
+        if (staged == null || failure.isSet()) {
             return null;
         }
         pending.offer(batch -> !turning && staged.add(batch));
@@ -251,30 +250,25 @@ final class LogWriter implements Runnable {
 
     private void prepareNext() {
         if (prepared == null && segment.isHalfFull()) {
-            String full = segment.name();
-            prepared = prepare().whenComplete((file, failure) -> {
-                if (failure != null) {
-                    reportFailedPreparation(full, failure);
-                }
-            });
+            prepared = prepare(/* reportsFailure= */ true);
         }
     }
 
-    private void reportFailedPreparation(String full, Throwable failure) {
-        Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-        environment.publish(StoreCode.JOURNAL_PREALLOCATION_FAILED.at(folder, full, Advice.on(cause), cause));
-    }
-
-    private CompletableFuture<DataFile> prepare() {
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    try {
-                        return Segments.prepare(folder, settings.segmentBytes());
-                    } catch (IOException e) {
-                        throw new CompletionException(e);
-                    }
-                },
-                preparation);
+    /** Starts a preallocation. Unlike a {@code CompletableFuture}, a {@link FutureTask} needs no heap to fail. */
+    private FutureTask<DataFile> prepare(boolean reportsFailure) {
+        String full = segment.name();
+        FutureTask<DataFile> task = new FutureTask<>(() -> {
+            try {
+                return Segments.prepare(folder, settings.segmentBytes());
+            } catch (IOException | RuntimeException | Error e) {
+                if (reportsFailure) {
+                    environment.publish(StoreCode.JOURNAL_PREALLOCATION_FAILED.at(folder, full, Advice.on(e), e));
+                }
+                throw e;
+            }
+        });
+        preparation.execute(task);
+        return task;
     }
 
     private Segment nextSegment(long first) throws IOException {
@@ -292,50 +286,48 @@ final class LogWriter implements Runnable {
      * disk space may have been freed meanwhile.
      */
     private DataFile nextFile() throws IOException {
-        CompletableFuture<DataFile> next = prepared == null ? prepare() : prepared;
-        boolean isFirstAttempt = prepared == null;
+        if (prepared != null) {
+            DataFile early = takePrepared(prepared);
+            if (early != null) {
+                return early;
+            }
+            Segments.deleteTemporary(folder);
+        }
+        return IoThread.await(prepare(/* reportsFailure= */ false));
+    }
+
+    /** Waits for the preallocated file. Returns null if the preallocation has failed. */
+    private @Nullable DataFile takePrepared(FutureTask<DataFile> next) throws IOException {
         prepared = null;
         try {
-            return ready(next);
-        } catch (IOException e) {
-            if (isFirstAttempt) {
-                throw e;
+            return IoThread.await(next);
+        } catch (IOException | RuntimeException | Error failed) {
+            if (!next.isDone()) { // The wait itself has failed, and the file is still being written.
+                throw failed;
             }
-        }
-        Segments.deleteTemporary(folder);
-        return ready(prepare());
-    }
-
-    private static DataFile ready(CompletableFuture<DataFile> next) throws IOException {
-        try {
-            return next.join();
-        } catch (CompletionException e) {
-            if (e.getCause() instanceof IOException io) {
-                throw io;
-            }
-            throw e;
+            return null;
         }
     }
 
-    /** Fails the log. A remote folder calls this from any thread. */
+    /** Fails the log. A remote folder calls this from any thread. Needs no heap. */
     void fail(Throwable cause) {
-        String message = folder instanceof ResumingFolder
+        failure.set(cause);
+        pending.fail();
+    }
+
+    private String describe(Throwable cause) {
+        return folder instanceof ResumingFolder
                 ? "The store in " + folder + " has failed, and rejects writes: " + Advice.on(cause) + "."
                 : "The journal in " + folder + " rejects writes: writing to " + segment.name() + ", at byte "
                         + segment.end() + ", failed: " + Advice.on(cause) + ". Records up to position " + waiters.safe()
                         + " are durable; the write is not retried. Fix the cause, then reopen the store.";
-        failure = new StoreFailedException(message, cause);
-        pending.fail();
-    }
-
-    private static boolean isFailed(CompletableFuture<DataFile> ended) {
-        return ended.handle((file, failure) -> failure != null).join();
     }
 
     private void close() {
         try {
-            if (prepared != null && !isFailed(prepared)) {
-                ready(prepared).close();
+            DataFile spare = prepared == null ? null : takePrepared(prepared);
+            if (spare != null) {
+                spare.close();
             }
             segment.close();
         } catch (IOException | RuntimeException e) {
@@ -346,6 +338,6 @@ final class LogWriter implements Runnable {
     /** Returns why the log has failed; null if it works or was closed. */
     @Nullable
     StoreFailedException failure() {
-        return failure;
+        return failure.get();
     }
 }

@@ -102,6 +102,11 @@ public final class Engine implements RunOwner {
     private volatile boolean closed;
     private long lastPoll = System.nanoTime();
 
+    // The last claim, until all its runs have started. Used only by the poller.
+    private Map<String, Served> claimedVersions = Map.of();
+    private List<StoredRun> claimed = List.of();
+    private int startedRuns;
+
     public Engine(
             String name,
             RunStore store,
@@ -119,8 +124,8 @@ public final class Engine implements RunOwner {
                 ? ExitHook.add("reknit-workflow-end", () -> drain(List.copyOf(served.values())))
                 : null;
         pollers = List.of(
-                thread("poller", () -> poll(wakeups, this::dispatchAndAnswer)),
-                thread("upkeep", () -> poll(upkeepWakeups, upkeep::run)));
+                thread("poller", Daemons.supervised(() -> poll(wakeups, this::dispatchAndAnswer))),
+                thread("upkeep", Daemons.supervised(() -> poll(upkeepWakeups, upkeep::run))));
         pollers.forEach(Thread::start);
     }
 
@@ -186,6 +191,7 @@ public final class Engine implements RunOwner {
      * the runs of other workflows. The remaining workflows share one claim in each poll interval.
      */
     private void dispatch() {
+        startClaimed();
         unreleased.forEach(this::release);
         Map<Workers, Map<String, Served>> ready = new HashMap<>();
         served.forEach((version, each) -> {
@@ -218,13 +224,24 @@ public final class Engine implements RunOwner {
 
     private void claim(Map<String, Served> versions, int limit) {
         List<StoredRun> runs = limit == 0 ? List.of() : store.claim(versions.keySet(), limit, suspect.get() == null);
-        for (StoredRun run : runs) {
-            Served workflow = Objects.requireNonNull(versions.get(run.workflow()));
-            workersOf(workflow).execute(tests.inBackground(task(run, workflow)));
-        }
+        claimedVersions = versions;
+        claimed = runs;
+        startClaimed();
         if (runs.size() == limit) { // More runs may be due.
             versions.values().forEach(each -> wake(each.operation.name()));
         }
+    }
+
+    /** Starts the runs of the last claim. If heap or threads run out, the next dispatch starts the rest. */
+    private void startClaimed() {
+        for (; startedRuns < claimed.size(); startedRuns++) {
+            StoredRun run = claimed.get(startedRuns);
+            Served workflow = Objects.requireNonNull(claimedVersions.get(run.workflow()));
+            workersOf(workflow).execute(tests.inBackground(task(run, workflow)));
+        }
+        claimedVersions = Map.of();
+        claimed = List.of();
+        startedRuns = 0;
     }
 
     private Workers workersOf(Served workflow) {

@@ -1,5 +1,6 @@
 package dev.reknit.workflow.internal.engine;
 
+import dev.reknit.runtime.time.Daemons;
 import dev.reknit.runtime.time.Simulation;
 import dev.reknit.workflow.internal.execution.RunOwner.Wait;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -45,6 +46,7 @@ final class Workers {
         threads =
                 new ThreadPoolExecutor(1, Integer.MAX_VALUE, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), factory);
         threads.allowCoreThreadTimeOut(true);
+        Daemons.replaceThreads(threads);
     }
 
     /** Sets the limit, and whether runs that wait on their threads count against it. */

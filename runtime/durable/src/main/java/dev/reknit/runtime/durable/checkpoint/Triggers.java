@@ -3,6 +3,7 @@ package dev.reknit.runtime.durable.checkpoint;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.YoungDaly;
+import dev.reknit.runtime.time.Daemons;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.lang.ref.Reference;
 import java.util.concurrent.TimeUnit;
@@ -74,7 +75,7 @@ final class Triggers {
     private synchronized void startInterval() {
         if (timer == null && !stopped) {
             Object self = object.object();
-            timer = object.store().environment().scheduler().schedule(intervalNanos(), () -> {
+            timer = Daemons.schedule(object.store().environment().scheduler(), intervalNanos(), () -> {
                 elapsed();
                 Reference.reachabilityFence(self);
             });
@@ -101,14 +102,20 @@ final class Triggers {
         firedWhilePending = true;
         if (!stopped && requested.compareAndSet(false, true)) {
             firedWhilePending = false;
-            var unused = requests.request(reason, /* evenIfUnchanged= */ false).whenComplete((done, failure) -> {
+            try {
+                var unused = requests.request(reason, /* evenIfUnchanged= */ false)
+                        .whenComplete((done, failure) -> {
+                            requested.set(false);
+                            if (failure != null) {
+                                changed(); // Tries again after the interval.
+                            } else if (firedWhilePending) {
+                                fire(reason);
+                            }
+                        });
+            } catch (Error notRequested) {
                 requested.set(false);
-                if (failure != null) {
-                    changed(); // Tries again after the interval.
-                } else if (firedWhilePending) {
-                    fire(reason);
-                }
-            });
+                throw notRequested;
+            }
         }
     }
 

@@ -6,6 +6,7 @@ import dev.reknit.runtime.durable.changes.WatchList;
 import dev.reknit.runtime.durable.commit.CallJournal;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.time.Clock;
+import dev.reknit.runtime.time.Daemons;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.lang.ref.Reference;
 import java.util.concurrent.CompletableFuture;
@@ -132,10 +133,10 @@ final class UnsavedPin {
         CheckpointStatus.Written last = object.measures().last();
         long affordable = COST_FACTOR * Math.max(comparisonNanos, last == null ? 0 : last.tookNanos());
         changesAtTimerStart = object.measures().changes();
-        timer = object.store()
-                .environment()
-                .scheduler()
-                .schedule(Math.min(MAX_DELAY_NANOS, Math.max(minNanos, affordable)), this::elapsed);
+        timer = Daemons.schedule(
+                object.store().environment().scheduler(),
+                Math.min(MAX_DELAY_NANOS, Math.max(minNanos, affordable)),
+                this::elapsed);
     }
 
     private void elapsed() {

@@ -15,6 +15,7 @@ import dev.reknit.runtime.event.AtomicEvent;
 import dev.reknit.runtime.journal.UnitRecord.Kind;
 import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.StoreException;
+import dev.reknit.runtime.time.Daemons;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +39,7 @@ public final class InDoubtUnit {
     private final Participant decider;
     private final List<StoreParticipant> stores = new ArrayList<>();
     private final List<Suspended> objects = new ArrayList<>();
+    private volatile boolean isAnswered;
 
     /**
      * An object of the in-doubt unit. This record keeps the object reachable, so that it is not recovered again from a
@@ -106,13 +108,17 @@ public final class InDoubtUnit {
 
     private void askLater() {
         if (canDeciderAnswer() && !stores.stream().allMatch(StoreParticipant::isClosed)) {
-            var unused = environment
-                    .scheduler()
-                    .schedule(PAUSE_NANOS, () -> IoThread.executor().execute(this::resolve));
+            var unused = Daemons.schedule(
+                    environment.scheduler(),
+                    PAUSE_NANOS,
+                    () -> IoThread.executor().execute(Daemons.supervised(this::resolve)));
         }
     }
 
     private void resolve() {
+        if (isAnswered) {
+            return; // Applying the outcome again would overwrite later changes.
+        }
         try (Environment.Binding here = environment.bind()) {
             boolean isCommitted;
             try {
@@ -121,6 +127,7 @@ public final class InDoubtUnit {
                 askLater();
                 return;
             }
+            isAnswered = true;
             stores.forEach(each -> each.appendOutcome(isCommitted ? Kind.FINISHED : Kind.DROPPED));
             objects.forEach(each -> resume(each, isCommitted));
             stores.forEach(each -> environment.publish(

@@ -223,16 +223,22 @@ public final class Compactor implements StoreExtension {
     private void request() {
         CompletableFuture<@Nullable Void> own = new CompletableFuture<>();
         if (!stopped && running.compareAndSet(null, own)) {
-            var unused = store.submit(this::compact).whenComplete((done, failure) -> {
+            try {
+                var unused = store.submit(this::compact).whenComplete((done, failure) -> {
+                    running.set(null);
+                    own.complete(null);
+                    if (failure != null && store.storage().failure() == null) {
+                        store.report(StoreCode.COMPACTION_FAILED, store, failure.getCause());
+                    }
+                    // Check again, because an object that was removed during this compaction could not start another
+                    // compaction.
+                    removed();
+                });
+            } catch (Error notRequested) {
                 running.set(null);
                 own.complete(null);
-                if (failure != null && store.storage().failure() == null) {
-                    store.report(StoreCode.COMPACTION_FAILED, store, failure.getCause());
-                }
-                // Check again, because an object that was removed during this compaction could not start another
-                // compaction.
-                removed();
-            });
+                throw notRequested;
+            }
         }
     }
 

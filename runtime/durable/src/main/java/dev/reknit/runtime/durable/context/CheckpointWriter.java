@@ -4,6 +4,7 @@ import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.Waiter;
 import dev.reknit.runtime.store.IoThread;
+import dev.reknit.runtime.time.Daemons;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -46,11 +47,11 @@ public final class CheckpointWriter {
     public CompletableFuture<@Nullable Void> submit(Runnable task) {
         Submitted done = new Submitted(task);
         try {
-            executor.execute(() -> {
+            executor.execute(Daemons.supervised(() -> {
                 thread = Thread.currentThread();
                 done.run();
                 thread = null;
-            });
+            }));
         } catch (RejectedExecutionException closed) {
             done.run(); // The task detects that the object's store is closed, and reports that.
         }
@@ -170,19 +171,26 @@ public final class CheckpointWriter {
          */
         private final AtomicReference<@Nullable Runnable> task;
 
+        private @Nullable Throwable failure;
+
         Submitted(Runnable task) {
             this.task = new AtomicReference<>(task);
         }
 
+        /** Runs the task. Completing the future needs heap, so a further call repeats only that step. */
         void run() {
             try {
                 if (isCancelled()) {
                     task.set(null);
-                } else {
+                } else if (task.get() != null) {
                     Objects.requireNonNull(task.getAndSet(null)).run();
-                    complete(null);
                 }
-            } catch (Throwable failure) {
+            } catch (Throwable thrown) {
+                failure = thrown;
+            }
+            if (failure == null) {
+                complete(null);
+            } else {
                 completeExceptionally(new CompletionException(failure));
             }
         }

@@ -9,7 +9,7 @@ import dev.reknit.runtime.reliability.Lifetimes;
 import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreException;
-import dev.reknit.runtime.time.SystemTime;
+import dev.reknit.runtime.time.Daemons;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -75,11 +75,11 @@ final class LoggedLifetimes implements RecordReader {
     }
 
     private static void schedule(WeakReference<LoggedLifetimes> reference, Environment environment) {
-        var unused = SystemTime.scheduleUpkeep(environment.scheduler(), MINUTE, () -> {
+        var unused = Daemons.scheduleUpkeep(environment.scheduler(), MINUTE, () -> {
             LoggedLifetimes logged = reference.get();
             if (logged != null && logged.isWriting) {
-                schedule(reference, environment);
                 logged.write(HOUR);
+                schedule(reference, environment);
             }
         });
     }

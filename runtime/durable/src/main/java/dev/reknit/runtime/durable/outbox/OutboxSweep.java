@@ -12,6 +12,7 @@ import dev.reknit.runtime.durable.lifecycle.ObjectHome;
 import dev.reknit.runtime.event.StoreCode;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreLockedException;
+import dev.reknit.runtime.time.Daemons;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -76,7 +77,7 @@ public final class OutboxSweep {
 
     private synchronized void schedule(long nanos) {
         if (!stopped) {
-            timer = environment.scheduler().schedule(nanos, this::run);
+            timer = Daemons.reschedule(timer, environment.scheduler(), nanos, this::run);
         }
     }
 

@@ -9,7 +9,7 @@ import dev.reknit.runtime.durable.lifecycle.CachedObject;
 import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.store.IoThread;
 import dev.reknit.runtime.store.StoreSettings;
-import dev.reknit.runtime.time.SystemTime;
+import dev.reknit.runtime.time.Daemons;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
@@ -210,7 +210,7 @@ final class ObjectCache {
      * environment gets no timer, because the test would find the timer pending.
      */
     private static void expireLater(WeakReference<Cache<Entry, Entry>> reference, Environment environment) {
-        var unused = SystemTime.scheduleUpkeep(environment.scheduler(), EXPIRY_NANOS, () -> {
+        var unused = Daemons.scheduleUpkeep(environment.scheduler(), EXPIRY_NANOS, () -> {
             Cache<Entry, Entry> cache = reference.get();
             if (cache != null) {
                 IoThread.executor().execute(cache::cleanUp);

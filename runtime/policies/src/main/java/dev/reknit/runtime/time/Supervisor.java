@@ -1,0 +1,117 @@
+package dev.reknit.runtime.time;
+
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a background task again until it returns normally, and reports its failures as {@code BACKGROUND_TASK_FAILED}.
+ * That works without free heap, when the task's own handlers fail too.
+ *
+ * <p>The task must be safe to repeat from any point. A periodic task therefore schedules its next run as its last step,
+ * and not in a {@code finally} block, unless it uses {@link Daemons#reschedule}.
+ */
+final class Supervisor implements Runnable, Scheduler.Cancellable {
+    /** The pause after a failure. It is ten times as long if the task keeps failing. */
+    static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final long SILENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** Schedules the repetitions; null if the thread waits for them. */
+    private final @Nullable Scheduler scheduler;
+
+    /** Null once it is cancelled, or has run on a scheduler, so that the handle retains nothing. */
+    private volatile @Nullable Runnable task;
+
+    private volatile Scheduler.@Nullable Cancellable timer;
+
+    /** When a failure was last reported; 0 if none was. */
+    private volatile long reportedNanos;
+
+    Supervisor(@Nullable Scheduler scheduler, Runnable task) {
+        this.scheduler = scheduler;
+        this.task = task;
+    }
+
+    /** Schedules the first run. */
+    Supervisor start(long nanos) {
+        timer = Objects.requireNonNull(scheduler).schedule(nanos, this);
+        return this;
+    }
+
+    @Override
+    public void run() {
+        Throwable failure = null;
+        do {
+            failure = attempt(failure);
+        } while (failure != null && !repeatsLater(failure));
+    }
+
+    /** Runs the task, after a pause if it has failed before. Returns what it has thrown, or null. */
+    private @Nullable Throwable attempt(@Nullable Throwable previous) {
+        try {
+            if (previous != null) {
+                LockSupport.parkNanos(pauseNanos());
+                boolean ignored = Thread.interrupted(); // A stray interrupt would cancel every pause.
+                report(previous);
+            }
+            Runnable own = task;
+            if (own != null) {
+                own.run();
+            }
+            if (scheduler != null) {
+                task = null;
+            }
+            return null;
+        } catch (Throwable failure) {
+            return failure;
+        }
+    }
+
+    /** Schedules the repetition. Returns false if this thread has to wait for it instead. */
+    private boolean repeatsLater(Throwable failure) {
+        if (scheduler == null) {
+            return false;
+        }
+        try {
+            if (task != null) {
+                timer = scheduler.schedule(pauseNanos(), this);
+            }
+        } catch (Throwable unscheduled) {
+            return false;
+        }
+        if (task != null || failure instanceof Error) { // A cancelled task may just have found its component closed.
+            report(failure);
+        }
+        return true;
+    }
+
+    private long pauseNanos() {
+        return isSilent() ? 10 * PAUSE_NANOS : PAUSE_NANOS;
+    }
+
+    private boolean isSilent() {
+        return reportedNanos != 0 && System.nanoTime() - reportedNanos < SILENCE_NANOS;
+    }
+
+    private void report(Throwable failure) {
+        try {
+            if (!isSilent()) {
+                SystemTime.INSTANCE.reportFailure(failure);
+                reportedNanos = System.nanoTime();
+            }
+        } catch (Throwable unreported) {
+            // The task must resume even if there is no heap for the event.
+        }
+    }
+
+    @Override
+    public void cancel() {
+        task = null;
+        Scheduler.Cancellable pending = timer;
+        if (pending != null) {
+            pending.cancel();
+        }
+    }
+}
