@@ -128,7 +128,7 @@ final class LockWait {
                     interrupted = true;
                     continue;
                 }
-                List<String> cycle = waiter.stableCycle();
+                List<String> cycle = confirmedCycle(waiter);
                 if (!cycle.isEmpty() && applies(unless)) {
                     return false; // The cycle is only the owner waiting for this thread's monitor.
                 }
@@ -192,6 +192,16 @@ final class LockWait {
     }
 
     // ---- deadlocks
+
+    /** Searches twice, since a call that is still in {@link #begin} may be about to break the cycle itself. */
+    private static List<String> confirmedCycle(Waiter waiter) {
+        if (waiter.stableCycle().isEmpty()) {
+            return List.of();
+        }
+        synchronized (CYCLE_SEARCH_LOCK) {
+            return waiter.stableCycle();
+        }
+    }
 
     private void throwIfDeadlocked(List<String> cycle) {
         if (!cycle.isEmpty()) {
