@@ -52,4 +52,12 @@ public @interface Atomic {
      * such as a stream, is rejected.
      */
     boolean arguments() default false;
+
+    /**
+     * Whether a result that {@link Classify} counts as failed is rolled back like an exception. With {@link Retry} or
+     * {@link Redundant}, it always is. Set it if a {@link Fallback} replaces such a result; write {@code false} to
+     * confirm that the changes must stay, as a record of the failure does.
+     * Example: {@code rollBackFailedResult = true}.
+     */
+    boolean rollBackFailedResult() default false;
 }

@@ -75,6 +75,15 @@ public @interface Checkpointed {
     boolean arguments() default false;
 
     /**
+     * Whether a result that {@link Classify} counts as failed is rolled back like an exception. With {@link Retry} or
+     * {@link Redundant}, it always is. Set it if a {@link Fallback} replaces such a result; write {@code false} to
+     * confirm that the changes must stay, as a record of the failure does. On a class, it applies to the methods that
+     * have no state annotation.
+     * Example: {@code rollBackFailedResult = true}.
+     */
+    boolean rollBackFailedResult() default false;
+
+    /**
      * On a method of a durable class: declares that the method changes no state. In a shared store it then locks no
      * row, unless it runs in a transaction that has called an {@link Atomic} method. In any store, a call that does
      * change state is rolled back, and throws {@link IllegalStateException}. Transient fields may change.

@@ -29,7 +29,8 @@ import java.time.temporal.ChronoUnit;
  *
  * <p><b>On a method</b>, {@link #alternates()} names alternative implementations, and {@link #accept()} a test of the
  * result: a recovery block (Randell, <cite>System structure for software fault tolerance</cite>, 1975). They are tried
- * in their order when the method fails or its result is not accepted.
+ * in their order when the method fails or its result is not accepted. An alternate without a state annotation of its
+ * own has that of the method: {@link Checkpointed}, {@link Journaled} or {@link Atomic}.
  *
  * <pre>{@code
  * @Redundant(alternates = {"viaMirror", "viaCache"}, accept = "plausible")

@@ -22,7 +22,8 @@ import java.util.concurrent.Executor;
  * additions. The thread is
  * interrupted when the time is up, never earlier and never after the method has returned, and its interrupt flag is
  * cleared before the exception is thrown. A late result is discarded, unless the method is {@link Atomic} or
- * {@link Journaled}, since its changes are committed. An interrupt from elsewhere before the timeout is preserved.
+ * {@link Journaled}, or is {@link Checkpointed} and has changed state, since those changes stay. Such a method must
+ * throw if it stops early at the interrupt. An interrupt from elsewhere before the timeout is preserved.
  *
  * <p>A method that returns {@link java.util.concurrent.CompletionStage} or
  * {@link java.util.concurrent.CompletableFuture} is timed until the stage completes. When the time is up the returned

@@ -59,7 +59,8 @@ record TransactionalAttempt(
             failed(call, failure);
             throw failure;
         }
-        if (isLate()) {
+        // Rows are committed with state that the attempt has committed, since a retry would change that state again.
+        if (isLate() && !method.hasCommittedLate(AdviceChain.targetClass(call), Environment.current())) {
             rollBack();
             throw new TransactionTimedOutException(method.site() + " returned after its deadline");
         }

@@ -55,7 +55,9 @@ final class NamedConfigurationSource {
             PolicyOptions.TRIALS_BY_RATIO,
             "Whether the ratios judge the trials of a half-open breaker, instead of its first failure.",
             PolicyOptions.IGNORE_SKIPPED,
-            "Whether the exceptions in skip-on are not counted, instead of counting as successes.");
+            "Whether the exceptions in skip-on are not counted, instead of counting as successes.",
+            PolicyOptions.DISCARD_LATE_RESULT,
+            "Whether a checkpointed method that returns after its timeout fails, although its changes stay.");
 
     private static final Path FILE = Path.of("src/main/java/dev/reknit/spring/internal/NamedConfiguration.java");
     private static final Pattern LINK = Pattern.compile("\\{@link\\w* (\\S+?)(?: ([^}]+))?}");

@@ -3,6 +3,7 @@ package dev.reknit.runtime;
 import dev.reknit.Atomic;
 import dev.reknit.Checkpointed;
 import dev.reknit.Hedge;
+import dev.reknit.Journaled;
 import dev.reknit.Key;
 import dev.reknit.Replicated;
 import dev.reknit.Timeout;
@@ -14,6 +15,8 @@ import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.input.ReadOnce;
 import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import dev.reknit.runtime.internal.Internal;
+import dev.reknit.runtime.internal.KeptChanges;
+import dev.reknit.runtime.internal.PolicyOptions;
 import java.lang.annotation.Annotation;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -343,6 +346,30 @@ public final class GuardedMethod implements Guarded {
         }
     }
 
+    /**
+     * Returns whether the late attempt that has just returned on this thread must count as a success, because it has
+     * committed changes of state.
+     */
+    @Internal
+    public boolean hasCommittedLate(@Nullable Class<?> type, Environment environment) {
+        Timeout timeout = annotation(Timeout.class);
+        if (timeout == null || asynchronous() || !KeptChanges.areCommittedBy(method)) {
+            return false;
+        }
+        if (annotation(Atomic.class) != null || annotation(Journaled.class) != null) {
+            return true;
+        }
+        Overrides configured = environment.configuration().overrides(configuredAs(type), method, bean(type));
+        try {
+            PlanBuilder.link(this, type, environment, configured); // Selects the named configuration.
+            return !Boolean.TRUE.equals(configured
+                    .options(timeout, isOfMethod(Timeout.class), Set::of)
+                    .get(PolicyOptions.DISCARD_LATE_RESULT));
+        } catch (IllegalArgumentException invalid) {
+            return true;
+        }
+    }
+
     /** Returns an invoker for a method that {@link #named} has found. */
     Invoker invoker(Method target) {
         try {
@@ -415,25 +442,40 @@ public final class GuardedMethod implements Guarded {
             Invoker alternate = invoker(found);
             return (self, arguments) -> Stages.await(alternate.invoke(self, arguments));
         }
-        return isRolledBack(found)
-                ? Parts.of(StandInScope.class, "state.AlternateScope").get(0).around(lookup, method, invoker(found))
-                : invoker(found);
+        return inScope(found, invoker(found));
     }
 
     /**
-     * Returns whether a failed alternate is rolled back. It is not rolled back if it would wait for the object's lock
-     * on another thread or machine, or if it is a transaction, which no checkpoint scope may enclose.
+     * Runs an alternate under this method's state annotation. No scope encloses an alternate that would wait for the
+     * object's lock on another thread or machine, or one that is a transaction.
      */
-    private boolean isRolledBack(Method alternate) {
+    private Invoker inScope(Method alternate, Invoker plain) {
         Declared own = Declared.of(alternate);
         Timeout timeout = own.annotation(Timeout.class);
-        return annotation(Checkpointed.class) != null
-                && !asynchronous()
-                && annotation(Atomic.class) == null
-                && own.annotation(Atomic.class) == null
-                && own.annotation(Hedge.class) == null
-                && (timeout == null || timeout.mode() == TimeoutMode.INTERRUPT)
-                && !lookup.lookupClass().isAnnotationPresent(Replicated.class);
+        if (asynchronous()
+                || own.annotation(Hedge.class) != null
+                || (timeout != null && timeout.mode() != TimeoutMode.INTERRUPT)
+                || lookup.lookupClass().isAnnotationPresent(Replicated.class)) {
+            return plain;
+        }
+        if (own.annotation(Atomic.class) != null) {
+            return annotation(Checkpointed.class) == null
+                    ? plain
+                    : (self, arguments) -> {
+                        Object result = plain.invoke(self, arguments);
+                        KeptChanges.add(method);
+                        return result;
+                    };
+        }
+        boolean atomic = annotation(Atomic.class) != null;
+        if ((atomic || annotation(Journaled.class) != null)
+                && own.annotation(Journaled.class) == null
+                && MetaAnnotations.by(alternate, Checkpointed.class) == null) {
+            return Parts.own(StandInScope.class, "durable.DurableAlternate").around(lookup, method, plain);
+        }
+        return atomic || annotation(Checkpointed.class) == null
+                ? plain
+                : Parts.own(StandInScope.class, "state.AlternateScope").around(lookup, method, plain);
     }
 
     /** Returns whether another method can be called on this one's receiver. */

@@ -60,6 +60,15 @@ public final class DeferredWork {
                 && (hasService(result.getInternalName(), index) || isFutureInterface(result.getInternalName(), index));
     }
 
+    /** Whether the method returns a publisher or task other than a stage of the JDK, whether or not it is guarded. */
+    public static boolean isReturnedBy(MethodModel method, ClassIndex index) {
+        Type result = method.result();
+        return result.getSort() == Type.OBJECT
+                && !method.isAsynchronous()
+                && !holdsWhatItHas(result.getInternalName())
+                && (isGuarded(method, index) || new Types(index).isAny(result.getInternalName(), LaterWork.TASKS));
+    }
+
     /** Warns if a policy guards only the call, and not the deferred work of its result. */
     public static void warn(Subject at, Problems problems) {
         MethodModel method = at.guarded();

@@ -14,7 +14,11 @@ import java.util.Set;
 final class Verdict {
     /** The warnings about code that earlier releases have accepted in a strict build. */
     private static final Set<WeaveCode> ADVICE = EnumSet.of(
-            WeaveCode.STATE_MODULE_UNWOVEN, WeaveCode.WORKFLOW_FAILURES_UNDECLARED, WeaveCode.WORKFLOW_CALL_REJECTED);
+            WeaveCode.FAILED_RESULT_COMMITTED,
+            WeaveCode.WRITE_NOT_COVERED,
+            WeaveCode.STATE_MODULE_UNWOVEN,
+            WeaveCode.WORKFLOW_FAILURES_UNDECLARED,
+            WeaveCode.WORKFLOW_CALL_REJECTED);
 
     private final WovenProject project;
     private final WeaveOptions options;
@@ -34,7 +38,7 @@ final class Verdict {
         List<Problem> errors = project.report().problems(Problem.Severity.ERROR);
         List<Problem> warnings = new ArrayList<>();
         for (Problem each : project.report().problems(Problem.Severity.WARNING)) {
-            boolean fails = options.failOnWarning() && !ADVICE.contains(each.code());
+            boolean fails = options.failOnWarning() && !isAdvice(each);
             log(fails, each.line());
             if (fails) {
                 warnings.add(each);
@@ -54,6 +58,12 @@ final class Verdict {
             throw new WeaveFailedException(obstacles);
         }
         return List.copyOf(warned);
+    }
+
+    private static boolean isAdvice(Problem warning) {
+        return ADVICE.contains(warning.code())
+                || (warning.code() == WeaveCode.METHOD_DEFERS_WORK
+                        && Set.of("Checkpointed", "Journaled", "Atomic").contains(warning.attribute()));
     }
 
     private void checkRuntime() {

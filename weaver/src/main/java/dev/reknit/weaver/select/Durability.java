@@ -20,7 +20,7 @@ import net.bytebuddy.jar.asm.Opcodes;
  */
 public final class Durability {
     /** The attributes that configure individual calls rather than the durable object. */
-    private static final Set<String> OF_CALLS = Set.of("restoreOn", "skipOn", "arguments");
+    private static final Set<String> OF_CALLS = Set.of("restoreOn", "skipOn", "arguments", "rollBackFailedResult");
 
     private Durability() {}
 

@@ -94,6 +94,7 @@ public final class Selection {
             selection.selectReplicas();
             selection.selectMembers();
             selection.selectLambdas();
+            selection.problems.addAll(StateGaps.warnings(selection.plan(), index));
             selection.problems.addAll(UndeclaredIdempotency.warnings(selection.plan(), index, configured));
             if (hints) {
                 selection.problems.addAll(Multiplied.warnings(type, selection.methods, index));

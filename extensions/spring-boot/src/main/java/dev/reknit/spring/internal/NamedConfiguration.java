@@ -116,6 +116,8 @@ public record NamedConfiguration(
      * The attributes of {@code @Timeout}.
      *
      * @param enabled Whether the policy is enabled.
+     * @param discardLateResult Whether a checkpointed method that returns after its timeout fails, although its changes
+     *     stay.
      * @param executor The executor for attempts that run outside the caller's thread.
      * @param mode How the attempt is ended.
      * @param name The name of this timeout in exported meters; empty for none.
@@ -124,6 +126,7 @@ public record NamedConfiguration(
      */
     public record TimeoutKeys(
             Boolean enabled,
+            Boolean discardLateResult,
             Class<? extends Executor> executor,
             TimeoutMode mode,
             String name,

@@ -209,6 +209,13 @@ public final class HttpMessages {
                 .toList();
     }
 
+    /** Returns the names of the types whose status this class can read. */
+    public static List<String> typesWithStatus() {
+        return Stream.concat(FORMATS.stream().map(Format::key), Stream.of(WRAPPERS))
+                .flatMap(each -> each.owners().stream())
+                .toList();
+    }
+
     /** Returns whether objects of a type have a status that this class can read. */
     public static boolean isReadable(Class<?> type) {
         return FORMAT.get(type) != -1;

@@ -45,6 +45,8 @@ public final class PolicyOptions {
             new Option(IGNORE_TEST, Kind.IMPORTED_TEST, "abortOn"),
             new Option(RESULT_TEST, Kind.IMPORTED_TEST, "on"));
 
+    private static final List<Option> OF_TIMEOUT = List.of(new Option(DISCARD_LATE_RESULT, Kind.FLAG, ""));
+
     /** The type of an option's value, and who may set it. */
     public enum Kind {
         /** A {@link Boolean} that users set. */
@@ -67,7 +69,12 @@ public final class PolicyOptions {
 
     /** Returns the options of a policy, given by the simple name of its annotation. */
     public static List<Option> of(String policy) {
-        return policy.equals("CircuitBreaker") ? OF_BREAKER : policy.equals("Retry") ? OF_RETRY : List.of();
+        return switch (policy) {
+            case "CircuitBreaker" -> OF_BREAKER;
+            case "Retry" -> OF_RETRY;
+            case "Timeout" -> OF_TIMEOUT;
+            default -> List.of();
+        };
     }
 
     /** Returns the names of the options that users set. */

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * Tries the alternates of a method until one passes the acceptance test: a recovery block [1]. {@link RecoveryLayer}
  * runs the attempts of one call. Immutable.
  *
- * <p>An alternate is called like any other method: if it is guarded itself, its policies apply. State is rolled back
- * between attempts only by inner policies, such as {@code @Checkpointed}.
+ * <p>An alternate is called like any other method: if it is guarded itself, its policies apply. It runs under the
+ * state annotation of the method, unless it has one of its own.
  *
  * <ol>
  *   <li>Randell, <cite>System structure for software fault tolerance</cite>, IEEE Transactions on Software Engineering

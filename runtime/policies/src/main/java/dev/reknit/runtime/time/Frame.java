@@ -1,6 +1,7 @@
 package dev.reknit.runtime.time;
 
 import java.lang.ref.WeakReference;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,9 @@ class Frame extends AtomicLong {
 
     private static final long serialVersionUID = 1;
     private static final WeakReference<@Nullable Thread> NOBODY = new WeakReference<>(null);
+
+    /** The number of calls that have timed out and have not ended yet. */
+    static final AtomicInteger OVERDUE = new AtomicInteger();
 
     private transient WeakReference<@Nullable Thread> owner = NOBODY;
 
@@ -119,6 +123,7 @@ class Frame extends AtomicLong {
         if (!compareAndSet(seen, FIRING)) {
             return;
         }
+        OVERDUE.incrementAndGet();
         try {
             Thread thread = owner.get();
             interrupted = thread != null && !thread.isInterrupted();
@@ -146,6 +151,7 @@ class Frame extends AtomicLong {
     /** Ends a call that has timed out, and returns whether the thread's interrupt flag must be cleared. */
     final boolean endFired() {
         boolean mine = interrupted;
+        OVERDUE.decrementAndGet();
         set(idle);
         return mine;
     }

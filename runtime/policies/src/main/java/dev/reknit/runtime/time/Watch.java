@@ -63,4 +63,9 @@ public interface Watch {
      * @return nanoseconds; 0 if it has passed; {@link #NEVER} if there is none
      */
     long nearestNanos();
+
+    /** Returns whether a call of this thread has timed out. On the system clock, that is cheap while no call has. */
+    default boolean isOverdue() {
+        return (!(this instanceof TimeoutWatchdog) || Frame.OVERDUE.get() > 0) && nearestNanos() == 0;
+    }
 }

@@ -54,7 +54,7 @@ final class InterruptLayer implements Layer {
      */
     private boolean outcomeCounts() {
         Throwable failure = run.failure();
-        return failure == null ? policy.keepsLateResults() : FailureMatcher.hasCause(failure, this::mayCommitTwice);
+        return failure == null ? policy.keepsLateResult() : FailureMatcher.hasCause(failure, this::mayCommitTwice);
     }
 
     /**

@@ -29,6 +29,6 @@ public final class TimeoutFactory implements PolicyFactory<Timeout> {
 
     @Override
     public Policy create(Timeout annotation, PlanContext context, Map<String, Object> options) {
-        return new TimeoutPolicy(annotation, context).linked(options);
+        return new TimeoutPolicy(annotation, context, options).linked(options);
     }
 }

@@ -15,7 +15,10 @@ import dev.reknit.runtime.Run;
 import dev.reknit.runtime.Violation;
 import dev.reknit.runtime.event.Event.PolicyWithoutEffect;
 import dev.reknit.runtime.event.Event.TimedOut;
+import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.event.Site;
+import dev.reknit.runtime.internal.KeptChanges;
+import dev.reknit.runtime.internal.PolicyOptions;
 import dev.reknit.runtime.internal.RetryLinks;
 import dev.reknit.runtime.metrics.Counter;
 import dev.reknit.runtime.metrics.TimeoutMeters;
@@ -40,6 +43,10 @@ final class TimeoutPolicy implements Policy {
     private final TimeoutMode mode;
     private final boolean asynchronous;
     private final boolean keepsLateResults;
+
+    /** The method, if its late result is kept when the attempt has changed state; otherwise null. */
+    private final @Nullable GuardedMethod checkpointed;
+
     private final Watch watch;
     private final @Nullable AttemptThreads threads;
     private final TimeoutMeters meters;
@@ -52,6 +59,10 @@ final class TimeoutPolicy implements Policy {
     private final boolean endsCall;
 
     TimeoutPolicy(Timeout timeout, PlanContext context) {
+        this(timeout, context, Map.of());
+    }
+
+    TimeoutPolicy(Timeout timeout, PlanContext context, Map<String, Object> options) {
         this.context = context;
         TimeoutNumbers numbers = TimeoutNumbers.of(timeout);
         Violation.refuseAny(numbers.violations(), "Timeout", "");
@@ -63,6 +74,10 @@ final class TimeoutPolicy implements Policy {
         }
         keepsLateResults = context.method() instanceof GuardedMethod woven
                 && (woven.annotation(Atomic.class) != null || woven.annotation(Journaled.class) != null);
+        checkpointed = context.method() instanceof GuardedMethod woven
+                        && !Boolean.TRUE.equals(options.get(PolicyOptions.DISCARD_LATE_RESULT))
+                ? woven
+                : null;
         watch = context.environment().watch();
         threads = mode == TimeoutMode.INTERRUPT ? null : AttemptThreads.of(context, timeout.executor());
         meters = new TimeoutMeters(context.meters());
@@ -78,6 +93,7 @@ final class TimeoutPolicy implements Policy {
         mode = full.mode;
         asynchronous = full.asynchronous;
         keepsLateResults = full.keepsLateResults;
+        checkpointed = full.checkpointed;
         watch = full.watch;
         threads = full.threads;
         meters = full.meters;
@@ -163,10 +179,17 @@ final class TimeoutPolicy implements Policy {
 
     /**
      * Returns whether an attempt that returns after its deadline counts as a success. This is needed if the attempt's
-     * changes are durable, because a caller that saw a failure would apply them again.
+     * changes stay, because a caller that saw a failure would apply them again. A checkpointed method may have stopped
+     * early at the interrupt, so its first such result is reported.
      */
-    boolean keepsLateResults() {
-        return keepsLateResults;
+    boolean keepsLateResult() {
+        if (keepsLateResults || checkpointed == null || !KeptChanges.areOf(checkpointed.method())) {
+            return keepsLateResults;
+        }
+        if (isFirstLateReturn()) {
+            context.environment().publish(RuntimeCode.LATE_RESULT_KEPT.with(checkpointed.site()));
+        }
+        return true;
     }
 
     /** Records an attempt that has ended in time. */
@@ -190,10 +213,7 @@ final class TimeoutPolicy implements Policy {
 
     /** Reports, once for each method, that it has blocked beyond the timeout and then returned a completed stage. */
     void returnedLate() {
-        if (!context.method().isIntercepted()
-                && !context.state(LateReturn.class, () -> new LateReturn(new AtomicBoolean()))
-                        .reported
-                        .getAndSet(true)) {
+        if (!context.method().isIntercepted() && isFirstLateReturn()) {
             context.environment()
                     .publish(new PolicyWithoutEffect(
                             context.method().site(),
@@ -202,6 +222,12 @@ final class TimeoutPolicy implements Policy {
                                     + " or longer and returned a completed future, which cannot time out;"
                                     + " return the value itself, or do the work on an executor"));
         }
+    }
+
+    private boolean isFirstLateReturn() {
+        return !context.state(LateReturn.class, () -> new LateReturn(new AtomicBoolean()))
+                .reported
+                .getAndSet(true);
     }
 
     private record LateReturn(AtomicBoolean reported) {}

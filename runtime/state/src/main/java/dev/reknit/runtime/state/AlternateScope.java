@@ -3,8 +3,11 @@ package dev.reknit.runtime.state;
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.Invoker;
 import dev.reknit.runtime.StandInScope;
+import dev.reknit.runtime.internal.Internal;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Method;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the alternate of a checkpointed method, which {@code @Redundant} calls in its place, as a checkpointed call too.
@@ -19,6 +22,21 @@ public final class AlternateScope implements StandInScope {
     /** Wraps the alternate in a scope of {@code method}. On a replicated object, it runs without that scope. */
     @Override
     public Invoker around(MethodHandles.Lookup lookup, Method method, Invoker alternate) {
+        return around(lookup, method, alternate, null);
+    }
+
+    /**
+     * Wraps the alternate in a scope that has a last step.
+     *
+     * @param save receives the object and the result, within the scope, if the alternate has changed the object's
+     *     durable state. If it throws, the alternate is rolled back
+     */
+    @Internal
+    public static Invoker around(
+            MethodHandles.Lookup lookup,
+            Method method,
+            Invoker alternate,
+            @Nullable BiConsumer<Object, @Nullable Object> save) {
         String descriptor = GuardedMethod.descriptor(method);
         CheckpointGate gate = CheckpointGate.of(lookup, method.getName(), descriptor);
         return (self, arguments) -> {
@@ -31,6 +49,9 @@ public final class AlternateScope implements StandInScope {
             Object result;
             try {
                 result = alternate.invoke(self, arguments);
+                if (save != null && self != null && scope instanceof LogScope own && own.hasChangedReceiver()) {
+                    save.accept(self, result);
+                }
             } catch (Throwable failure) {
                 scope.failed(failure);
                 throw failure;

@@ -6,6 +6,7 @@ import dev.reknit.Classify;
 import dev.reknit.Journaled;
 import dev.reknit.Redundant;
 import dev.reknit.Retry;
+import dev.reknit.Timeout;
 import dev.reknit.runtime.Classification;
 import dev.reknit.runtime.FailureMatcher;
 import dev.reknit.runtime.Guarded.ResultTest;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * The resolved settings of a checkpointed method. Thread-safe.
  *
  * <p>A result that {@code @Retry(on = ...)} or {@code @Redundant(accept = ...)} rejects also causes a rollback, so that
- * the next attempt starts from the same state as the first.
+ * the next attempt starts from the same state as the first. A result that {@code @Classify} counts as failed does so
+ * beside those two annotations, or if the state annotation sets {@code rollBackFailedResult}.
  *
  * @param restoring the failures that cause a rollback
  * @param rejects the results that cause a rollback
@@ -32,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param lockNanos how long an atomic method waits for the lock of an object
  * @param usesPool set once a call has needed a database connection, so that later calls {@linkplain PoolOrder reserve}
  *     one before they lock
+ * @param timed whether the method has a timeout, which asks {@link TimedScopes} about a late attempt
  */
 record CheckpointPlan(
         GuardedMethod method,
@@ -42,7 +45,26 @@ record CheckpointPlan(
         Answer answer,
         long lockNanos,
         CaptureLayouts layouts,
-        AtomicBoolean usesPool) {
+        AtomicBoolean usesPool,
+        boolean timed) {
+    /** Creates a plan, which is timed if its method has a timeout. */
+    CheckpointPlan(
+            GuardedMethod method,
+            FailureMatcher restoring,
+            ResultTest rejects,
+            boolean arguments,
+            boolean readOnly,
+            Answer answer,
+            long lockNanos,
+            CaptureLayouts layouts,
+            AtomicBoolean usesPool) {
+        this(method, restoring, rejects, arguments, readOnly, answer, lockNanos, layouts, usesPool, isTimed(method));
+    }
+
+    private static boolean isTimed(GuardedMethod method) {
+        return method.mentions("Timeout") && method.annotation(Timeout.class) != null;
+    }
+
     /**
      * Reads the annotations. An atomic or journaled call is rolled back for every exception, regardless of its caller.
      *
@@ -56,7 +78,7 @@ record CheckpointPlan(
             return new CheckpointPlan(
                     method,
                     FailureMatcher.any(),
-                    rejects(method),
+                    rejects(method, atomic.rollBackFailedResult()),
                     atomic.arguments(),
                     /* readOnly= */ false,
                     Answer.SAFE,
@@ -64,7 +86,8 @@ record CheckpointPlan(
                     new CaptureLayouts(lookup, /* isAtomic= */ true),
                     new AtomicBoolean());
         }
-        boolean journaled = method.annotation(Journaled.class) != null;
+        Journaled journal = method.annotation(Journaled.class);
+        boolean journaled = journal != null;
         Checkpointed checkpointed = journaled
                 ? method.method().getDeclaringClass().getAnnotation(Checkpointed.class)
                 : method.annotation(Checkpointed.class);
@@ -81,7 +104,7 @@ record CheckpointPlan(
                 journaled || readOnly
                         ? FailureMatcher.any()
                         : new FailureMatcher(checkpointed.restoreOn(), checkpointed.skipOn()),
-                rejects(method),
+                rejects(method, journal != null ? journal.rollBackFailedResult() : checkpointed.rollBackFailedResult()),
                 checkpointed.arguments(),
                 readOnly,
                 journaled ? Answer.JOURNALED : answer(method),
@@ -98,14 +121,15 @@ record CheckpointPlan(
     }
 
     /** Builds the test for a result that counts as a failure, asks for a retry, or is not accepted. */
-    private static ResultTest rejects(GuardedMethod method) {
+    private static ResultTest rejects(GuardedMethod method, boolean rollBackFailedResult) {
         Retry retry = method.annotation(Retry.class);
         Redundant redundant = method.annotation(Redundant.class);
         ResultTest retryOn = test(method, "Retry.on", retry == null || method.asynchronous() ? "" : retry.on());
         ResultTest accept = test(method, "Redundant.accept", redundant == null ? "" : redundant.accept());
-        Classification classification = (retry == null && redundant == null) || method.asynchronous()
-                ? Classification.DEFAULT
-                : Classification.of(method, method.annotation(Classify.class), null);
+        Classification classification =
+                (retry == null && redundant == null && !rollBackFailedResult) || method.asynchronous()
+                        ? Classification.DEFAULT
+                        : Classification.of(method, method.annotation(Classify.class), null);
         return (self, result) -> !classification.verdict(self, result, null).isAnswer()
                 || (retryOn != null && retryOn.test(self, result))
                 || (accept != null && !accept.test(self, result));

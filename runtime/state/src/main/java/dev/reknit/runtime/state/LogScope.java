@@ -58,6 +58,9 @@ final class LogScope extends CopyingScope {
     /** Whether this scope's changes have been written to a redo record. */
     private boolean committed;
 
+    /** Whether a nested call on another object has returned with entries. */
+    private boolean calledOthers;
+
     private final Compensations compensations = new Compensations();
     private @Nullable ScopeCaches caches;
 
@@ -152,6 +155,7 @@ final class LogScope extends CopyingScope {
         undone = false;
         repeatable = false;
         committed = false;
+        calledOthers = false;
         startPosition = log.mark();
         arrayEntriesBefore = log.arrays().entryCount();
         savedAgain = 0;
@@ -193,6 +197,16 @@ final class LogScope extends CopyingScope {
 
     boolean hasChangedTouchedCollection() {
         return touches != null && touches.hasChangedCollection();
+    }
+
+    boolean hasChangedTouchedPart() {
+        return touches != null && touches.hasChangedPart();
+    }
+
+    /** Returns whether the call has changed the state of its durable receiver so far. */
+    boolean hasChangedReceiver() {
+        CommitListener listener = listener();
+        return listener != null && (listener.isStateChanged(log, startPosition) || hasChangedTouchedPart());
     }
 
     void reportRecentTouches() {
@@ -559,6 +573,9 @@ final class LogScope extends CopyingScope {
     }
 
     private void report() {
+        if (plan != null && plan.timed()) {
+            TimedScopes.ending(plan.method().method(), this, undone);
+        }
         InstanceLock held = lock;
         // After a nested journaled call, entries must be reported before handOver() can drop them.
         boolean isInterim = depth > 0 && log.interim().isBetweenRepeatables();
@@ -640,13 +657,15 @@ final class LogScope extends CopyingScope {
 
     /** Transfers this scope's entries and copies to the enclosing scope. */
     private void handOver() {
+        LogScope outer = log.scope(depth - 1);
+        outer.calledOthers |= calledOthers || (self != outer.self && log.mark() != startPosition);
         Set<Object> known = copied;
         boolean hasCopies = known != null || log.arrays().entryCount() != arrayEntriesBefore;
         if (isWorthDropping(hasCopies)) {
             log.dropRedundant(startPosition, this);
         }
         if (known != null) {
-            log.scope(depth - 1).addCopied(known);
+            outer.addCopied(known);
         }
     }
 
@@ -707,6 +726,10 @@ final class LogScope extends CopyingScope {
     /** Marks this scope as that of a journaled call. */
     void beginRepeatable() {
         repeatable = true;
+    }
+
+    boolean hasCalledOthers() {
+        return calledOthers;
     }
 
     boolean isRepeatable() {

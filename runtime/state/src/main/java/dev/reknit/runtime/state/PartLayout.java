@@ -67,6 +67,13 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
         return object instanceof String ? IGNORED : LAYOUTS.get(object.getClass());
     }
 
+    /** Returns whether an object is a view that shows its elements, but not the collection to which it writes. */
+    static boolean hidesTarget(Object object) {
+        return of(object).role == Role.WRAPPER
+                || (!(object instanceof TrackedCollection)
+                        && object.getClass().getPackageName().equals(TRACKED_COLLECTIONS));
+    }
+
     /**
      * Returns this layout without the {@link InternalsCodec}, for a walk that itself copies the objects inside a
      * library object. The codec stays if the object's serialized form writes those contents.

@@ -74,12 +74,14 @@ class CasesTest {
     /** Attributes for which there is no rule, and why. */
     private static final Set<String> FREE = Set.of(
             "Atomic.arguments",
+            "Atomic.rollBackFailedResult",
             "BackedUp.exclude",
             "Bulkhead.adaptToTimeouts",
             "Checkpointed.initializeAddedFields",
             "Checkpointed.journal",
             "Checkpointed.onDivergence",
             "Checkpointed.recoverFinals",
+            "Checkpointed.rollBackFailedResult",
             "CircuitBreaker.window",
             "Classify.causes",
             "Classify.closeDiscarded",
@@ -87,6 +89,7 @@ class CasesTest {
             "Hedge.budget",
             "Journaled.arguments",
             "Journaled.durability",
+            "Journaled.rollBackFailedResult",
             "LeaderOnly.minHoldUnit",
             "Locked.minHoldUnit",
             "RateLimit.onOutage",

@@ -1,0 +1,64 @@
+package dev.reknit.runtime.durable;
+
+import dev.reknit.Atomic;
+import dev.reknit.runtime.Declared;
+import dev.reknit.runtime.GuardedMethod;
+import dev.reknit.runtime.Invoker;
+import dev.reknit.runtime.StandInScope;
+import dev.reknit.runtime.journal.JournalGate;
+import dev.reknit.runtime.journal.JournalOwner;
+import dev.reknit.runtime.state.AlternateScope;
+import dev.reknit.runtime.state.HeldLocks;
+import dev.reknit.runtime.state.UndoLog;
+import java.lang.invoke.MethodHandles;
+import java.lang.reflect.Method;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives an alternate the guarantees of the journaled or atomic method that it replaces: its changes are rolled back if
+ * it fails, and durable when it returns.
+ *
+ * <p>The alternate of a journaled method is committed by an empty journaled call at its end, whose record includes all
+ * earlier changes. It does not run within that call, so it may delegate to a journaled method of another object.
+ *
+ * @hidden Internal; not part of the API.
+ */
+public final class DurableAlternate implements StandInScope {
+    /** Creates an instance. The runtime loads this class by name. */
+    public DurableAlternate() {}
+
+    @Override
+    public Invoker around(MethodHandles.Lookup lookup, Method method, Invoker alternate) {
+        String descriptor = GuardedMethod.descriptor(method);
+        if (Declared.of(method).annotation(Atomic.class) != null) {
+            return atomic(AtomicGate.of(lookup, method.getName(), descriptor), alternate);
+        }
+        JournalGate gate = JournalGate.of(lookup, method.getName(), descriptor);
+        return AlternateScope.around(lookup, method, alternate, (self, result) -> save(gate, self, result));
+    }
+
+    private static Invoker atomic(AtomicGate gate, Invoker alternate) {
+        return (self, arguments) -> {
+            AtomicGate.AtomicCall call = gate.open(self, arguments);
+            Object result;
+            try {
+                result = alternate.invoke(self, arguments);
+            } catch (Throwable failure) {
+                call.failed(failure);
+                throw failure;
+            }
+            call.succeeded(result);
+            return result;
+        };
+    }
+
+    private static void save(JournalGate gate, Object self, @Nullable Object result) {
+        JournalOwner owner = JournalOwner.of(self);
+        if (owner != null && owner.effects() != null) {
+            gate.begin(self).succeeded(result);
+        } else if (owner != null && HeldLocks.current() == null && !JournalOwner.isInCall()) {
+            // The object logs calls, and the replay of an entry would run the method instead of its alternate.
+            UndoLog.afterScopes(() -> Checkpoints.checkpoint(self));
+        }
+    }
+}

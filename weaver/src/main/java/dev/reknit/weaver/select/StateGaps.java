@@ -1,0 +1,227 @@
+package dev.reknit.weaver.select;
+
+import dev.reknit.runtime.client.HttpMessages;
+import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.check.DeferredWork;
+import dev.reknit.weaver.check.Hierarchy;
+import dev.reknit.weaver.check.Hierarchy.Located;
+import dev.reknit.weaver.check.Problem;
+import dev.reknit.weaver.check.Problems;
+import dev.reknit.weaver.check.Signatures;
+import dev.reknit.weaver.check.Subject;
+import dev.reknit.weaver.check.TypeUse;
+import dev.reknit.weaver.check.Types;
+import dev.reknit.weaver.check.state.AtomicCheck;
+import dev.reknit.weaver.check.state.StateWrites;
+import dev.reknit.weaver.model.AnnotationValues;
+import dev.reknit.weaver.model.ClassIndex;
+import dev.reknit.weaver.model.MethodModel;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import net.bytebuddy.jar.asm.Type;
+
+/**
+ * Warns of the methods for which a state annotation cannot ensure that a call which returns has applied its changes
+ * once, and that a call which fails has applied none.
+ */
+final class StateGaps {
+    private static final String DECLARATION = "rollBackFailedResult";
+
+    private final ClassPlan type;
+    private final MethodPlan plan;
+    private final Applied state;
+    private final Subject at;
+    private final StateWrites writes;
+    private final Problems problems = new Problems();
+
+    private StateGaps(ClassPlan type, MethodPlan plan, Applied state, ClassIndex index, StateWrites writes) {
+        this.type = type;
+        this.plan = plan;
+        this.state = state;
+        this.at = new Subject(type.type(), plan.method(), null, state.values(), index);
+        this.writes = writes;
+    }
+
+    static List<Problem> warnings(ClassPlan type, ClassIndex index) {
+        List<Problem> found = new ArrayList<>();
+        StateWrites writes = null;
+        for (MethodPlan method : type.methods()) {
+            for (Applied each : method.applied()) {
+                if (each.guard().tier() == PolicyAnnotation.Tier.STATE) {
+                    writes = writes == null ? new StateWrites(index) : writes;
+                    found.addAll(new StateGaps(type, method, each, index, writes).find());
+                }
+            }
+        }
+        return found;
+    }
+
+    private List<Problem> find() {
+        if (DeferredWork.isReturnedBy(plan.method(), at.index()) && changesState()) {
+            problems.warning(
+                    WeaveCode.METHOD_DEFERS_WORK,
+                    at,
+                    "covers only the call itself: it returns "
+                            + plan.method().result().getClassName()
+                            + ", whose failure rolls nothing back, and whose later changes are not part of the call;"
+                            + " make the changes in an annotated method that returns when they are done, and call"
+                            + " that one when the value has arrived");
+        }
+        checkFailedResult();
+        Applied fallback = plan.applied(PolicyAnnotation.FALLBACK);
+        if (fallback != null && type.durable() != null && (plan.isJournaled() || plan.isAtomic())) {
+            checkFallback(fallback.values().text("fallbackMethod"));
+        }
+        Applied redundant = plan.applied(PolicyAnnotation.REDUNDANT);
+        for (String each :
+                redundant == null ? List.<String>of() : redundant.values().texts("alternates")) {
+            checkAlternate(each);
+        }
+        return problems.all();
+    }
+
+    /** An annotation on the method declares that it changes state. That of a durable class also covers its queries. */
+    private boolean changesState() {
+        return state.source() == Applied.Source.CLASS
+                ? writes.areIn(type.type().name(), plan.method())
+                : state.guard() != PolicyAnnotation.CHECKPOINTED
+                        || !state.values().flag("readOnly");
+    }
+
+    private void checkFailedResult() {
+        if (!state.values().isWritten(DECLARATION)) {
+            if (plan.applied(PolicyAnnotation.FALLBACK) != null
+                    && plan.applied(PolicyAnnotation.RETRY) == null
+                    && plan.applied(PolicyAnnotation.REDUNDANT) == null
+                    && mayFailResult()
+                    && changesState()) {
+                problems.warning(
+                        WeaveCode.FAILED_RESULT_COMMITTED,
+                        at,
+                        "keeps the changes of a result that @Classify counts as failed, although @Fallback replaces"
+                                + " that result; set " + DECLARATION + " = true, or false if the changes must stay");
+            }
+        } else if (state.source() != Applied.Source.CLASS
+                && state.values().flag(DECLARATION)
+                && !plan.classifiesResults()) {
+            problems.warning(
+                    at, DECLARATION, true, "has no effect unless a policy has a result to @Classify; remove it");
+        }
+    }
+
+    private boolean mayFailResult() {
+        Applied applied = plan.applied(PolicyAnnotation.CLASSIFY);
+        if (applied == null
+                || !plan.classifiesResults()
+                || !(Types.boxed(Signatures.result(plan.method())) instanceof TypeUse.Named result)) {
+            return applied != null && plan.classifiesResults(); // The result is an array or a type variable.
+        }
+        AnnotationValues classify = applied.values();
+        for (String attribute : List.of("failIf", "retryIf")) {
+            for (Located each : at.hierarchy().methods(classify.text(attribute))) {
+                if (each.method().parameters().length == 1 && mayTest(each.method(), result.name())) {
+                    return true;
+                }
+            }
+        }
+        return classify.types("value").stream().anyMatch(each -> inspects(each, result.name()));
+    }
+
+    private boolean mayTest(MethodModel predicate, String result) {
+        return !(Types.boxed(Signatures.parameters(predicate).get(0)) instanceof TypeUse.Named tested)
+                || (!at.types().is(tested.name(), "java/lang/Throwable")
+                        && (at.types().is(result, tested.name()) || at.types().is(tested.name(), result)));
+    }
+
+    private boolean inspects(Type classifier, String result) {
+        List<Located> found = at.index()
+                .find(classifier.getInternalName())
+                .map(each -> new Hierarchy(each, at.index()).methods("classifyResult"))
+                .orElse(List.of());
+        String owner = found.isEmpty() ? "dev/reknit/Classifier" : found.get(0).owner();
+        return owner.equals("dev/reknit/runtime/classify/HttpFailures")
+                ? HttpMessages.typesWithStatus().stream()
+                        .anyMatch(each -> at.types().is(result, each.replace('.', '/')))
+                : !owner.equals("dev/reknit/Classifier");
+    }
+
+    /** A fallback is not journaled like an alternate, because it must still answer when the store has failed. */
+    private void checkFallback(String name) {
+        for (Located each : at.hierarchy().methods(name)) {
+            if (writes.areIn(each.owner(), each.method())) {
+                problems.warning(
+                        WeaveCode.WRITE_NOT_COVERED,
+                        at,
+                        "does not cover the fallback " + each.method().display()
+                                + ", whose changes a crash can lose after the call has returned; annotate it with @"
+                                + state.values().name() + ", or with @Checkpointed if that loss is acceptable");
+            }
+        }
+    }
+
+    private void checkAlternate(String name) {
+        for (Located each : at.hierarchy().methods(name)) {
+            MethodModel alternate = each.method();
+            if (!Arrays.equals(alternate.parameters(), plan.method().parameters())) {
+                continue;
+            }
+            String reason = whyUncovered(alternate);
+            if (!reason.isEmpty() && writes.areIn(each.owner(), alternate)) {
+                problems.warning(
+                        WeaveCode.WRITE_NOT_COVERED,
+                        at,
+                        "does not cover the changes of the alternate " + alternate.display() + ", since " + reason
+                                + "; make them in a method with @"
+                                + state.values().name());
+            } else if (commitsByItself(alternate) && rejectsResults()) {
+                problems.warning(
+                        WeaveCode.FAILED_RESULT_COMMITTED,
+                        at,
+                        "does not roll back a rejected result of the alternate " + alternate.display()
+                                + ", which commits by its own annotation; put @Atomic on this method only, or set "
+                                + DECLARATION + " = false on the alternate if its changes must stay");
+            }
+        }
+    }
+
+    /** No scope encloses an atomic alternate, or an annotated alternate of an atomic method. */
+    private boolean commitsByItself(MethodModel alternate) {
+        return (plan.isAtomic()
+                        ? StateWrites.isAnnotated(alternate)
+                        : alternate.annotation(AtomicCheck.ANNOTATION).isPresent())
+                && alternate.annotations().stream()
+                        .noneMatch(each -> each.values().containsKey(DECLARATION));
+    }
+
+    private boolean rejectsResults() {
+        return isGiven(PolicyAnnotation.REDUNDANT, "accept")
+                || isGiven(PolicyAnnotation.RETRY, "on")
+                || mayFailResult();
+    }
+
+    private boolean isGiven(PolicyAnnotation policy, String attribute) {
+        Applied applied = plan.applied(policy);
+        return applied != null && !applied.values().text(attribute).isEmpty();
+    }
+
+    /** Returns why the scope around an alternate is missing or does not suffice; empty if it does. */
+    private String whyUncovered(MethodModel alternate) {
+        if (at.index().annotation(type.type(), "Ldev/reknit/Replicated;").isPresent()) {
+            return "the object is replicated";
+        }
+        for (MethodPlan each : type.methods()) {
+            if (each.method().equals(alternate) && !each.hasState()) {
+                if (each.leavesThread()) {
+                    return "it runs on another thread";
+                }
+                if (each.applied(PolicyAnnotation.RETRY) != null
+                        || each.applied(PolicyAnnotation.FALLBACK) != null
+                        || each.applied(PolicyAnnotation.REDUNDANT) != null) {
+                    return "its own policies continue after a failure without a rollback";
+                }
+            }
+        }
+        return "";
+    }
+}
