@@ -75,7 +75,7 @@ final class Matrix {
                     matrix.add(each, warned.contains(type) ? Verdict.WARNED : Verdict.SILENTLY_WRONG);
                 } else {
                     Path own = Files.createDirectory(folder.resolve(each.className()));
-                    matrix.add(each, Experiment.run(each, batch, place, own), warned.contains(type));
+                    matrix.add(each, Experiment.run(each, batch, place, own), warned.contains(type), place);
                 }
             }
         }
@@ -89,12 +89,13 @@ final class Matrix {
         return problems.stream().map(Problem::className).collect(Collectors.toSet());
     }
 
-    private void add(Combination combination, Experiment experiment, boolean isWarned) {
+    private void add(Combination combination, Experiment experiment, boolean isWarned, Place place) {
         boolean holds = experiment.violations.isEmpty();
         add(combination, isWarned ? Verdict.WARNED : holds ? Verdict.MEETS_THE_STANDARD : Verdict.SILENTLY_WRONG);
         experiment.outcomes.forEach(each -> report.add("  " + each));
         experiment.violations.forEach(each -> report.add("  violation: " + each));
-        if (isWarned == holds) {
+        // The build does not know the store, and a shared one commits an uncovered write with the next call.
+        if (isWarned == holds && !(holds && place.isShared())) {
             faults.add(combination + ": " + (holds ? "needless warning" : experiment.violations.get(0)));
         }
     }
