@@ -16,6 +16,7 @@ final class Verdict {
     private static final Set<WeaveCode> ADVICE = EnumSet.of(
             WeaveCode.FAILED_RESULT_COMMITTED,
             WeaveCode.WRITE_NOT_COVERED,
+            WeaveCode.HTTP_CLASSIFIER_MISSING,
             WeaveCode.STATE_MODULE_UNWOVEN,
             WeaveCode.WORKFLOW_FAILURES_UNDECLARED,
             WeaveCode.WORKFLOW_CALL_REJECTED);

@@ -128,8 +128,13 @@ public final class Configured {
 
     /** Returns whether a key declares the idempotency of a method or pool, or of its whole class. */
     boolean declaresIdempotency(ClassModel type, String member) {
+        return sets("Idempotent", type, member);
+    }
+
+    /** Returns whether a key sets the {@code value} of an annotation for a method or pool, or for its whole class. */
+    boolean sets(String annotation, ClassModel type, String member) {
         for (ConfiguredKey each : keys) {
-            if (each.key().policy().equals("Idempotent")
+            if (each.key().policy().equals(annotation)
                     && each.key().attribute().equals("value")
                     && (each.key().type().isEmpty() || each.key().type().equals(type.binaryName()))
                     && (each.key().method().isEmpty() || each.key().method().equals(member))) {

@@ -1,5 +1,6 @@
 package dev.reknit.weaver.select;
 
+import dev.reknit.Retry;
 import dev.reknit.runtime.client.Idempotency;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.Problem;
@@ -29,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * Warns where the annotations do not show whether a call is repeated. That is the case for a method or pool with
  * {@code HttpFailures} that has neither {@code @Idempotent} nor a request that the runtime can read, for an
  * undeclared SQL or gRPC call with a repeating policy, and for an
- * undeclared method with a repeating policy that calls a method which may forbid the repetition.
+ * undeclared method with a repeating policy that calls a method which may forbid the repetition. It also warns of an
+ * HTTP call with {@code @Resilient} that has neither a classifier nor {@code @Idempotent}.
  */
 final class UndeclaredIdempotency {
     private static final Type HTTP_FAILURES = Type.getObjectType("dev/reknit/runtime/classify/HttpFailures");
@@ -72,6 +74,10 @@ final class UndeclaredIdempotency {
             return !isDeclared() && !has(HTTP_FAILURES) && (has(SQL_FAILURES) || has(GRPC_FAILURES));
         }
 
+        boolean hasClassifier() {
+            return classify != null && classify.values().get("value") instanceof List<?> all && !all.isEmpty();
+        }
+
         private boolean has(Type classifier) {
             return classify != null
                     && classify.values().get("value") instanceof List<?> classifiers
@@ -92,6 +98,13 @@ final class UndeclaredIdempotency {
         for (MethodPlan each : plan.methods()) {
             check.checkRequest(each);
             check.checkCalls(each);
+            Applied retry = each.applied(PolicyAnnotation.RETRY);
+            if (retry != null) {
+                check.checkClassifier(each.method(), retry.values(), check.of(each));
+            }
+        }
+        if (plan.type().isInterface()) {
+            check.checkHttpInterface();
         }
         for (ClassPlan.FieldPlan each : plan.fields()) {
             check.checkPool(each);
@@ -115,6 +128,40 @@ final class UndeclaredIdempotency {
                     "is repeated even if the server has executed the call and only its reply is missing; add @Idempotent"
                             + " if executing the call twice is safe, as for a query, and otherwise @Idempotent(false)");
         }
+    }
+
+    /** Checks the abstract methods, which have no plan because a proxy guards them. */
+    private void checkHttpInterface() {
+        for (MethodModel each : type.methods()) {
+            AnnotationModel retry =
+                    each.has(Opcodes.ACC_ABSTRACT) ? annotation(find(type, each, PolicyAnnotation.RETRY)) : null;
+            if (retry != null) {
+                checkClassifier(each, new AnnotationValues(Retry.class, retry), of(type, each));
+            }
+        }
+    }
+
+    private void checkClassifier(MethodModel method, AnnotationValues retry, Qualifiers qualifiers) {
+        if (retry.written().presets() != null
+                && !qualifiers.isDeclared()
+                && !qualifiers.hasClassifier()
+                && !configured.sets("Classify", type, method.name())
+                && HttpCalls.areMadeBy(type, method, index, this::isClassified)) {
+            problems.warning(
+                    WeaveCode.HTTP_CLASSIFIER_MISSING,
+                    new Subject(type, method, null, retry, index),
+                    "is part of @Resilient on an HTTP call without a classifier, so it sends even a POST up to five"
+                            + " times, and takes an exception for a 404 as a failure of the server; add"
+                            + " @Classify(HttpFailures.class)");
+        }
+    }
+
+    private boolean isClassified(Use call) {
+        ClassModel owner = index.find(call.owner()).orElse(null);
+        MethodModel method = owner == null
+                ? null
+                : owner.method(call.name(), call.descriptor()).orElse(null);
+        return owner != null && method != null && of(owner, method).hasClassifier();
     }
 
     private void checkPool(ClassPlan.FieldPlan pool) {
