@@ -17,6 +17,7 @@ import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.KeptChanges;
 import dev.reknit.runtime.internal.PolicyOptions;
+import dev.reknit.runtime.internal.TransientErrors;
 import java.lang.annotation.Annotation;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -471,11 +472,22 @@ public final class GuardedMethod implements Guarded {
         if ((atomic || annotation(Journaled.class) != null)
                 && own.annotation(Journaled.class) == null
                 && MetaAnnotations.by(alternate, Checkpointed.class) == null) {
-            return Parts.own(StandInScope.class, "durable.DurableAlternate").around(lookup, method, plain);
+            return durableScope().around(lookup, method, plain);
         }
         return atomic || annotation(Checkpointed.class) == null
                 ? plain
                 : Parts.own(StandInScope.class, "state.AlternateScope").around(lookup, method, plain);
+    }
+
+    /** Asks the durable module, which depends on this one, for the scope of a journaled or atomic alternate. */
+    private static StandInScope durableScope() {
+        String name = GuardedMethod.class.getPackageName() + ".durable.DurableGate";
+        try {
+            return (StandInScope) Class.forName(name).getMethod("alternates").invoke(null);
+        } catch (ReflectiveOperationException missing) {
+            TransientErrors.throwIfCauseOf(missing);
+            throw IncompleteRuntimeException.missing(name, missing);
+        }
     }
 
     /** Returns whether another method can be called on this one's receiver. */

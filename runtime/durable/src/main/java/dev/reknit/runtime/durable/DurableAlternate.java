@@ -20,12 +20,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The alternate of a journaled method is committed by an empty journaled call at its end, whose record includes all
  * earlier changes. It does not run within that call, so it may delegate to a journaled method of another object.
- *
- * @hidden Internal; not part of the API.
  */
-public final class DurableAlternate implements StandInScope {
-    /** Creates an instance. The runtime loads this class by name. */
-    public DurableAlternate() {}
+final class DurableAlternate implements StandInScope {
+    static StandInScope create() {
+        return new DurableAlternate();
+    }
 
     @Override
     public Invoker around(MethodHandles.Lookup lookup, Method method, Invoker alternate) {

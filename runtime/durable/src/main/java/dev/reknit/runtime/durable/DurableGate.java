@@ -1,6 +1,7 @@
 package dev.reknit.runtime.durable;
 
 import dev.reknit.runtime.Environment;
+import dev.reknit.runtime.StandInScope;
 import dev.reknit.runtime.durable.checkpoint.Checkpointer;
 import dev.reknit.runtime.durable.context.DurableClass;
 import dev.reknit.runtime.durable.lifecycle.DurableObject;
@@ -83,6 +84,12 @@ public final class DurableGate {
                     type.getName() + " is not durable; allowed: woven classes that are annotated with @Checkpointed");
         }
         return gate.type();
+    }
+
+    /** Returns the scope for the alternates of journaled and atomic methods. The runtime calls this by name. */
+    @Internal
+    public static StandInScope alternates() {
+        return DurableAlternate.create();
     }
 
     /**

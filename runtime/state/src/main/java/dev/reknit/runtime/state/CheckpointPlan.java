@@ -61,8 +61,9 @@ record CheckpointPlan(
         this(method, restoring, rejects, arguments, readOnly, answer, lockNanos, layouts, usesPool, isTimed(method));
     }
 
+    /** Uses the weaver's record if there is one, so that a method without a timeout loads no further class. */
     private static boolean isTimed(GuardedMethod method) {
-        return method.mentions("Timeout") && method.annotation(Timeout.class) != null;
+        return method.isWoven() ? method.woven().contains("Timeout") : method.annotation(Timeout.class) != null;
     }
 
     /**
