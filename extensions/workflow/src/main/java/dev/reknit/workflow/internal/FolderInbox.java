@@ -6,6 +6,7 @@ import dev.reknit.workflow.internal.RunShard.Letter;
 import dev.reknit.workflow.internal.RunStore.Message;
 import dev.reknit.workflow.internal.history.UnreadMessages;
 import dev.reknit.workflow.internal.store.CallingThread;
+import dev.reknit.workflow.internal.store.RunReason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -49,9 +50,7 @@ record FolderInbox(FolderRunStore store) implements RunStore.Inbox {
         if (run != null) {
             FolderFeed.notifyOf(store, run, letter.id());
         }
-        if (run != null
-                && run.state() == RunState.WAITING
-                && run.reason().equals(StoredRun.RECEIVING + letter.topic())) {
+        if (run != null && run.state() == RunState.WAITING && RunReason.of(run).awaitsMessage(letter.topic())) {
             store.wake(shard, run);
         }
     }

@@ -10,6 +10,7 @@ import dev.reknit.workflow.internal.history.Published;
 import dev.reknit.workflow.internal.history.RetryRules;
 import dev.reknit.workflow.internal.history.UnreadMessages;
 import dev.reknit.workflow.internal.operator.RunViews;
+import dev.reknit.workflow.internal.store.RunReason;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -233,7 +234,7 @@ public final class Operations implements WorkflowsMXBean {
             default -> throw refusal(run, "Only a waiting, blocked or failed run can be retried.");
         };
         boolean forcesChild = force && ChildFailure.in(store.index().records(run)) != null;
-        reset(run, RunState.WAITING, store.now(), forcesChild ? RetryRules.FORCED_RETRY : RetryRules.RETRY, records);
+        reset(run, RunState.WAITING, store.now(), forcesChild ? RunReason.FORCED_RETRY : RunReason.RETRY, records);
     }
 
     /** Returns the history of a failed run, or throws if not even a forced retry resumes that run. */
@@ -281,7 +282,7 @@ public final class Operations implements WorkflowsMXBean {
             throw refusal(run, "An ended run cannot be abandoned.");
         }
         Runnable end = () ->
-                reset(run, RunState.CANCELLED, store.now() + run.keep(), RetryRules.ABANDONED, RetryRules.ALL_RECORDS);
+                reset(run, RunState.CANCELLED, store.now() + run.keep(), RunReason.ABANDONED, RetryRules.ALL_RECORDS);
         ParentLink parent = ParentLink.in(store.index().records(run));
         if (parent == null) {
             end.run();

@@ -21,7 +21,7 @@ public final class Registration implements Workflows.Serving {
     /** Lets the engine claim the runs of these workflows. */
     public void resume() {
         for (Served each : workflows) {
-            each.resumed = true;
+            each.resume();
             each.engine.wake(each.operation.name());
         }
     }

@@ -2,6 +2,7 @@ package dev.reknit.workflow.internal;
 
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.operator.RunViews;
+import dev.reknit.workflow.internal.store.RunReason;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -123,7 +124,7 @@ public interface RunReader {
                     && (state == null || state == run.state())
                     && run.key().contains(keyPart)
                     && changed >= since
-                    && (!retrying || run.reason().equals(StoredRun.RETRYING))
+                    && (!retrying || new RunReason(run.reason()).awaitsAttempt())
                     && (after == null || order().compare(run, after) > 0);
         }
     }

@@ -7,6 +7,7 @@ import dev.reknit.Journaled;
 import dev.reknit.Key;
 import dev.reknit.runtime.internal.StoreChoice;
 import dev.reknit.workflow.internal.history.UnreadMessages;
+import dev.reknit.workflow.internal.store.RunReason;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -180,8 +181,8 @@ final class RunShard implements StoreChoice {
 
     /** Returns whether a run has unreceived messages of the topic that it waits for, as named by {@code reason}. */
     boolean hasUnreceived(String id, UUID run, String reason) {
-        return reason.startsWith(StoredRun.RECEIVING)
-                && unread(id, run).stream().anyMatch(each -> reason.equals(StoredRun.RECEIVING + each.topic()));
+        RunReason wait = new RunReason(reason);
+        return wait.awaitsMessage() && unread(id, run).stream().anyMatch(each -> wait.awaitsMessage(each.topic()));
     }
 
     /** Returns the messages for a key, without their payloads. */

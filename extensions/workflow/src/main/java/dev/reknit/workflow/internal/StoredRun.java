@@ -1,6 +1,7 @@
 package dev.reknit.workflow.internal;
 
 import dev.reknit.workflow.RunState;
+import dev.reknit.workflow.internal.store.RunReason;
 import java.util.UUID;
 
 /**
@@ -62,7 +63,7 @@ public record StoredRun(
      * stored as running, and is shown as waiting, like the same wait without a thread.
      */
     public RunState shownState() {
-        return state == RunState.RUNNING && reason.equals(KEEPS_THREAD) ? RunState.WAITING : state;
+        return state == RunState.RUNNING && RunReason.of(this).keepsThread() ? RunState.WAITING : state;
     }
 
     /** Returns whether this run is neither blocked nor ended. */

@@ -10,8 +10,8 @@ import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.engine.Served;
 import dev.reknit.workflow.internal.execution.Execution;
 import dev.reknit.workflow.internal.execution.Halt;
-import dev.reknit.workflow.internal.history.ChildFailure;
 import dev.reknit.workflow.internal.history.Replay;
+import dev.reknit.workflow.internal.store.RunReason;
 import dev.reknit.workflow.internal.testing.MockedSteps;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -101,7 +101,7 @@ final class UnfinishedRuns {
     private static boolean isBlockedByChild(Halt stop, List<StoredRecord> history) {
         StoredRecord block = new Replay(history).lastBlock();
         Throwable cause = stop.getCause();
-        return stop.reason.startsWith(ChildFailure.PREFIX)
+        return new RunReason(stop.reason).isBlockedByChild()
                 && block != null
                 && cause != null
                 && block.error().equals(cause.getClass().getName());

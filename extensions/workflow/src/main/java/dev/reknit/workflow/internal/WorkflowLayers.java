@@ -86,7 +86,7 @@ public final class WorkflowLayers implements WorkflowPolicies {
             Operation operation = Operation.of(run.method().method());
             Execution execution = Execution.current();
             // A call in the lambda of startChild or continueWith is deferred: Engines.call only captures it.
-            boolean isDeferred = execution != null && execution.deferred != null && operation.isWorkflow();
+            boolean isDeferred = execution != null && execution.defersCalls() && operation.isWorkflow();
             // takeEntry is true once, for the engine's own call of the workflow method.
             if (execution != null && !isDeferred && (execution.takeEntry() || operation.isStep())) {
                 if (operation.isStep()) {

@@ -39,7 +39,7 @@ final class Progress {
         Optional<String> executingStep = engine.served.values().stream()
                 .flatMap(each -> each.executions.stream())
                 .filter(each -> each.run.id().equals(run.id()))
-                .flatMap(each -> Stream.ofNullable(each.step))
+                .flatMap(each -> Stream.ofNullable(each.step()))
                 .findAny()
                 .or(() -> Optional.ofNullable(row.step()))
                 .map(RunStore.SlowStep::name);

@@ -18,6 +18,7 @@ import dev.reknit.workflow.internal.execution.RunOwner;
 import dev.reknit.workflow.internal.execution.TestSupport;
 import dev.reknit.workflow.internal.history.Published;
 import dev.reknit.workflow.internal.operator.RunViews;
+import dev.reknit.workflow.internal.store.RunReason;
 import dev.reknit.workflow.internal.values.Failures;
 import dev.reknit.workflow.internal.values.Values;
 import java.io.UncheckedIOException;
@@ -265,7 +266,7 @@ public final class RunHandle implements WorkflowRun {
         long nanos = TimeUnit.MILLISECONDS.toNanos(millis);
         return test != null
                 && nanos < maxNanos
-                && !current.reason().startsWith(StoredRun.RECEIVING)
+                && !RunReason.of(current).awaitsMessage()
                 && !test.await(nanos, () -> isStopped() || !current().equals(current));
     }
 

@@ -34,7 +34,7 @@ public final class Served extends WorkflowVersion {
     public final Engine engine;
     final Set<Execution> executions = ConcurrentHashMap.newKeySet();
     /** Whether the registration has allowed background executions. Direct calls work before that. */
-    public volatile boolean resumed;
+    private volatile boolean resumed;
 
     volatile boolean closed;
 
@@ -46,6 +46,11 @@ public final class Served extends WorkflowVersion {
     public Served(Engine engine, Operation operation, Object receiver) {
         super(engine, operation, receiver);
         this.engine = engine;
+    }
+
+    /** Allows background executions. */
+    public void resume() {
+        resumed = true;
     }
 
     /** Returns whether this process executes the runs of this workflow in the background. */

@@ -5,9 +5,9 @@ import dev.reknit.workflow.internal.RunStore;
 import dev.reknit.workflow.internal.RunStore.Count;
 import dev.reknit.workflow.internal.RunStore.SlowStep;
 import dev.reknit.workflow.internal.StoredRun;
-import dev.reknit.workflow.internal.execution.Halt;
 import dev.reknit.workflow.internal.history.RetryRules;
 import dev.reknit.workflow.internal.operator.Monitoring;
+import dev.reknit.workflow.internal.store.RunReason;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -180,7 +180,7 @@ final class Upkeep {
             for (StoredRun run : page) {
                 if (run.version() == blocked.version()
                         && run.due() <= dueBy
-                        && Halt.isRetriedAutomatically(run.reason())
+                        && RunReason.of(run).isReplayedAutomatically()
                         && store.reset(run, RunState.WAITING, store.now(), "", RetryRules.ALL_RECORDS)) {
                     engine.wake(name);
                 }
@@ -193,7 +193,7 @@ final class Upkeep {
     private void publishSlowSteps(long now) {
         Set<SlowStep> slow = engine.served.values().stream()
                 .flatMap(each -> each.executions.stream())
-                .flatMap(each -> Stream.ofNullable(each.step))
+                .flatMap(each -> Stream.ofNullable(each.step()))
                 .filter(each -> now - each.since() >= SLOW_STEP_MILLIS)
                 .collect(Collectors.toUnmodifiableSet());
         if (!slow.equals(published)) {

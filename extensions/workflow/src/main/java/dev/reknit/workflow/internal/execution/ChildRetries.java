@@ -11,9 +11,9 @@ import dev.reknit.workflow.internal.WorkflowCode;
 import dev.reknit.workflow.internal.execution.ChildRuns.Child;
 import dev.reknit.workflow.internal.history.ChildFailure;
 import dev.reknit.workflow.internal.history.ParentLink;
-import dev.reknit.workflow.internal.history.PatchMarks;
 import dev.reknit.workflow.internal.history.Replay;
 import dev.reknit.workflow.internal.history.RetryRules;
+import dev.reknit.workflow.internal.store.RunReason;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
@@ -94,14 +94,15 @@ final class ChildRetries {
             return;
         }
         StoredRun run = execution.run;
-        String request = PatchMarks.removeFrom(run.reason());
+        String request = RunReason.of(run).withoutMarks().text();
         execution.checkLive();
         try {
             if (!execution.bugs.isBug(failure) && execution.needsCompensation()) {
                 return; // The code has changed, so that this failure now compensates the run.
             }
             String obstacle = execution.accessStore(() -> describe(failed)
-                    .whyNotRetried(execution.engine.store(), run, request.equals(RetryRules.FORCED_RETRY)));
+                    .whyNotRetried(
+                            execution.engine.store(), run, RunReason.of(run).isForcedRetry()));
             if (!obstacle.isEmpty()) {
                 execution
                         .engine
@@ -234,7 +235,7 @@ final class ChildRetries {
         }
         store.record(owned, link, RunState.RUNNING);
         following.forEach(each -> store.record(owned, each, RunState.RUNNING));
-        store.release(owned, RunState.WAITING, store.now(), RetryRules.RETRY, null);
+        store.release(owned, RunState.WAITING, store.now(), RunReason.RETRY, null);
     }
 
     /**

@@ -11,12 +11,11 @@ import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.WorkflowCode;
-import dev.reknit.workflow.internal.history.PatchMarks;
 import dev.reknit.workflow.internal.history.Published;
 import dev.reknit.workflow.internal.history.Replay;
-import dev.reknit.workflow.internal.history.RetryRules;
 import dev.reknit.workflow.internal.store.CallingThread;
 import dev.reknit.workflow.internal.store.CommitFailures;
+import dev.reknit.workflow.internal.store.RunReason;
 import dev.reknit.workflow.internal.values.Fingerprint;
 import dev.reknit.workflow.internal.values.Values;
 import java.lang.reflect.Method;
@@ -85,10 +84,9 @@ public final class Execution {
     public final Continuation continuation = new Continuation(this);
 
     /** Collects the calls while the lambda of {@code startChild} or {@code continueWith} runs; otherwise null. */
-    public @Nullable List<DeferredCall> deferred;
+    private @Nullable List<DeferredCall> deferred;
 
-    /** The step whose attempt is executing. */
-    public volatile RunStore.@Nullable SlowStep step;
+    private volatile RunStore.@Nullable SlowStep step;
 
     final WorkflowVersion served;
     final boolean background;
@@ -237,10 +235,7 @@ public final class Execution {
      */
     private boolean needsOtherOrder() {
         Halt stop = halt;
-        return keepsOrder
-                && stop != null
-                && stop.reason.startsWith(Halt.MISFIT + Halt.MISMATCH)
-                && received.hasUnorderedTable();
+        return keepsOrder && stop != null && new RunReason(stop.reason).isMismatch() && received.hasUnorderedTable();
     }
 
     /** Makes a pass, and repeats it if necessary with sets and maps in the order of earlier releases. */
@@ -323,6 +318,29 @@ public final class Execution {
             throw cancel();
         }
         continueAfterWait(record.time());
+    }
+
+    /** Returns whether the lambda of {@code startChild} or {@code continueWith} is running. */
+    public boolean defersCalls() {
+        return deferred != null;
+    }
+
+    @Nullable
+    List<DeferredCall> deferred() {
+        return deferred;
+    }
+
+    void setDeferred(@Nullable List<DeferredCall> calls) {
+        deferred = calls;
+    }
+
+    /** Returns the step whose attempt is executing; null if there is none. Any thread may call it. */
+    public RunStore.@Nullable SlowStep step() {
+        return step;
+    }
+
+    void setStep(RunStore.@Nullable SlowStep executing) {
+        step = executing;
     }
 
     /** Returns true for the engine's own call of the workflow method. */
@@ -449,14 +467,15 @@ public final class Execution {
                     ? "; a set or map of the run has another order in each process, so a restart may help. If the code has changed, restore it"
                     : "; restore the old code, and put the change under Workflows.patched or into another version";
             return blockAsMisfit(
-                    Halt.MISMATCH + record.name() + " at position " + record.position() + ", but the code reaches "
+                    RunReason.MISMATCH + record.name() + " at position " + record.position() + ", but the code reaches "
                             + found
                             + remedy,
                     null);
         }
-        String problem = Halt.MISMATCH + "the " + record.name() + ", which the code lacks; deploy code that has it";
+        String problem =
+                RunReason.MISMATCH + "the " + record.name() + ", which the code lacks; deploy code that has it";
         boolean mayHandOver =
-                !onlyReplays && engine.store().isShared() && history.sameBlock(Halt.MISFIT + problem) == null;
+                !onlyReplays && engine.store().isShared() && history.sameBlock(RunReason.MISFIT + problem) == null;
         Halt handover = mayHandOver ? patches.handOver() : null;
         return handover != null ? handover : blockAsMisfit(problem, null);
     }
@@ -468,8 +487,7 @@ public final class Execution {
 
     /** Returns whether this execution results from an operator's request to retry the run. */
     public boolean isRetried() {
-        String reason = PatchMarks.removeFrom(run.reason());
-        return reason.equals(RetryRules.RETRY) || reason.equals(RetryRules.FORCED_RETRY);
+        return RunReason.of(run).isRetry();
     }
 
     /** Returns whether the whole history has been replayed. */
@@ -699,7 +717,7 @@ public final class Execution {
 
     /** Blocks a run whose code does not fit its history. */
     Halt blockAsMisfit(String problem, @Nullable Throwable cause) {
-        return blockUntilReplayed(Halt.MISFIT + problem, cause);
+        return blockUntilReplayed(RunReason.MISFIT + problem, cause);
     }
 
     /**

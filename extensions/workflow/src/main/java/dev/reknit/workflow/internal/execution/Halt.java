@@ -2,7 +2,6 @@ package dev.reknit.workflow.internal.execution;
 
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.StoredRecord;
-import dev.reknit.workflow.internal.history.ChildFailure;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,12 +10,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Halt extends Error {
     private static final long serialVersionUID = 1;
-
-    /** The prefix of the reason for a blocked run that another version of the code may be able to continue. */
-    static final String MISFIT = "its code does not fit: ";
-
-    /** Follows {@link #MISFIT} if a call differs from the next record. Release a733de17 wrote it alone. */
-    static final String MISMATCH = "its history has ";
 
     public final RunState state;
     public final long due;
@@ -32,12 +25,5 @@ public final class Halt extends Error {
         this.due = due;
         this.reason = reason;
         this.unwritten = unwritten;
-    }
-
-    /**
-     * Returns whether a blocked run is replayed again when it is due. That is safe, because a replay has no effects.
-     */
-    public static boolean isRetriedAutomatically(String reason) {
-        return reason.startsWith(MISFIT) || reason.startsWith(MISMATCH) || reason.startsWith(ChildFailure.PREFIX);
     }
 }

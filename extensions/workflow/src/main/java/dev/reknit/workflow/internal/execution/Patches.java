@@ -7,6 +7,7 @@ import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.WorkflowCode;
 import dev.reknit.workflow.internal.history.PatchMarks;
 import dev.reknit.workflow.internal.history.WaitRecords;
+import dev.reknit.workflow.internal.store.RunReason;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -36,16 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class Patches {
     private static final String PREFIX = "patch ";
 
-    /** Begins the reason of a run that was released between two steps. */
-    private static final String BETWEEN_STEPS = "between steps";
-
-    /** Begins the reason of a run that was released while a step may have been in progress. */
-    private static final String IN_STEP = "in a step";
-
     private static final int BLOCKED_BETWEEN_STEPS = -1;
-
-    /** Precedes, in the reason of a run, the time since which no process has had the code for its patch. */
-    private static final String HANDED_OVER = "; handed over since ";
 
     private static final long MAX_HANDOVER_MILLIS = 60_000;
     private static final long MAX_HANDOVER_DELAY_MILLIS = 1000;
@@ -53,8 +45,8 @@ public final class Patches {
     private final Execution execution;
     private final Map<String, Boolean> answers = new HashMap<>();
     private final String ownMark;
-    /** The reason that the run had when it was claimed, without its marks. */
-    private final String reason;
+    /** The reason that the run had when it was claimed. */
+    private final RunReason reason;
 
     /** The patches common to all owners that may have begun a step since the latest record; empty if one is unknown. */
     private final Set<String> patchesOfAllOwners = new HashSet<>();
@@ -65,10 +57,9 @@ public final class Patches {
     Patches(Execution execution, String ownMark) {
         this.execution = execution;
         this.ownMark = ownMark;
-        reason = PatchMarks.removeFrom(execution.run.reason());
+        reason = RunReason.of(execution.run);
         // Each claim raises both counts, but records and releases reset the claims. So the first test finds a new run.
-        inferFromEarlierOwners(
-                execution.run.epoch() <= Math.max(1, execution.run.claims()) || reason.startsWith(BETWEEN_STEPS));
+        inferFromEarlierOwners(execution.run.epoch() <= Math.max(1, execution.run.claims()) || reason.isBetweenSteps());
     }
 
     /**
@@ -79,7 +70,7 @@ public final class Patches {
         StoredRun run = execution.run;
         // One claim is this execution's own. Any other is that of an owner that has died, perhaps within a step.
         betweenSteps |= wasBetweenSteps && run.claims() <= 1;
-        List<Set<String>> marks = run.reason().equals(reason) ? List.of() : PatchMarks.in(run.reason());
+        List<Set<String>> marks = PatchMarks.in(reason);
         // Each claim must have left a mark, and so must the owner before them if it may have begun a step.
         if (!marks.isEmpty() && marks.size() >= run.claims() + (wasBetweenSteps ? 0 : 1)) {
             patchesOfAllOwners.addAll(marks.get(0));
@@ -93,10 +84,10 @@ public final class Patches {
      */
     void continueAfter(StoredRecord last) {
         if (last.kind() == Kind.BLOCK && last.position() == 0) {
-            inferFromEarlierOwners(last.attempt() == BLOCKED_BETWEEN_STEPS && !reason.startsWith(IN_STEP));
+            inferFromEarlierOwners(last.attempt() == BLOCKED_BETWEEN_STEPS && !reason.isInStep());
         } else if (last.kind() == Kind.SLEEP) {
             long due = WaitRecords.dueIn(last);
-            inferFromEarlierOwners(reason.isEmpty() && execution.run.due() == due && last.time() < due);
+            inferFromEarlierOwners(reason.withoutMarks().isEmpty() && execution.run.due() == due && last.time() < due);
         }
     }
 
@@ -161,8 +152,8 @@ public final class Patches {
      */
     String reason(@Nullable StoredRecord unwritten) {
         return betweenSteps || (unwritten != null && isProgress(unwritten))
-                ? BETWEEN_STEPS
-                : IN_STEP + PatchMarks.of(patchesOfAllOwners);
+                ? RunReason.BETWEEN_STEPS
+                : RunReason.IN_STEP + PatchMarks.of(patchesOfAllOwners);
     }
 
     /** Returns whether a record shows that no step is in progress. */
@@ -176,15 +167,14 @@ public final class Patches {
      */
     @Nullable
     Halt handOver() {
-        int at = reason.indexOf(HANDED_OVER);
         long now = execution.now();
-        long since = at < 0 ? now : Long.parseLong(reason.substring(at + HANDED_OVER.length()));
+        long since = reason.handedOverSince().orElse(now);
         if (now - since > MAX_HANDOVER_MILLIS) {
             return null;
         }
         long due = now + 1 + ThreadLocalRandom.current().nextLong(MAX_HANDOVER_DELAY_MILLIS);
         // A cancelled run that waits would be due at once.
         RunState state = execution.run.cancelled() ? RunState.RUNNING : RunState.WAITING;
-        return execution.halt(state, due, reason(null) + HANDED_OVER + since, null);
+        return execution.halt(state, due, reason(null) + RunReason.HANDED_OVER + since, null);
     }
 }

@@ -9,9 +9,8 @@ import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.WorkflowCode;
 import dev.reknit.workflow.internal.execution.Execution.Outcome;
 import dev.reknit.workflow.internal.execution.Execution.Undo;
-import dev.reknit.workflow.internal.history.ChildFailure;
 import dev.reknit.workflow.internal.history.ParentLink;
-import dev.reknit.workflow.internal.history.RetryRules;
+import dev.reknit.workflow.internal.store.RunReason;
 import dev.reknit.workflow.internal.values.FailureReport;
 import dev.reknit.workflow.internal.values.Failures;
 import dev.reknit.workflow.internal.values.Misuses;
@@ -227,11 +226,11 @@ public final class RunEnding {
         String what = switch (state) {
             case BLOCKED ->
                 "is blocked: " + reason + (cause != null && Misuses.is(cause) ? ": " + cause.getMessage() : "")
-                        + (Halt.isRetriedAutomatically(reason) && !reason.startsWith(ChildFailure.PREFIX)
+                        + (new RunReason(reason).isMisfit()
                                 ? ". It continues by itself once its code is restored or fixed"
                                 : ". Retry, cancel or abandon it with reknit runs");
             case CANCELLED ->
-                reason.equals(RetryRules.ABANDONED)
+                new RunReason(reason).isAbandoned()
                         ? "was cancelled without compensation. Delete it to use its key again"
                         : "was cancelled. Call it again for a new run";
             default -> "has not ended, and continues without this caller. Call it with the same key for its outcome";

@@ -190,13 +190,13 @@ public final class StepCall implements DurableAttempts {
 
     /** Waits for the next attempt. If the run is cancelled, a step that may have had an effect is compensated too. */
     private void await(long due, boolean mayHaveActed) {
-        execution.step = null;
+        execution.setStep(null);
         execution.waits.await(due, StoredRun.RETRYING, operation.method);
         if (execution.isCancelled()) {
             throw cancel(execution.recordCancel(mayHaveActed && !operation.atomic));
         }
-        execution.step =
-                new RunStore.SlowStep(execution.run.id(), execution.run.epoch(), operation.stepName(), execution.now());
+        execution.setStep(new RunStore.SlowStep(
+                execution.run.id(), execution.run.epoch(), operation.stepName(), execution.now()));
     }
 
     private Halt cancel(StoredRecord record) {
@@ -353,7 +353,7 @@ public final class StepCall implements DurableAttempts {
     public void finish(@Nullable Object value, @Nullable Throwable failure) {
         CURRENT.set(outer);
         execution.leaveStep();
-        execution.step = null;
+        execution.setStep(null);
         lock.lock();
         try {
             execution.checkHalt();

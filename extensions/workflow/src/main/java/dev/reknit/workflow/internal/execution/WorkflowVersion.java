@@ -4,7 +4,7 @@ import dev.reknit.runtime.journal.WorkflowBody;
 import dev.reknit.workflow.RunState;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.history.PatchMarks;
-import dev.reknit.workflow.internal.history.RetryRules;
+import dev.reknit.workflow.internal.store.RunReason;
 import dev.reknit.workflow.internal.values.Misuses;
 import java.util.UUID;
 import java.util.function.Function;
@@ -64,7 +64,7 @@ public abstract class WorkflowVersion {
             return true; // It has expired, and only waits for the next purge.
         }
         return switch (run.state()) {
-            case CANCELLED -> !run.reason().equals(RetryRules.ABANDONED);
+            case CANCELLED -> !RunReason.of(run).isAbandoned();
             case FAILED -> run.cancelled() || operation.workflow().restartFailed();
             default -> false;
         };

@@ -5,6 +5,7 @@ import dev.reknit.workflow.internal.RunStore;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRun;
+import dev.reknit.workflow.internal.store.RunReason;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,15 +21,12 @@ public record ChildFailure(String workflow, String key, String handlerSteps) {
     /** Begins the name of the record that starts a child. */
     public static final String STEP_PREFIX = "child ";
 
-    /** Begins the {@link #text}, and so the reason of a parent that its child has blocked. */
-    public static final String PREFIX = "its child ";
-
     private static final String ENDED = " has ended without a result";
     private static final String HANDLER = ", after which the body has called ";
 
     /** Parses {@link #text}. If the parent is blocked, the exception's class follows in parentheses. */
     private static final Pattern TEXT = Pattern.compile(
-            PREFIX + "(.*?) \"(.*)\"" + ENDED + "(?:" + HANDLER + "(.*?))?(?: \\(\\S+\\))?", Pattern.DOTALL);
+            RunReason.CHILD + "(.*?) \"(.*)\"" + ENDED + "(?:" + HANDLER + "(.*?))?(?: \\(\\S+\\))?", Pattern.DOTALL);
 
     /** Reads the failure from a parent's history; null unless a child has failed or blocked that parent. */
     public static @Nullable ChildFailure in(List<StoredRecord> history) {
@@ -50,7 +48,7 @@ public record ChildFailure(String workflow, String key, String handlerSteps) {
     }
 
     public String label() {
-        return PREFIX + workflow + " \"" + key + "\"";
+        return RunReason.CHILD + workflow + " \"" + key + "\"";
     }
 
     /** Returns the name of the record that has started the child. */

@@ -1,5 +1,6 @@
 package dev.reknit.workflow.internal.history;
 
+import dev.reknit.workflow.internal.store.RunReason;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -8,7 +9,6 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -22,9 +22,6 @@ import java.util.stream.Stream;
  * unknown.
  */
 public final class PatchMarks {
-    private static final String DELIMITER = "\u001f";
-    private static final Pattern MARK = Pattern.compile(DELIMITER + "([^" + DELIMITER + "]*)" + DELIMITER);
-
     private PatchMarks() {}
 
     /** Returns the mark for the patches that the weaver has listed for a workflow. */
@@ -52,20 +49,15 @@ public final class PatchMarks {
                 : patches.stream()
                         .map(each -> URLEncoder.encode(each, StandardCharsets.UTF_8))
                         .sorted()
-                        .collect(Collectors.joining(",", DELIMITER, DELIMITER));
+                        .collect(Collectors.joining(",", RunReason.MARK_DELIMITER, RunReason.MARK_DELIMITER));
     }
 
     /** Returns the patches of each mark in a reason. */
-    public static List<Set<String>> in(String reason) {
-        return MARK.matcher(reason)
-                .results()
-                .map(mark -> Stream.of(mark.group(1).split(","))
+    public static List<Set<String>> in(RunReason reason) {
+        return reason.marks().stream()
+                .map(mark -> Stream.of(mark.split(","))
                         .map(each -> URLDecoder.decode(each, StandardCharsets.UTF_8))
                         .collect(Collectors.toSet()))
                 .toList();
-    }
-
-    public static String removeFrom(String reason) {
-        return reason.contains(DELIMITER) ? MARK.matcher(reason).replaceAll("") : reason;
     }
 }

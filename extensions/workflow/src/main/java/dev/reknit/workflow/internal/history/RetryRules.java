@@ -5,17 +5,8 @@ import dev.reknit.workflow.internal.StoredRecord.Kind;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** The reasons that an operator's actions store with a run, and the records that a retry keeps. */
+/** Determines the records that an operator's retry keeps. */
 public final class RetryRules {
-    /** The reason that is stored with a run to make it skip its pending retry delay. */
-    public static final String RETRY = "retry";
-
-    /** Like {@link #RETRY}, and confirms that a failed child may be resumed although its parent called steps since. */
-    public static final String FORCED_RETRY = "forced retry";
-
-    /** The reason of an abandoned run. */
-    public static final String ABANDONED = "abandoned without compensation";
-
     public static final int ALL_RECORDS = Integer.MAX_VALUE;
 
     /** Begins the name of the record with which a parent retries its children. */

@@ -15,9 +15,9 @@ import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRun;
 import dev.reknit.workflow.internal.history.ChildFailure;
-import dev.reknit.workflow.internal.history.PatchMarks;
 import dev.reknit.workflow.internal.history.Published;
 import dev.reknit.workflow.internal.history.WaitRecords;
+import dev.reknit.workflow.internal.store.RunReason;
 import dev.reknit.workflow.internal.values.FailureReport;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +44,7 @@ public final class RunViews {
                 run.created(),
                 run.due(),
                 run.cancelled(),
-                PatchMarks.removeFrom(run.reason()));
+                RunReason.of(run).withoutMarks().text());
     }
 
     public static Entry of(StoredRecord record) {
@@ -124,7 +124,7 @@ public final class RunViews {
     private static Activity activity(Row row, Kind last) {
         StoredRun run = row.run();
         boolean waitsWithoutOwner = run.state() == RunState.WAITING
-                || (run.state() == RunState.UNDOING && run.reason().equals(StoredRun.RETRYING));
+                || (run.state() == RunState.UNDOING && RunReason.of(run).awaitsAttempt());
         if (!run.isActive()) {
             return Activity.NONE;
         }
@@ -154,7 +154,7 @@ public final class RunViews {
 
     /** A run that waits for a message on its thread needs no claim, so it is never overdue. */
     private static long dueOf(Run run) {
-        return run.reason().equals(StoredRun.KEEPS_THREAD) ? Long.MAX_VALUE : run.due();
+        return new RunReason(run.reason()).keepsThread() ? Long.MAX_VALUE : run.due();
     }
 
     public static List<Count> count(Stream<Run> runs) {

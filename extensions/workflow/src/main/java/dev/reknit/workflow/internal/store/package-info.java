@@ -1,6 +1,6 @@
 /**
- * The transactions that the writes of a run join. The store's own types were released in the parent package. Start
- * reading at {@link dev.reknit.workflow.internal.RunStore}.
+ * The transactions that the writes of a run join, and the parser of a run's reason. The store's own types were released
+ * in the parent package. Start reading at {@link dev.reknit.workflow.internal.RunStore}.
  */
 @NullMarked
 package dev.reknit.workflow.internal.store;

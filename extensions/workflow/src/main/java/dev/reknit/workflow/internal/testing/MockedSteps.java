@@ -89,7 +89,7 @@ public final class MockedSteps implements TestSupport.Mocks {
         try {
             return mockito.standIn(receiver, (method, arguments) -> {
                 Execution caller = Execution.current(); // A method reference may be invoked elsewhere.
-                return caller == null || caller.deferred != null
+                return caller == null || caller.defersCalls()
                         ? MockitoAccess.call(receiver, method, arguments)
                         : of(caller).step(receiver, method, arguments);
             });
