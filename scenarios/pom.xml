@@ -23,6 +23,7 @@
         <module>alerts</module>
         <module>combined</module>
         <module>console</module>
+        <module>http-clients</module>
         <module>languages</module>
         <module>libraries</module>
         <module>manual</module>
@@ -151,6 +152,9 @@
             <properties>
                 <scenarios.long>none</scenarios.long>
             </properties>
+            <modules>
+                <module>http-clients-3</module>
+            </modules>
         </profile>
     </profiles>
 </project>

@@ -73,6 +73,7 @@ final class ConfiguredNames {
                     .anyMatch(each -> each.key().endsWith("/" + Key.CONFIGURATION)
                             && RuntimeKeys.uniform(each.value()).equals(RuntimeKeys.uniform(name)));
             if (!selected
+                    && !setting.key().startsWith(HttpSettings.PREFIX)
                     && !isSelectedByPolicies(name)
                     && classes.find(name, ConfiguredNames::configurationsOf).isEmpty()) {
                 Environment.system()

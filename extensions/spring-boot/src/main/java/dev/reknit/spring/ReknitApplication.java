@@ -45,6 +45,8 @@ public final class ReknitApplication
     /** The running applications; the last one applies. Also guards the settings and tests of each. */
     private static final Deque<ReknitApplication> ALIVE = new ArrayDeque<>();
 
+    private static volatile List<Setting> inForce = List.of();
+
     private final ConfigurableApplicationContext context;
     private final List<Environment> tests = new ArrayList<>();
     private Settings settings = new Settings(List.of(), Resilience4jCloud.DEFAULTS);
@@ -60,6 +62,11 @@ public final class ReknitApplication
 
     ReknitApplication(ConfigurableApplicationContext context) {
         this.context = context;
+    }
+
+    /** Returns the settings of the application that applies. Each change of them yields another list. */
+    static List<Setting> inForce() {
+        return inForce;
     }
 
     @Override
@@ -127,6 +134,7 @@ public final class ReknitApplication
             BeanFactory beans = context.getBeanFactory();
             Environment.instancesFrom(type -> beans.getBeanProvider(type).getIfUnique());
             settings = next;
+            inForce = next.all;
             ALIVE.remove(this);
             ALIVE.addLast(this);
         }
@@ -219,6 +227,7 @@ public final class ReknitApplication
             Environment.instancesFrom(type -> null);
             Environment.system().configuration().supply(List.of(), null, RuntimeKeys::canonical, false);
             CloudGuards.reconfigure(Resilience4jCloud.DEFAULTS);
+            inForce = List.of();
         }
     }
 }

@@ -17,6 +17,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 
@@ -64,6 +65,12 @@ public class ReknitAutoConfiguration {
             return new StepTransactions(beans);
         }
     }
+
+    /** Guards the HTTP clients. Opt-in. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnProperty("reknit.http.enabled")
+    @Import(HttpClientBeans.class)
+    static class HttpConfiguration {}
 
     @Bean(WeavingCheck.BEAN)
     static WeavingCheck reknitWeavingCheck(ConfigurableApplicationContext context, ReknitProperties properties) {

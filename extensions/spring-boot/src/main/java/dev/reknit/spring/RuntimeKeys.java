@@ -41,7 +41,16 @@ final class RuntimeKeys {
     private static final List<String> STORE_PARTS = List.of("backup", "ship");
     private static final List<String> WHOLE = List.of(Key.ENABLED, Key.ORDER, Key.CONFIGURATION);
     private static final List<String> OF_RUNTIME = List.of(
-            "enabled", "compatibility", "overrides", "defaults", "configs", "methods", "stores", "locks", "cloud");
+            "enabled",
+            "compatibility",
+            "overrides",
+            "defaults",
+            "configs",
+            "methods",
+            "stores",
+            "locks",
+            "cloud",
+            "http");
 
     /** The sections that the starter binds itself, and their properties. */
     private static final Map<String, List<String>> OF_STARTER = Map.of(
@@ -94,6 +103,7 @@ final class RuntimeKeys {
                                 : Defaults.CONFIGS + config + "/" + attribute);
             case "cloud" ->
                 named(rest, variable, this::attribute, (id, attribute) -> CloudGuards.place(id) + "/" + attribute);
+            case "http" -> ofHttp(rest);
             case "methods" -> {
                 if (!variable && !name.toString().startsWith("reknit.methods[")) {
                     throw new IllegalArgumentException(
@@ -112,6 +122,18 @@ final class RuntimeKeys {
                 yield section.equals("jdbc") && !property.equals("atomic") ? "reknit.jdbc." + property : null;
             }
         };
+    }
+
+    /** Translates a setting of all HTTP servers, or of one. A host's dots separate elements, as in a variable. */
+    private @Nullable String ofHttp(List<String> elements) {
+        if (elements.size() < 2) {
+            String unused = among(List.of(Key.ENABLED), elements, "http");
+            return null;
+        }
+        if (!elements.get(0).equals("servers")) {
+            return HttpSettings.key("", attribute(elements));
+        }
+        return named(elements.subList(1, elements.size()), true, this::attribute, HttpSettings::key);
     }
 
     private static String global(String prefix, String attribute) {

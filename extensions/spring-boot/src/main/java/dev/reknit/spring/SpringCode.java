@@ -71,7 +71,13 @@ public enum SpringCode implements Condition {
             "group limit",
             "set spring.cloud.circuitbreaker.bulkhead.resilience4j.enabled to false, or to true to keep the limit"),
     SPRING_REFRESH_REJECTED(
-            "config", ERROR, "refreshed settings rejected, the previous ones stay in force", "reason", "");
+            "config", ERROR, "refreshed settings rejected, the previous ones stay in force", "reason", ""),
+    SPRING_CLIENT_RETRIES(
+            "config",
+            WARN,
+            "a guarded HTTP client also repeats requests by itself, even a POST",
+            "client",
+            "call disableAutomaticRetries() on the builder of Apache's HttpClient");
 
     @SuppressWarnings("ImmutableEnumChecker") // The list in the definition is unmodifiable.
     private final Definition definition;

@@ -46,7 +46,8 @@ final class SpringSettings {
     private static final Pattern UNRESOLVED = Pattern.compile("placeholder (?:reference )?'([^']*)'");
 
     /** Sections whose values are never secret. */
-    private static final Set<String> OF_POLICIES = Set.of("defaults", "overrides", "configs", "methods", "cloud");
+    private static final Set<String> OF_POLICIES =
+            Set.of("defaults", "overrides", "configs", "methods", "cloud", "http");
 
     private final ConfigurableEnvironment environment;
     private final RuntimeKeys keys;
@@ -83,6 +84,10 @@ final class SpringSettings {
             }
         }
         SettingException.throwAny(read.wrong);
+        List<Setting> all = List.copyOf(read.settings.values());
+        if (all.stream().anyMatch(each -> each.key().startsWith(HttpSettings.PREFIX))) {
+            HttpSettings.inherited(all).forEach(each -> read.settings.putIfAbsent(canonical(each.key()), each));
+        }
         return List.copyOf(read.settings.values());
     }
 
@@ -108,7 +113,10 @@ final class SpringSettings {
             boolean ofProcess = variable
                     || (source.getUnderlyingSource() instanceof PropertySource<?> known
                             && known.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME));
-            if (!ofProcess || OF_POLICIES.contains(section) || section.equals("stores")) {
+            boolean unrelated = section.equals("http")
+                    ? !environment.containsProperty("reknit.http.enabled")
+                    : !OF_POLICIES.contains(section) && !section.equals("stores");
+            if (!ofProcess || !unrelated) {
                 wrong.add(new SettingException(shown, String.valueOf(unknown.getMessage())));
             }
             return;

@@ -1,0 +1,7 @@
+package com.acme.http;
+
+class ApacheTest extends LibraryTests {
+    ApacheTest() {
+        super("http-components");
+    }
+}

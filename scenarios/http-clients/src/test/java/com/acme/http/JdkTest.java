@@ -1,0 +1,7 @@
+package com.acme.http;
+
+class JdkTest extends LibraryTests {
+    JdkTest() {
+        super("jdk");
+    }
+}

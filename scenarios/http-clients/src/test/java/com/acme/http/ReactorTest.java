@@ -1,0 +1,7 @@
+package com.acme.http;
+
+class ReactorTest extends LibraryTests {
+    ReactorTest() {
+        super("reactor");
+    }
+}
