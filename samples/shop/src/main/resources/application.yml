@@ -2,9 +2,12 @@ reknit:
   overrides:
     retry: { max-retries: 2, delay: 50ms, jitter: 25ms }
     timeout: { value: 1s }
+  http:
+    enabled: true
+    servers:
+      "[127.0.0.1]":
+        circuit-breaker: { name: supplier, request-volume-threshold: 10, failure-ratio: 0.7, delay: 5s }
   methods:
-    "[dev.reknit.samples.shop.Supplier/price]":
-      circuit-breaker: { request-volume-threshold: 10, failure-ratio: 0.7, delay: 5s }
     "[dev.reknit.samples.shop.Orders/place]":
       retry: { max-retries: 20 }
   stores:

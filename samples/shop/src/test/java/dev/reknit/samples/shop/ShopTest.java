@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.samples.postgres.PostgresServer;
+import dev.reknit.spring.ReknitHttp;
 import dev.reknit.spring.test.AutoConfigureReknit;
 import dev.reknit.testkit.Chaos;
 import dev.reknit.testkit.RecordedEvents;
@@ -15,6 +16,7 @@ import dev.reknit.workflow.WorkflowRun;
 import dev.reknit.workflow.Workflows;
 import dev.reknit.workflow.testing.WorkflowCrashes;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
@@ -38,7 +40,6 @@ import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.web.client.HttpClientErrorException;
 import org.springframework.web.client.RestClient;
-import org.springframework.web.client.RestClientException;
 
 @SpringBootTest(
         webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
@@ -99,7 +100,7 @@ class ShopTest {
 
     @Test
     void supplierFailsTwice_customerNoticesNothing(Chaos chaos) {
-        chaos.in(Supplier.class, "price").first(2).fail(() -> new RestClientException("busy"));
+        chaos.in(ReknitHttp.class).first(2).fail(() -> new IOException("busy"));
 
         assertThat(post("/orders/tea", "")).contains("\"cents\":450");
         assertThat(chaos.struck()).isEqualTo(2);
