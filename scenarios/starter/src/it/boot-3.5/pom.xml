@@ -36,6 +36,12 @@
                             <goal>weave</goal>
                         </goals>
                     </execution>
+                    <execution>
+                        <id>late</id> <!-- for Kotlin and other compilers that run after javac -->
+                        <goals>
+                            <goal>weave</goal>
+                        </goals>
+                    </execution>
                 </executions>
             </plugin>
             <plugin>
