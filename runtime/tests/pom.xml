@@ -114,6 +114,7 @@
                         <include>dev.reknit.runtime.bulkhead.AbandonedInnerCallsTest</include>
                         <include>dev.reknit.runtime.bulkhead.UnfinishedWorkTest</include>
                         <include>dev.reknit.runtime.circuitbreaker.BreakerCallersTest</include>
+                        <include>dev.reknit.runtime.circuitbreaker.RejectedHalfwayTest</include>
                         <include>dev.reknit.runtime.circuitbreaker.RejectedRetryTest</include>
                         <include>dev.reknit.runtime.circuitbreaker.SharedBreakerTest</include>
                         <include>dev.reknit.runtime.combinations.IneffectivePoliciesTest</include>

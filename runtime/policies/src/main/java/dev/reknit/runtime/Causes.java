@@ -67,7 +67,7 @@ final class Causes {
      * exception. The rejection shows as much about the call as these failures would have.
      */
     static List<Throwable> retriedBefore(Throwable failure) {
-        return failure instanceof FaultToleranceException && LateRejections.contains(failure)
+        return failure instanceof FaultToleranceException && LateRejections.hasEndedRetries(failure)
                 ? Arrays.stream(failure.getSuppressed())
                         .filter(each -> !FailureMatcher.hasCause(each, FailureMatcher::isRejection))
                         .toList()

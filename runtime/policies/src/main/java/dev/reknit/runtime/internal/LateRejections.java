@@ -13,6 +13,10 @@ public final class LateRejections {
     private static final Set<Throwable> ALL =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
+    /** The rejections that have only kept a retry from starting. */
+    private static final Set<Throwable> OF_RETRIES =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
     private static volatile boolean any;
 
     private LateRejections() {}
@@ -26,5 +30,18 @@ public final class LateRejections {
     /** Returns whether a rejection has been recorded. */
     public static boolean contains(Throwable rejection) {
         return any && ALL.contains(rejection);
+    }
+
+    /**
+     * Records that a rejection has kept the last attempt of a call from starting, and that no earlier attempt was
+     * rejected halfway. Its suppressed exceptions then include the failures of these attempts.
+     */
+    public static void endsRetries(Throwable rejection) {
+        OF_RETRIES.add(rejection);
+    }
+
+    /** Returns whether a rejection is late, but {@linkplain #endsRetries has only ended retries}. */
+    public static boolean hasEndedRetries(Throwable rejection) {
+        return contains(rejection) && OF_RETRIES.contains(rejection);
     }
 }

@@ -1,5 +1,6 @@
 package dev.reknit.runtime.retry;
 
+import dev.reknit.CircuitBreakerOpenException;
 import dev.reknit.Verdict.Repeat;
 import dev.reknit.runtime.Admission;
 import dev.reknit.runtime.Deadline;
@@ -11,6 +12,7 @@ import dev.reknit.runtime.event.Event.AttemptFailed;
 import dev.reknit.runtime.event.Event.CallRecovered;
 import dev.reknit.runtime.event.Event.GaveUp;
 import dev.reknit.runtime.internal.DurableAttempts;
+import dev.reknit.runtime.internal.LateRejections;
 import dev.reknit.runtime.metrics.RetryMeters.End;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +43,12 @@ final class RetryLayer implements Layer, LongSupplier {
 
     private boolean retried;
     private boolean counted;
+
+    /** Whether the body of an earlier attempt has thrown. */
+    private boolean failedInBody;
+
+    /** Whether it has thrown a rejection, which does not show how much of that attempt had run. */
+    private boolean rejectedInBody;
 
     /** The failure of the latest earlier attempt. Earlier failures are added to the final failure as suppressed ones. */
     private @Nullable Throwable previous;
@@ -300,6 +308,10 @@ final class RetryLayer implements Layer, LongSupplier {
         if (failure == null) {
             return;
         }
+        if (!run.wasNotStarted()) {
+            failedInBody = true;
+            rejectedInBody |= wasRejected();
+        }
         if (previous != null) {
             earlier = earlier == null ? new ArrayList<>(Suppressed.LIMIT) : earlier;
             earlier.add(previous);
@@ -332,5 +344,8 @@ final class RetryLayer implements Layer, LongSupplier {
             }
         }
         Suppressed.add(last, previous);
+        if (last instanceof CircuitBreakerOpenException && run.wasNotStarted() && failedInBody && !rejectedInBody) {
+            LateRejections.endsRetries(last);
+        }
     }
 }
