@@ -83,6 +83,7 @@ final class Outcome {
         if (problem.message().startsWith("not applied")
                 || code == WeaveCode.IDEMPOTENCY_UNDECLARED
                 || code == WeaveCode.HTTP_CLASSIFIER_MISSING
+                || code == WeaveCode.COMPOSED_ATTRIBUTE_IGNORED
                 || code == WeaveCode.REPEAT_MAY_BE_WITHHELD
                 || code == WeaveCode.STATE_CLASS_UNWOVEN
                 || code == WeaveCode.STATE_BY_PACKAGE

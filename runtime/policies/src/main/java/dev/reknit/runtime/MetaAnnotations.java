@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>an {@code @AliasFor} of Spring or Micronaut names that attribute;
- *   <li>or it has the same name and type, and only one carried annotation has such an attribute;
+ *   <li>or it has the same name and type, and only one carried annotation has such an attribute, which does not
+ *       {@linkplain CarriedAttributes#needsPrefix need a prefix};
  *   <li>or its name is that of the policy followed by that of the attribute, as in {@code retryDelay}.
  * </ul>
  */
@@ -160,7 +161,8 @@ final class MetaAnnotations {
         }
         List<Class<?>> having = new ArrayList<>();
         for (Annotation each : all) {
-            if (has(each.annotationType(), name, attribute.getReturnType())) {
+            if (has(each.annotationType(), name, attribute.getReturnType())
+                    && !CarriedAttributes.needsPrefix(each.annotationType().getName(), name)) {
                 having.add(each.annotationType());
             }
         }

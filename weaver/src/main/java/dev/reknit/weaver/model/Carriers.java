@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
@@ -112,6 +113,34 @@ final class Carriers {
         return null;
     }
 
+    /**
+     * Returns the attributes of a carrier, at any depth, that set nothing because they lack a {@linkplain
+     * CarriedAttributes#needsPrefix prefix}, each with the name that it needs.
+     */
+    Map<String, String> unprefixed(String descriptor, Set<String> seen) {
+        Map<String, String> found = new TreeMap<>();
+        if (!seen.add(descriptor) || !mayCarry(descriptor)) {
+            return found;
+        }
+        List<AnnotationModel> all = carrier(descriptor).carried();
+        for (AnnotationModel carried : all) {
+            found.putAll(unprefixed(carried.descriptor(), seen));
+            String policy = nameOf(carried.descriptor());
+            for (Attribute each : carrier(descriptor).attributes()) {
+                if (CarriedAttributes.needsPrefix(policy, each.name)
+                        && carrier(carried.descriptor()).has(each.name, each.descriptor)
+                        && all.stream().allMatch(any -> meant(each, any.descriptor(), all) == null)) {
+                    found.put(
+                            nameOf(descriptor).replace('/', '.') + "." + each.name,
+                            uncapitalized(policy.substring(policy.lastIndexOf('/') + 1))
+                                    + Character.toUpperCase(each.name.charAt(0))
+                                    + each.name.substring(1));
+                }
+            }
+        }
+        return found;
+    }
+
     private boolean mayCarry(String descriptor) {
         return !descriptor.startsWith(PLATFORM)
                 && !Marks.isOurs(nameOf(descriptor))
@@ -152,7 +181,8 @@ final class Carriers {
         }
         List<String> having = new ArrayList<>();
         for (AnnotationModel each : all) {
-            if (carrier(each.descriptor()).has(attribute.name, attribute.descriptor)) {
+            if (carrier(each.descriptor()).has(attribute.name, attribute.descriptor)
+                    && !CarriedAttributes.needsPrefix(nameOf(each.descriptor()), attribute.name)) {
                 having.add(each.descriptor());
             }
         }

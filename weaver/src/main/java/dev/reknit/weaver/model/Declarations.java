@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -103,6 +104,15 @@ public final class Declarations {
      */
     public @Nullable Found onClass(String descriptor) {
         return on(type, null, type.annotations(), descriptor);
+    }
+
+    /**
+     * Returns the attributes of the composed annotation that carries an annotation which set nothing because they lack
+     * the policy's name as a prefix, each with the name that it needs.
+     */
+    public Map<String, String> unprefixed(Found found) {
+        String by = found.by();
+        return by == null ? Map.of() : index.carriers().unprefixed("L" + by.replace('.', '/') + ";", new HashSet<>());
     }
 
     /** Finds an annotation on the nearest overridden method that has it. */

@@ -17,6 +17,7 @@ final class Verdict {
             WeaveCode.FAILED_RESULT_COMMITTED,
             WeaveCode.WRITE_NOT_COVERED,
             WeaveCode.HTTP_CLASSIFIER_MISSING,
+            WeaveCode.COMPOSED_ATTRIBUTE_IGNORED,
             WeaveCode.STATE_MODULE_UNWOVEN,
             WeaveCode.WORKFLOW_FAILURES_UNDECLARED,
             WeaveCode.WORKFLOW_CALL_REJECTED);

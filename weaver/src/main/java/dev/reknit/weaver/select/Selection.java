@@ -96,6 +96,7 @@ public final class Selection {
             selection.selectLambdas();
             selection.problems.addAll(StateGaps.warnings(selection.plan(), index));
             selection.problems.addAll(UndeclaredIdempotency.warnings(selection.plan(), index, configured));
+            selection.problems.addAll(UnprefixedAttributes.warnings(selection.plan(), index));
             if (hints) {
                 selection.problems.addAll(Multiplied.warnings(type, selection.methods, index));
                 selection.problems.addAll(SharedPolicies.warnings(type, selection.methods, index));

@@ -12,7 +12,27 @@ public final class CarriedAttributes {
             "Bulkhead.name",
             "Bulkhead.scope");
 
+    private static final Set<String> PREFIXED = Set.of(
+            "Retry.answers",
+            "Retry.awaitRecovery",
+            "Retry.callTimeout",
+            "Retry.callTimeoutUnit",
+            "Retry.pauseWhenFutile",
+            "Resilient.answers",
+            "Resilient.awaitRecovery",
+            "Resilient.callTimeout");
+
     private CarriedAttributes() {}
+
+    /**
+     * Returns whether a composed annotation cannot set an attribute by its plain name. Existing composed annotations may
+     * use that name for their own purpose, such as {@code callTimeout} for an HTTP client.
+     *
+     * @param annotation the binary or internal name of the annotation that declares the attribute
+     */
+    public static boolean needsPrefix(String annotation, String attribute) {
+        return annotation.replace('/', '.').startsWith("dev.reknit.") && PREFIXED.contains(key(annotation, attribute));
+    }
 
     /**
      * Returns whether an attribute gives precedence to an attribute of the same name in another policy annotation on
@@ -22,7 +42,11 @@ public final class CarriedAttributes {
      * @param annotation the binary or internal name of the annotation that declares the attribute
      */
     public static boolean yields(String annotation, String attribute) {
+        return YIELDING.contains(key(annotation, attribute));
+    }
+
+    private static String key(String annotation, String attribute) {
         int simple = Math.max(annotation.lastIndexOf('.'), annotation.lastIndexOf('/')) + 1;
-        return YIELDING.contains(annotation.substring(simple) + "." + attribute);
+        return annotation.substring(simple) + "." + attribute;
     }
 }
