@@ -31,7 +31,7 @@ final class CallDriver {
 
     /** Continues after a later attempt, whose outcome the run already has; see {@link #returned}. */
     static Run ended(Run run) throws Throwable {
-        run.attemptEnds();
+        run.attempts().ended();
         return drive(run, run.layers().ended());
     }
 
@@ -41,7 +41,7 @@ final class CallDriver {
         while (true) {
             switch (step) {
                 case DONE -> {
-                    run.attempted(false);
+                    run.attempts().occupyThread(false);
                     Throwable failure = run.failure();
                     if (failure != null) {
                         throw failure;
@@ -49,15 +49,15 @@ final class CallDriver {
                     return run;
                 }
                 case WAIT -> {
-                    run.attempted(true);
+                    run.attempts().occupyThread(true);
                     step = waitFor(run);
                 }
                 case ADMISSION -> step = admission(layers);
                 case AWAIT -> step = layers.settle();
                 case ATTEMPT -> {
-                    run.attemptBegins();
-                    run.attempted(true);
-                    Invoker attempt = run.attempt();
+                    run.attempts().begin();
+                    run.attempts().occupyThread(true);
+                    Invoker attempt = run.attempts().next();
                     if (attempt == null) {
                         return run;
                     }
@@ -73,7 +73,7 @@ final class CallDriver {
         } catch (Throwable failure) {
             run.fail(failure);
         }
-        run.attemptEnds();
+        run.attempts().ended();
         return run.layers().ended();
     }
 

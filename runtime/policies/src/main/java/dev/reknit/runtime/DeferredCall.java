@@ -67,7 +67,7 @@ record DeferredCall(
             Function<Object, ? extends CompletionStage<?>> work,
             Function<Object, @Nullable CompletableFuture<?>> rest) {
         Run run = new Run(way, self, arguments, null, body, 1);
-        run.stageBy(result -> kind.type().isInstance(result) ? work.apply(result) : result, rest);
+        run.stages().deferBy(result -> kind.type().isInstance(result) ? work.apply(result) : result, rest);
         return new StageDriver(run).failed(Detour.TAKEN);
     }
 }

@@ -174,7 +174,7 @@ final class LayerChain {
     /** Handles a first attempt that threw, was rejected, or took the detour. */
     Step firstFailed(Throwable outcome) {
         if (outcome instanceof Detour) {
-            run.prepare();
+            run.attempts().prepare();
             return admit(stopped);
         }
         if (stopped < layers.length) {
@@ -218,7 +218,7 @@ final class LayerChain {
                 leave(layers[at--]);
                 continue;
             }
-            CompletableFuture<?> rest = run.rest();
+            CompletableFuture<?> rest = run.rest(run.value());
             long decision = rest != null && layers[at].holdsPermit() ? keep(layers[at], rest) : decide(layers[at]);
             if (rest != null && (decision != Layer.PASS || run.failure() != null)) {
                 rest.cancel(true);

@@ -120,7 +120,7 @@ final class OpenResults {
      */
     private boolean isHeldByApplication(Object result) {
         Object self = run.self();
-        PooledMethod.Call pool = run.poolCall();
+        PooledMethod.Call pool = run.attempts().poolCall();
         return Arrays.stream(run.arguments()).anyMatch(each -> each == result)
                 || holds(self == null ? run.method().site().owner() : self.getClass(), self, result)
                 || (pool != null && pool.members().stream().anyMatch(each -> holds(each.getClass(), each, result)));

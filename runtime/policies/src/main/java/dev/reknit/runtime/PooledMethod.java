@@ -286,7 +286,7 @@ public final class PooledMethod implements Guarded {
 
         @Override
         public Layer around(Run run, long ticket) {
-            return Objects.requireNonNull(run.poolCall()).around(run);
+            return Objects.requireNonNull(run.attempts().poolCall()).around(run);
         }
     }
 }

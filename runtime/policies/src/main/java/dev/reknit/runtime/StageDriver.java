@@ -20,7 +20,7 @@ final class StageDriver {
         this.run = run;
         this.layers = run.layers();
         this.result = new GuardedStage(run.carried(), this::cancelled);
-        run.gives(result);
+        run.stages().callerHolds(result);
     }
 
     /** Waits for the stage of the first attempt, and returns the caller's stage. */
@@ -111,12 +111,12 @@ final class StageDriver {
 
     private @Nullable Step attempt() {
         Object stage;
-        run.attemptBegins();
+        run.attempts().begin();
         try {
-            stage = run.start();
+            stage = run.attempts().start();
         } catch (Throwable failure) {
             run.fail(failure);
-            run.attemptEnds();
+            run.attempts().ended();
             return layers.ended();
         }
         return await(stage, true);
@@ -160,7 +160,7 @@ final class StageDriver {
         if (!attempt) {
             return layers.answered();
         }
-        run.attemptEnds();
+        run.attempts().ended();
         return layers.ended();
     }
 }

@@ -21,16 +21,19 @@
  *       {@code FastPaths}, {@code SetupFailures}, {@code States}, {@code PerClass}, {@code Leasing},
  *       {@code LazyConfiguration}, {@code ConfigurablePolicies}.
  *   <li>Running a call: {@code Admission}, {@code CountedAdmission}, {@code MarkedAdmission}, {@code Run},
- *       {@code Attempt}, {@code Layer}, {@code LayerChain}, {@code CallDriver}, {@code StageDriver},
+ *       {@code Attempt}, {@code AttemptRunner}, {@code Layer},
+ *       {@code LayerChain}, {@code CallDriver}, {@code StageDriver},
  *       {@code CallMemory}, {@code Pause}, {@code StandInScope}, {@code OpenResults}, {@code Suppressed}.
  *   <li>Classifying outcomes: {@code Classification}, {@code FailureMatcher}, {@code Causes}, {@code OutcomePredicate},
  *       {@code ResultCheck}, {@code Repeats}, {@code IdempotencyCheck}, {@code GivenUp}, {@code UndeclaredCall}.
- *   <li>Asynchronous results: {@code Stages}, {@code GuardedStage}, {@code DependentStage}, {@code FutureStage},
+ *   <li>Asynchronous results: {@code AttemptStages}, {@code Stages},
+ *       {@code GuardedStage}, {@code DependentStage}, {@code FutureStage},
  *       {@code FutureInterface}, {@code DeferredResult}, {@code DeferredResults}, {@code DeferredCall},
  *       {@code LaterWork}, {@code Coroutines}, {@code SuspendFunction}, {@code SuspendedCall}.
  *   <li>Attempts on other threads: {@code DetachedAttempt}, {@code DetachedThreads}, {@code StrayAttempt},
  *       {@code CapturedContext}, {@code Carried}.
- *   <li>Events, traces and management: {@code EventDelivery}, {@code BrokenListeners}, {@code ListenerFrame},
+ *   <li>Events, traces and management: {@code AttemptEvents}, {@code EventDelivery},
+ *       {@code BrokenListeners}, {@code ListenerFrame},
  *       {@code EventCounts}, {@code CallNumbers}, {@code CallTrace}, {@code Tracing}, {@code Observer},
  *       {@code Observers}, {@code Managed}, {@code MethodStatus}, {@code Description}.
  *   <li>Services and modules: {@code Parts}, {@code InstanceSource}, {@code FaultInjection}, {@code RateLimitStore},

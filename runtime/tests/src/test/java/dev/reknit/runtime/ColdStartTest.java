@@ -86,7 +86,7 @@ class ColdStartTest {
     /** In addition, for a failed attempt and its log lines. */
     private static final String RETRY = """
             CallDriver CallDriver$1 CallMemory Causes Deadline Invoker LayerChain LayerChain$Step ListenerFrame Pause
-            Repeats Run Run$MarkedAttempt Run$MarkedAttempt$1
+            Repeats Run AttemptRunner AttemptRunner$MarkedAttempt AttemptRunner$MarkedAttempt$1
             circuitbreaker.BreakerLayer circuitbreaker.InnerTally circuitbreaker.NestedCounting
             circuitbreaker.NestedCounting$Ending
             client.HttpTypes event.Event$AtSite event.Event$AttemptFailed event.Event$CallRecovered event.EventCode

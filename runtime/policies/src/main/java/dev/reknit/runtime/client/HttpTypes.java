@@ -1,6 +1,7 @@
 package dev.reknit.runtime.client;
 
 import java.util.List;
+import java.util.concurrent.Future;
 
 /**
  * Determines whether a class has a supertype in one of the libraries that {@link HttpMessages} reads. Checking this
@@ -25,6 +26,11 @@ public final class HttpTypes extends ClassValue<Boolean> {
             "retrofit2.");
 
     private HttpTypes() {}
+
+    /** Returns whether cancelling a future loses its response without closing it, as Feign's future does. */
+    public static boolean dropsResponseWhenCancelled(Future<?> future) {
+        return future.getClass().getName().startsWith("feign.");
+    }
 
     @Override
     protected Boolean computeValue(Class<?> type) {

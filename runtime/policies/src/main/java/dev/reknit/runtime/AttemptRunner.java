@@ -1,0 +1,188 @@
+package dev.reknit.runtime;
+
+import dev.reknit.RefusedCallException;
+import dev.reknit.runtime.input.Inputs;
+import dev.reknit.runtime.internal.AdmissionStack;
+import dev.reknit.runtime.internal.AdmittedAttempt;
+import dev.reknit.runtime.repeat.AttemptMark;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the attempts of one {@link Run}, once its layers have admitted them. For each attempt, a driver calls
+ * {@link #begin}, then {@link #next} for a blocking call or {@link #start} for an asynchronous one, and {@link #ended}
+ * when the run has the attempt's outcome.
+ */
+final class AttemptRunner {
+    private final Run run;
+
+    /** The body; null if it is the guarded method's own. */
+    private final @Nullable Attempt body;
+
+    /** The target of further attempts; null for the body. */
+    private @Nullable Invoker alternate;
+
+    /** The arguments that can be read only once; null if there are none, or {@link #prepare} has not run. */
+    private @Nullable Inputs inputs;
+
+    /** The binding of {@link MarkedAttempt#begin}, while the woven method makes an attempt on the caller's thread. */
+    private AttemptMark.@Nullable Binding marked;
+
+    /** The events of attempts; null unless a listener or tracer needs them. */
+    private @Nullable AttemptEvents events;
+
+    AttemptRunner(Run run, @Nullable Attempt body) {
+        this.run = run;
+        this.body = body;
+    }
+
+    /** Prepares the arguments and marks before the first attempt, so that further attempts are possible. */
+    void prepare() {
+        Guarded method = run.method();
+        run.repeats().detoured();
+        if (method.readsOnce()) {
+            inputs = Inputs.of(method.method().getParameterTypes(), run.arguments(), body == null && method.hasBody());
+            run.replaceArguments(inputs.given());
+        }
+    }
+
+    /** Begins an attempt, and publishes that if a listener or tracer needs attempt events. */
+    void begin() {
+        run.attemptBegins();
+        if (run.environment().isFollowed() && !run.method().isPooled()) {
+            events = events == null ? new AttemptEvents(run) : events;
+            events.began();
+        }
+    }
+
+    /** Records whether the caller's thread makes another attempt of this call, or is finished with the call. */
+    void occupyThread(boolean again) {
+        Run unused = CallMemory.attempting(again ? run : null);
+        if (run.isNumbered() && again) {
+            CallNumbers.enter(run);
+        } else if (run.isNumbered()) {
+            CallNumbers.leave(run);
+        }
+    }
+
+    /** Returns the invoker of the next blocking attempt; null if the woven method is to run its body itself. */
+    @Nullable
+    Invoker next() {
+        MarkedAttempt plain = new MarkedAttempt(alternate);
+        Invoker attempt = run.layers().within(plain);
+        if (attempt != plain || alternate != null || (inputs != null && inputs.isReplaced())) {
+            return attempt;
+        }
+        try {
+            marked = plain.begin();
+            return null;
+        } catch (RefusedCallException rival) {
+            return (target, given) -> {
+                throw rival;
+            };
+        }
+    }
+
+    /** Makes the next attempt of a method that returns a stage. */
+    @Nullable
+    Object start() throws Throwable {
+        try (Environment.Binding ignored = run.layers().deadline().bind()) {
+            return run.layers().started(makeAttempt());
+        }
+    }
+
+    /** See {@link Run#again}. */
+    @Nullable
+    Object again() throws Throwable {
+        try (Environment.Binding ignored = run.layers().deadline().bind()) {
+            return makeAttempt();
+        }
+    }
+
+    private @Nullable Object makeAttempt() throws Throwable {
+        Invoker plain = alternate == null ? this::invokeBody : alternate;
+        try (AttemptMark.Binding ignored = new MarkedAttempt(null).begin()) {
+            return run.staged(run.layers().within(plain).invoke(run.self(), run.arguments()));
+        }
+    }
+
+    private @Nullable Object invokeBody(@Nullable Object target, @Nullable Object[] given) throws Throwable {
+        Run before = CallMemory.attempting(run);
+        try {
+            return body == null ? run.method().body().invoke(target, given) : body.make();
+        } finally {
+            Run unused = CallMemory.attempting(before);
+        }
+    }
+
+    /** Ends the attempt on this thread, and publishes its outcome if its start was published. */
+    void ended() {
+        if (marked != null) {
+            marked.close();
+            marked = null;
+        }
+        if (events != null) {
+            events.ended();
+        }
+    }
+
+    /** Records that the running attempt was abandoned, and may still read the arguments. */
+    void abandoned() {
+        if (inputs != null) {
+            inputs.leave();
+        }
+    }
+
+    /** See {@link Run#rewind}. */
+    @Nullable
+    String rewind() {
+        return inputs == null ? null : inputs.rewind();
+    }
+
+    /** See {@link Run#attempt}. */
+    void redirect(@Nullable Invoker target) {
+        alternate = target;
+    }
+
+    /** Returns the call of a pool that the attempts belong to; null for a method. */
+    PooledMethod.@Nullable Call poolCall() {
+        return body instanceof PooledMethod.Call call ? call : null;
+    }
+
+    /**
+     * Runs each invocation as an attempt, on whichever thread calls it. The attempt binds two things to that thread:
+     * its mark, which tracks nested non-idempotent calls, and its admissions, which nested calls may share.
+     */
+    private final class MarkedAttempt implements Invoker {
+        /** The invoker to call; null to call the method's body. */
+        private final @Nullable Invoker target;
+
+        private final AdmittedAttempt[] admitted = run.layers().admissions();
+
+        MarkedAttempt(@Nullable Invoker target) {
+            this.target = target;
+        }
+
+        @Override
+        public @Nullable Object invoke(@Nullable Object receiver, @Nullable Object[] given) throws Throwable {
+            try (AttemptMark.Binding ignored = begin()) {
+                return target == null ? invokeBody(receiver, given) : target.invoke(receiver, given);
+            }
+        }
+
+        /** Begins the attempt on this thread, until the result is closed. */
+        AttemptMark.Binding begin() {
+            AttemptMark.Binding mark = run.repeats().beginAttempt();
+            if (admitted.length == 0) {
+                return mark;
+            }
+            long before = AdmissionStack.bind(admitted, false);
+            return new AttemptMark.Binding() {
+                @Override
+                public void close() {
+                    AdmissionStack.unbind(before);
+                    mark.close();
+                }
+            };
+        }
+    }
+}

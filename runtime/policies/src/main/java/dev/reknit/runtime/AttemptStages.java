@@ -1,0 +1,103 @@
+package dev.reknit.runtime;
+
+import dev.reknit.runtime.client.HttpTypes;
+import dev.reknit.runtime.internal.UnfinishedWork;
+import dev.reknit.runtime.repeat.AttemptMark;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the results of the attempts of an asynchronous {@link Run} into stages that the policies can follow and cancel,
+ * and relates them to the stage that the caller holds.
+ */
+final class AttemptStages {
+    private final Run run;
+    private final Way way;
+
+    /** Starts a deferred result, such as a publisher, and returns its stage; null if results are not deferred. */
+    private @Nullable UnaryOperator<@Nullable Object> starter;
+
+    /** Finds the work that continues after an attempt's value; null if no work ever continues. */
+    private @Nullable Function<Object, @Nullable CompletableFuture<?>> restFinder;
+
+    private @Nullable GuardedStage callersStage;
+
+    /** The {@linkplain DependentStage#origin origin} of the stage of the last attempt. */
+    private @Nullable Object attemptOrigin;
+
+    AttemptStages(Run run, Way way) {
+        this.run = run;
+        this.way = way;
+    }
+
+    /** Sets how a deferred result is started, and how its remaining work is found. */
+    void deferBy(UnaryOperator<@Nullable Object> start, Function<Object, @Nullable CompletableFuture<?>> rest) {
+        starter = start;
+        restFinder = rest;
+    }
+
+    /** Records the stage that is returned to the caller. */
+    void callerHolds(GuardedStage stage) {
+        callersStage = stage;
+    }
+
+    /** Starts the work of a result and returns its stage. Returns a plain result unchanged. */
+    @Nullable
+    Object start(@Nullable Object result) {
+        attemptOrigin = DependentStage.origin(result);
+        Object stage;
+        try (AttemptMark.Binding ignored = run.repeats().continueMemberAttempt()) {
+            Object followed = copyIfNeeded(result);
+            stage = FutureStage.of(starter == null ? followed : starter.apply(followed), run.environment());
+        }
+        if (callersStage != null && stage instanceof FutureStage future) {
+            callersStage.watches(future);
+        }
+        return stage;
+    }
+
+    /** Returns a copy of a future if the policies must cancel the copy instead of the original; otherwise the result. */
+    private @Nullable Object copyIfNeeded(@Nullable Object result) {
+        UnfinishedWork work = run.unfinishedWork();
+        if (!(result instanceof CompletableFuture<?> future) || !needsCopy(future, work)) {
+            return result;
+        }
+        var unused = future.thenAccept(run::track);
+        if (work != null) {
+            work.add(future);
+        }
+        return future.toCompletableFuture().copy();
+    }
+
+    /**
+     * Returns whether a future cannot be cancelled, or would then hide something that the policies need. Cancelling a
+     * plain future without dependents does not stop its work, but hides its value, which may have to be closed, and
+     * its completion, which may have to release a permit.
+     */
+    private boolean needsCopy(CompletableFuture<?> future, @Nullable UnfinishedWork work) {
+        if (Stages.isMinimal(future) || HttpTypes.dropsResponseWhenCancelled(future)) {
+            return true;
+        }
+        boolean needsOutcome = way.hasCloseableValues() || (work != null && !future.isDone());
+        return needsOutcome && future.getClass() == CompletableFuture.class && future.getNumberOfDependents() == 0;
+    }
+
+    /** Returns the work that continues after a value, such as the rest of a stream; null if there is none. */
+    @Nullable
+    CompletableFuture<?> rest(@Nullable Object value) {
+        return restFinder == null || value == null ? null : restFinder.apply(value);
+    }
+
+    /** See {@link Run#origin}. */
+    @Nullable
+    Object origin() {
+        return DependentStage.origin(callersStage);
+    }
+
+    /** See {@link Run#follows}. */
+    boolean follows(@Nullable Object call) {
+        return call != null && call == attemptOrigin;
+    }
+}
