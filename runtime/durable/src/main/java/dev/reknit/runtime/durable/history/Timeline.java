@@ -1,62 +1,45 @@
 package dev.reknit.runtime.durable.history;
 
-import dev.reknit.runtime.durable.CheckpointHeader;
 import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.StoreBackups.Moment;
-import dev.reknit.runtime.durable.format.CheckpointDirectory;
 import dev.reknit.runtime.durable.format.CheckpointStamp;
-import dev.reknit.runtime.durable.format.DirectoryItem;
-import dev.reknit.runtime.durable.format.StoredCheckpoint;
 import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
 import dev.reknit.runtime.durable.pack.Pack;
 import dev.reknit.runtime.durable.pack.PackFinder;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.journal.CommitRecord;
-import dev.reknit.runtime.journal.Declaration;
-import dev.reknit.runtime.journal.LoggedPart;
-import dev.reknit.runtime.journal.UnitRecord;
 import dev.reknit.runtime.journal.records.JournalRecord;
-import dev.reknit.runtime.store.DirectAccess;
-import dev.reknit.runtime.store.RecordReader;
 import dev.reknit.runtime.store.Snapshot;
 import dev.reknit.runtime.store.Store;
 import dev.reknit.runtime.store.StoreCorruptException;
 import dev.reknit.runtime.store.StoreException;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.UUID;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An index of a store's history relative to one point in time: the states of its objects at that time, and the
+ * A store's history relative to one point in time: the states of its objects at that time, and the
  * transactions since. The files may come from several locations whose journals follow each other, such as backups and
  * the store itself. Reads the journal once, and keeps only positions. Not thread-safe.
  *
  * <p>The timeline starts from the packs of the backup before that time, or else from the packs of the store. Pack
  * entries are read on demand, so objects that are only in packs take no memory.
  *
- * <p>Rolling an object back also undoes the transactions that it has taken part in since. Each other object of those
- * transactions, a <i>partner</i>, is therefore rolled back to just before the first such transaction, which undoes its
- * own later transactions in turn. The result is the latest consistent cut; the technique is known as rollback
- * propagation.
+ * <p>Rolling an object back also rolls back the <i>partners</i> of its later transactions; see {@link PartnerSearch}.
  *
  * <p>A timeline is used in three steps:
  *
  * <ol>
- *   <li>The constructor builds an {@link ObjectHistory} for each object, and converts the point in time to the position
+ *   <li>The constructor builds a {@link HistoryIndex} of the objects, and converts the point in time to the position
  *       {@link #last()}.
  *   <li>{@link #of(Identity)} or {@link #withPartners} returns a {@link Recipe}, which says which files and records
  *       make up a state, or that the state is unknown because some are missing.
@@ -68,16 +51,6 @@ public final class Timeline {
     public static final long BATCH_BYTES =
             Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 32);
 
-    /**
-     * A deletion and an offline restore both retire an object's number (its id in the journal); after pruning, they
-     * look the same.
-     */
-    private static final String FORGOTTEN_PARTNER =
-            "a partner that has no checkpoint from that time, because it was deleted or replaced by a restore";
-
-    /** Reading this many records between two needed ones is cheaper than seeking. */
-    private static final int MAX_UNNEEDED_RECORDS = 8;
-
     private final List<Store> stores;
     private final Moment moment;
 
@@ -87,21 +60,12 @@ public final class Timeline {
     /** The last position of that backup. Records up to it precede the moment, whatever their timestamps. */
     private final long from;
 
-    private final Predicate<Identity> indexed;
+    private final JoinedJournal journal;
+    private final HistoryIndex index;
     private final BasePacks packs;
 
     /** The journal is complete from this position on. */
     private final long logFrom;
-
-    /** The positions of the tombstones of erased objects, keyed by the former numbers of the objects. */
-    private final Map<Long, Long> erasures = new HashMap<>();
-
-    private final Map<Identity, ObjectHistory> byName = new LinkedHashMap<>();
-    private final Map<Long, ObjectHistory> byNumber = new HashMap<>();
-    private final Map<Long, Store> storeBySnapshot = new HashMap<>();
-
-    /** The checkpoints whose last records have not been read yet, by object number. */
-    private final Map<Long, ObjectHistory.Logged> incomplete = new HashMap<>();
 
     /**
      * The last position that belongs to the moment. For a time, the constructor lowers it to just before the first
@@ -140,39 +104,39 @@ public final class Timeline {
         this.moment = moment;
         this.backupFiles = backupFiles;
         this.from = from;
-        // A renamed object keeps its key.
-        this.indexed = each -> only == null || Objects.equals(each.key(), only.key());
+        this.journal = new JoinedJournal(stores);
+        this.index = new HistoryIndex(only);
         this.last = Math.min(
                 Math.min(moment.position(), limit),
                 stores.get(stores.size() - 1).durable());
         PackFinder finder = new PackFinder(stores.get(0));
-        stores.forEach(store -> store.snapshots().forEach(each -> note(store, each, finder)));
+        stores.forEach(store -> store.snapshots().forEach(each -> index.noteFile(store, each, finder, backupFiles)));
         this.packs = new BasePacks(stores.get(0), finder);
         this.logFrom = Math.max(stores.get(0).first(), lastLostUpTo(packs.position()) + 1);
-        packs.names().forEach((number, identity) -> register(identity, number));
-        // Calls are logged in the order in which they returned, but their timestamps show when they began.
-        readEncoded(0, (position, type, data) -> {
+        packs.names().forEach((number, identity) -> index.register(identity, number));
+        journal.readEncoded(0, (position, type, data) -> {
             int bytes = data.remaining();
             JournalRecord record = JournalRecord.read(position, type, data);
             if (backupFiles.isEmpty() || position <= from) {
                 finder.read(record);
             }
-            note(record);
-            if (record instanceof JournalRecord.OfObject own) {
-                find(own.object()).ifPresent(object -> {
-                    object.addJournalBytes(bytes);
-                    object.recordAt(position);
-                });
-            }
-            long millis = CheckpointStamp.millisOf(record);
-            firstTimed = millis == 0 ? firstTimed : Math.min(firstTimed, position);
-            if (moment.isTime()
-                    && position > from
-                    && position <= last
-                    && Instant.ofEpochMilli(millis).isAfter(moment.time())) {
-                last = position - 1;
-            }
+            index.note(record, bytes, packs);
+            noteTime(position, CheckpointStamp.millisOf(record));
         });
+    }
+
+    /**
+     * Ends the point in time before the first record with a later timestamp. Calls are logged in the order in which
+     * they returned, but their timestamps show when they began.
+     */
+    private void noteTime(long position, long millis) {
+        firstTimed = millis == 0 ? firstTimed : Math.min(firstTimed, position);
+        if (moment.isTime()
+                && position > from
+                && position <= last
+                && Instant.ofEpochMilli(millis).isAfter(moment.time())) {
+            last = position - 1;
+        }
     }
 
     /**
@@ -180,21 +144,7 @@ public final class Timeline {
      * last.
      */
     public NavigableMap<Long, Long> lostRecords() {
-        NavigableMap<Long, Long> lost = new TreeMap<>();
-        long next = 0;
-        for (Store each : stores) {
-            DirectAccess access = each.directAccess();
-            if (access != null) {
-                long start = next;
-                access.lostRecords().forEach((first, end) -> {
-                    if (end >= start) {
-                        lost.put(Math.max(first, start), end);
-                    }
-                });
-            }
-            next = each.durable() + 1;
-        }
-        return lost;
+        return journal.lostRecords();
     }
 
     private long lastLostUpTo(long position) {
@@ -212,156 +162,7 @@ public final class Timeline {
      * without a number.
      */
     public Map<Long, Long> erasures() {
-        return erasures;
-    }
-
-    private void note(Store store, Snapshot snapshot, PackFinder finder) {
-        if (storeBySnapshot.containsKey(snapshot.number())) {
-            return;
-        }
-        try {
-            store.readHead(snapshot, (number, type, data) -> {
-                if (type != Pack.HEAD) {
-                    CheckpointHeader header = CheckpointHeader.read(data);
-                    register(header.identity(), header.number()).add(new StoredCheckpoint(snapshot, header));
-                } else if (backupFiles.isEmpty() || backupFiles.contains(Snapshot.file(snapshot.number()))) {
-                    finder.add(snapshot, data);
-                } else {
-                    return;
-                }
-                storeBySnapshot.put(snapshot.number(), store);
-            });
-        } catch (StoreCorruptException damaged) {
-            // An unreadable file is reported later, if a state needs it.
-        }
-    }
-
-    /**
-     * Indexes a record. Commands are only counted here; they are read later, once it is known which of them are needed.
-     */
-    private void note(JournalRecord record) {
-        long position = record.position();
-        if (record instanceof JournalRecord.Commit redo) {
-            noteCommit(position, redo.commit());
-        } else if (record instanceof JournalRecord.Declared declared) {
-            Declaration declaration = declared.declaration();
-            ObjectHistory object =
-                    register(new Identity(declaration.name().intern(), declaration.key()), declared.object());
-            if (declared.isCreation()) {
-                object.createdAt(position);
-            }
-        } else if (record instanceof JournalRecord.CheckpointPart part) {
-            if (part.part().isFirst()) {
-                register(CheckpointHeader.read(part.data().duplicate()).identity(), part.object());
-            }
-            notePart(part, whole -> find(part.object()).ifPresent(it -> it.add(whole)));
-        } else if (record instanceof JournalRecord.Call call) {
-            find(call.object()).ifPresent(object -> object.called(call.object(), position));
-        } else if (record instanceof JournalRecord.Erasure erasure) {
-            erasures.putAll(erasure.tombstones());
-        } else if (record instanceof JournalRecord.Abort abort) {
-            find(abort.object()).ifPresent(object -> object.aborted(abort.target(), position));
-        } else if (record instanceof JournalRecord.Unit outcome
-                && outcome.unit().kind().isKept()) {
-            for (UnitRecord.Part each : outcome.unit().parts()) {
-                find(each.object()).ifPresent(object -> object.decided(each.position(), position));
-            }
-        } else {
-            DirectoryItem.in(record).forEach(each -> noteEntry(position, each.identity(), each.entry()));
-        }
-    }
-
-    private void noteCommit(long position, CommitRecord commit) {
-        for (CommitRecord.Section each : commit.sections()) {
-            ObjectHistory object = byNumber.get(each.object());
-            if (object != null && each.isInline()) {
-                object.add(logged(position, commit, each));
-                object.addJournalBytes(each.data().remaining());
-            } else if (object != null) {
-                // The changes were too large for this record, and precede it.
-                object.decided(each.spilledAt(), position);
-            }
-        }
-    }
-
-    private static ObjectHistory.Logged logged(long position, CommitRecord commit, CommitRecord.Section section) {
-        return new ObjectHistory.Logged(
-                position, position, section.base(), commit.has(CommitRecord.BEFORE_FILE), position);
-    }
-
-    /** Indexes a record that compaction has copied into the object's pack entry. */
-    private void noteCarried(ObjectHistory object, JournalRecord record) {
-        if (record instanceof JournalRecord.Commit redo) {
-            redo.commit().sections().forEach(each -> object.addCarried(logged(redo.position(), redo.commit(), each)));
-        } else if (record instanceof JournalRecord.CheckpointPart part) {
-            notePart(part, object::addCarried);
-        } else if (record instanceof JournalRecord.Abort abort) {
-            object.aborted(abort.target(), abort.position());
-        }
-    }
-
-    private void notePart(JournalRecord.CheckpointPart record, Consumer<ObjectHistory.Logged> whole) {
-        long position = record.position();
-        LoggedPart part = record.part();
-        if (part.isFirst()) {
-            long base = CheckpointHeader.read(record.data().duplicate()).base();
-            incomplete.put(
-                    part.object(),
-                    new ObjectHistory.Logged(
-                            position, 0, base, CheckpointStamp.of(record).isCopy(), 0));
-        }
-        ObjectHistory.Logged first = part.isLast() ? incomplete.remove(part.object()) : null;
-        if (first != null) {
-            long validFrom = part.ofUnit() ? Long.MAX_VALUE : position;
-            whole.accept(new ObjectHistory.Logged(first.first(), position, first.base(), first.isCopy(), validFrom));
-        }
-    }
-
-    /** Indexes an entry of the checkpoint directory, and joins the histories of an object that it shows as renamed. */
-    private void noteEntry(long position, Identity identity, CheckpointDirectory.@Nullable Entry entry) {
-        for (String each : entry == null ? List.<String>of() : entry.formerNames()) {
-            ObjectHistory former = indexed.test(identity) && packs.mayHave(identity.named(each))
-                    ? register(identity.named(each), 0)
-                    : byName.get(identity.named(each));
-            if (former != null && former != byName.get(identity)) {
-                former.continueAs(register(identity, 0));
-                former.names().forEach(name -> byName.put(name, former));
-                former.numbers().forEach(number -> byNumber.put(number, former));
-            }
-        }
-        register(identity, entry == null ? 0 : entry.number()).entered(position, entry);
-    }
-
-    /** Returns the history of an object, which is created if necessary. A number of 0 means that none is known. */
-    private ObjectHistory register(Identity identity, long number) {
-        if (!indexed.test(identity)) {
-            return new ObjectHistory(identity);
-        }
-        ObjectHistory object = byName.computeIfAbsent(identity, ObjectHistory::new);
-        if (number != 0) {
-            object.numbers().add(number);
-            byNumber.put(number, object);
-        }
-        return object;
-    }
-
-    private Optional<ObjectHistory> find(long number) {
-        return Optional.ofNullable(byNumber.get(number));
-    }
-
-    private void read(long from, Consumer<JournalRecord> to) {
-        readEncoded(from, JournalRecord.reader(to));
-    }
-
-    private void readEncoded(long from, RecordReader reader) {
-        long next = from;
-        for (Store each : stores) {
-            long end = each.durable();
-            if (next <= end) {
-                each.read(Math.max(next, each.first()), reader);
-                next = end + 1;
-            }
-        }
+        return index.erasures();
     }
 
     /** Returns the last position that belongs to the point in time. */
@@ -374,10 +175,7 @@ public final class Timeline {
      * in time.
      */
     public List<ObjectHistory> objects() {
-        return byName.values().stream()
-                .distinct()
-                .sorted(Comparator.comparing(ObjectHistory::identity, Identity.ORDER))
-                .toList();
+        return index.objects();
     }
 
     /**
@@ -390,10 +188,10 @@ public final class Timeline {
                 packs.intact()
                         .filter(condition)
                         .map(PackedObject::identity)
-                        .filter(indexed.and(each -> !byName.containsKey(each))));
+                        .filter(index::lacks));
     }
 
-    /** Returns the state of an object at the point in time. */
+    /** Returns the recipe for the state of an object at the point in time. */
     public Recipe of(Identity identity) {
         return of(identity, last, this::includesFile);
     }
@@ -404,7 +202,7 @@ public final class Timeline {
      * @throws StoreCorruptException if the state depends on a damaged or missing pack
      */
     public Recipe of(Identity identity, long until, Predicate<Snapshot> includesFile) {
-        ObjectHistory object = Objects.requireNonNullElseGet(byName.get(identity), () -> new ObjectHistory(identity));
+        ObjectHistory object = Objects.requireNonNullElseGet(index.find(identity), () -> new ObjectHistory(identity));
         // The packs of a backup precede the moment. Only the store's own packs have to be checked against the time.
         Instant time = backupFiles.isEmpty() && moment.isTime() ? moment.time() : Instant.MAX;
         Recipe recipe = recipe(object, until, time, includesFile);
@@ -442,7 +240,7 @@ public final class Timeline {
         if (packed.number() != 0) {
             object.numbers().add(packed.number());
         }
-        packed.read(0, JournalRecord.reader(record -> noteCarried(object, record)));
+        packed.read(0, JournalRecord.reader(record -> index.noteCarried(object, record)));
         // An entry with changes after the moment cannot be used, since merged changes cannot be separated. An older
         // file and the journal may still yield the state, if the records between them were not pruned.
         Recipe recipe = Instant.ofEpochMilli(packed.millis()).isAfter(time)
@@ -469,15 +267,9 @@ public final class Timeline {
      * time; otherwise returns this timeline.
      */
     public Timeline includingPartnersOf(Identity identity) {
-        Set<Long> numbers = of(identity).object().numbers();
-        boolean[] any = {false};
-        read(last + 1, record -> {
-            UnitRecord unit = unit(record);
-            any[0] |= unit != null
-                    && unit.parts().size() > 1
-                    && unit.parts().stream().anyMatch(each -> numbers.contains(each.object()));
-        });
-        return any[0] ? new Timeline(stores, moment, backupFiles, from, null, last) : this;
+        return partners().anyShares(of(identity).object())
+                ? new Timeline(stores, moment, backupFiles, from, null, last)
+                : this;
     }
 
     /**
@@ -487,35 +279,20 @@ public final class Timeline {
      * @throws StoreException if one of them is no longer in this store, or never was
      */
     public List<Recipe> withPartners(Identity identity) {
-        PackedObject packed = packs.find(register(identity, 0));
+        PackedObject packed = packs.find(index.register(identity, 0));
         if (packed != null && packed.lastUnit() > last && last + 1 < logFrom) {
             throw refused(
                     identity,
                     "it has shared a transaction since, whose partners are unknown because the journal was"
                             + " compacted. Choose a later moment; backup.every retains the journal");
         }
-        Map<ObjectHistory, Recipe> rolledBack =
-                new LinkedHashMap<>(Map.of(register(identity, packed == null ? 0 : packed.number()), of(identity)));
-        read(last + 1, record -> {
-            UnitRecord unit = unit(record);
-            if (unit == null
-                    || !unit.kind().isKept()
-                    || unit.parts().stream().noneMatch(each -> rolledBack.containsKey(byNumber.get(each.object())))) {
-                return;
-            }
-            if (!unit.stores().isEmpty()) {
-                throw refusedForPartner(
-                        identity, unit, String.join(", ", unit.stores()) + ", which is outside of its store");
-            }
-            for (UnitRecord.Part each : unit.parts()) {
-                ObjectHistory partner = find(each.object())
-                        .or(() -> findPacked(each.object()))
-                        .orElseThrow(() -> refusedForPartner(identity, unit, FORGOTTEN_PARTNER));
-                rolledBack.computeIfAbsent(
-                        partner, any -> recipe(partner, record.position() - 1, Instant.MAX, file -> true));
-            }
-        });
-        return List.copyOf(rolledBack.values());
+        ObjectHistory object = index.register(identity, packed == null ? 0 : packed.number());
+        return partners()
+                .rolledBackWith(
+                        identity,
+                        object,
+                        of(identity),
+                        (partner, until) -> recipe(partner, until, Instant.MAX, file -> true));
     }
 
     /**
@@ -523,49 +300,14 @@ public final class Timeline {
      * journal order.
      */
     void forEachTransaction(long after, BiConsumer<Long, List<ObjectHistory>> to) {
-        read(after + 1, record -> {
-            UnitRecord unit = unit(record);
-            if (unit != null && unit.kind().isKept() && unit.parts().size() > 1) {
-                to.accept(
-                        record.position(),
-                        unit.parts().stream()
-                                .flatMap(each -> find(each.object()).stream())
-                                .toList());
-            }
-        });
+        new PartnerSearch(journal, index, packs, after).forEachTransaction(to);
     }
 
-    /** Scans the packs for an object whose declaration is pruned. */
-    private Optional<ObjectHistory> findPacked(long number) {
-        return packs.intact()
-                .filter(each -> each.number() == number)
-                .findFirst()
-                .map(each -> register(each.identity(), number));
+    private PartnerSearch partners() {
+        return new PartnerSearch(journal, index, packs, last);
     }
 
-    /**
-     * Returns the unit of the objects that a record has changed together; null if the record does not bind objects
-     * together.
-     */
-    private static @Nullable UnitRecord unit(JournalRecord record) {
-        if (!(record instanceof JournalRecord.Commit redo)) {
-            return record instanceof JournalRecord.Unit outcome ? outcome.unit() : null;
-        }
-        CommitRecord commit = redo.commit();
-        List<UnitRecord.Part> parts = commit.sections().stream()
-                .map(each -> new UnitRecord.Part(each.object(), record.position()))
-                .toList();
-        return new UnitRecord(
-                UnitRecord.Kind.DECIDED, new UUID(0, 0), commit.millis(), commit.method(), List.of(), parts);
-    }
-
-    private static StoreException refusedForPartner(Identity identity, UnitRecord unit, String other) {
-        return refused(
-                identity,
-                unit.method() + " at " + Instant.ofEpochMilli(unit.millis()) + " would be rolled back here, and not in "
-                        + other + ". Choose a later moment, or accept that with: reknit restore --alone");
-    }
-
+    /** Returns the error for a restore that has been rejected before it changed anything. */
     public static StoreException refused(Object what, String why) {
         return new StoreException(what + " was not restored, and nothing has changed: " + why, null);
     }
@@ -579,12 +321,12 @@ public final class Timeline {
             states.put(each.object(), state);
             each.base()
                     .files()
-                    .forEach(file -> Objects.requireNonNull(storeBySnapshot.get(file.number()))
+                    .forEach(file -> index.storeOf(file.number())
                             .readSnapshot(file.snapshot(), state::readFile));
             state.readCarried();
             each.object().numbers().forEach(number -> numbered.put(number, state));
         }
-        readRecordsOf(recipes, (position, type, data) -> {
+        journal.readRecordsOf(recipes, (position, type, data) -> {
             JournalRecord record = JournalRecord.read(position, type, data);
             if (record instanceof JournalRecord.Commit redo) {
                 for (CommitRecord.Section each : redo.commit().sections()) {
@@ -601,31 +343,5 @@ public final class Timeline {
             }
         });
         return List.copyOf(states.values());
-    }
-
-    /** Reads at least the records that some states need, so that a batch of states does not cost the whole journal. */
-    private void readRecordsOf(List<Recipe> recipes, RecordReader reader) {
-        Store store = stores.get(0);
-        DirectAccess access = stores.size() == 1 ? store.directAccess() : null;
-        if (access == null || !access.lostRecords().isEmpty()) {
-            readEncoded(0, reader);
-            return;
-        }
-        NavigableMap<Long, Long> ranges = new TreeMap<>();
-        for (Recipe each : recipes) {
-            each.logged().forEach(state -> ranges.merge(state.first(), state.last(), Math::max));
-            if (each.object().lastRecord() > each.position()) {
-                ranges.merge(each.position() + 1, each.object().lastRecord(), Math::max);
-            }
-        }
-        DirectAccess.LogRanges log = access.log();
-        while (!ranges.isEmpty()) {
-            long first = ranges.firstKey();
-            long end = first;
-            while (!ranges.isEmpty() && ranges.firstKey() <= end + MAX_UNNEEDED_RECORDS) {
-                end = Math.max(end, ranges.pollFirstEntry().getValue());
-            }
-            log.read(Math.max(first, store.first()), Math.min(end, store.durable()), reader);
-        }
     }
 }

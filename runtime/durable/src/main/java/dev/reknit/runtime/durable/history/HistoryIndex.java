@@ -1,0 +1,230 @@
+package dev.reknit.runtime.durable.history;
+
+import dev.reknit.runtime.durable.CheckpointHeader;
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.format.CheckpointDirectory;
+import dev.reknit.runtime.durable.format.CheckpointStamp;
+import dev.reknit.runtime.durable.format.DirectoryItem;
+import dev.reknit.runtime.durable.format.StoredCheckpoint;
+import dev.reknit.runtime.durable.pack.Pack;
+import dev.reknit.runtime.durable.pack.PackFinder;
+import dev.reknit.runtime.journal.CommitRecord;
+import dev.reknit.runtime.journal.Declaration;
+import dev.reknit.runtime.journal.LoggedPart;
+import dev.reknit.runtime.journal.UnitRecord;
+import dev.reknit.runtime.journal.records.JournalRecord;
+import dev.reknit.runtime.store.Snapshot;
+import dev.reknit.runtime.store.Store;
+import dev.reknit.runtime.store.StoreCorruptException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link ObjectHistory} of each object that a store's checkpoint files or journal name, by name and by number. It
+ * is built in one pass over the files and then the records, and keeps only positions. Not thread-safe.
+ */
+final class HistoryIndex {
+    private final Predicate<Identity> indexed;
+
+    /** The positions of the tombstones of erased objects, keyed by the former numbers of the objects. */
+    private final Map<Long, Long> erasures = new HashMap<>();
+
+    private final Map<Identity, ObjectHistory> byName = new LinkedHashMap<>();
+    private final Map<Long, ObjectHistory> byNumber = new HashMap<>();
+    private final Map<Long, Store> storeBySnapshot = new HashMap<>();
+
+    /** The checkpoints whose last records have not been read yet, by object number. */
+    private final Map<Long, ObjectHistory.Logged> incomplete = new HashMap<>();
+
+    /** Creates an index of all objects, or only of the given one. */
+    HistoryIndex(@Nullable Identity only) {
+        // A renamed object keeps its key.
+        this.indexed = each -> only == null || Objects.equals(each.key(), only.key());
+    }
+
+    /**
+     * Indexes a checkpoint file, or passes a pack to the finder.
+     *
+     * @param backupFiles the only packs that count; empty if all do
+     */
+    void noteFile(Store store, Snapshot snapshot, PackFinder finder, Set<String> backupFiles) {
+        if (storeBySnapshot.containsKey(snapshot.number())) {
+            return;
+        }
+        try {
+            store.readHead(snapshot, (number, type, data) -> {
+                if (type != Pack.HEAD) {
+                    CheckpointHeader header = CheckpointHeader.read(data);
+                    register(header.identity(), header.number()).add(new StoredCheckpoint(snapshot, header));
+                } else if (backupFiles.isEmpty() || backupFiles.contains(Snapshot.file(snapshot.number()))) {
+                    finder.add(snapshot, data);
+                } else {
+                    return;
+                }
+                storeBySnapshot.put(snapshot.number(), store);
+            });
+        } catch (StoreCorruptException damaged) {
+            // An unreadable file is reported later, if a state needs it.
+        }
+    }
+
+    /** Indexes a record of the given size. Commands are only counted; they are read once it is known which are needed. */
+    void note(JournalRecord record, int bytes, BasePacks packs) {
+        noteContent(record, packs);
+        if (record instanceof JournalRecord.OfObject own) {
+            find(own.object()).ifPresent(object -> {
+                object.addJournalBytes(bytes);
+                object.recordAt(record.position());
+            });
+        }
+    }
+
+    private void noteContent(JournalRecord record, BasePacks packs) {
+        long position = record.position();
+        if (record instanceof JournalRecord.Commit redo) {
+            noteCommit(position, redo.commit());
+        } else if (record instanceof JournalRecord.Declared declared) {
+            Declaration declaration = declared.declaration();
+            ObjectHistory object =
+                    register(new Identity(declaration.name().intern(), declaration.key()), declared.object());
+            if (declared.isCreation()) {
+                object.createdAt(position);
+            }
+        } else if (record instanceof JournalRecord.CheckpointPart part) {
+            if (part.part().isFirst()) {
+                register(CheckpointHeader.read(part.data().duplicate()).identity(), part.object());
+            }
+            notePart(part, whole -> find(part.object()).ifPresent(it -> it.add(whole)));
+        } else if (record instanceof JournalRecord.Call call) {
+            find(call.object()).ifPresent(object -> object.called(call.object(), position));
+        } else if (record instanceof JournalRecord.Erasure erasure) {
+            erasures.putAll(erasure.tombstones());
+        } else if (record instanceof JournalRecord.Abort abort) {
+            find(abort.object()).ifPresent(object -> object.aborted(abort.target(), position));
+        } else if (record instanceof JournalRecord.Unit outcome
+                && outcome.unit().kind().isKept()) {
+            for (UnitRecord.Part each : outcome.unit().parts()) {
+                find(each.object()).ifPresent(object -> object.decided(each.position(), position));
+            }
+        } else {
+            DirectoryItem.in(record).forEach(each -> noteEntry(position, each.identity(), each.entry(), packs));
+        }
+    }
+
+    private void noteCommit(long position, CommitRecord commit) {
+        for (CommitRecord.Section each : commit.sections()) {
+            ObjectHistory object = byNumber.get(each.object());
+            if (object != null && each.isInline()) {
+                object.add(logged(position, commit, each));
+                object.addJournalBytes(each.data().remaining());
+            } else if (object != null) {
+                // The changes were too large for this record, and precede it.
+                object.decided(each.spilledAt(), position);
+            }
+        }
+    }
+
+    private static ObjectHistory.Logged logged(long position, CommitRecord commit, CommitRecord.Section section) {
+        return new ObjectHistory.Logged(
+                position, position, section.base(), commit.has(CommitRecord.BEFORE_FILE), position);
+    }
+
+    /** Indexes a record that compaction has copied into the object's pack entry. */
+    void noteCarried(ObjectHistory object, JournalRecord record) {
+        if (record instanceof JournalRecord.Commit redo) {
+            redo.commit().sections().forEach(each -> object.addCarried(logged(redo.position(), redo.commit(), each)));
+        } else if (record instanceof JournalRecord.CheckpointPart part) {
+            notePart(part, object::addCarried);
+        } else if (record instanceof JournalRecord.Abort abort) {
+            object.aborted(abort.target(), abort.position());
+        }
+    }
+
+    private void notePart(JournalRecord.CheckpointPart record, Consumer<ObjectHistory.Logged> whole) {
+        long position = record.position();
+        LoggedPart part = record.part();
+        if (part.isFirst()) {
+            long base = CheckpointHeader.read(record.data().duplicate()).base();
+            incomplete.put(
+                    part.object(),
+                    new ObjectHistory.Logged(
+                            position, 0, base, CheckpointStamp.of(record).isCopy(), 0));
+        }
+        ObjectHistory.Logged first = part.isLast() ? incomplete.remove(part.object()) : null;
+        if (first != null) {
+            long validFrom = part.ofUnit() ? Long.MAX_VALUE : position;
+            whole.accept(new ObjectHistory.Logged(first.first(), position, first.base(), first.isCopy(), validFrom));
+        }
+    }
+
+    /** Indexes an entry of the checkpoint directory, and joins the histories of an object that it shows as renamed. */
+    private void noteEntry(long position, Identity identity, CheckpointDirectory.@Nullable Entry entry, BasePacks packs) {
+        for (String each : entry == null ? List.<String>of() : entry.formerNames()) {
+            ObjectHistory former = indexed.test(identity) && packs.mayHave(identity.named(each))
+                    ? register(identity.named(each), 0)
+                    : byName.get(identity.named(each));
+            if (former != null && former != byName.get(identity)) {
+                former.continueAs(register(identity, 0));
+                former.names().forEach(name -> byName.put(name, former));
+                former.numbers().forEach(number -> byNumber.put(number, former));
+            }
+        }
+        register(identity, entry == null ? 0 : entry.number()).entered(position, entry);
+    }
+
+    /** Returns the history of an object, which is created if necessary. A number of 0 means that none is known. */
+    ObjectHistory register(Identity identity, long number) {
+        if (!indexed.test(identity)) {
+            return new ObjectHistory(identity);
+        }
+        ObjectHistory object = byName.computeIfAbsent(identity, ObjectHistory::new);
+        if (number != 0) {
+            object.numbers().add(number);
+            byNumber.put(number, object);
+        }
+        return object;
+    }
+
+    /** Returns the history of the object with a number. */
+    Optional<ObjectHistory> find(long number) {
+        return Optional.ofNullable(byNumber.get(number));
+    }
+
+    /** Returns the history of an object; null if no file or record names it. */
+    @Nullable
+    ObjectHistory find(Identity identity) {
+        return byName.get(identity);
+    }
+
+    /** Returns whether an object belongs into this index, but no file or record names it. */
+    boolean lacks(Identity identity) {
+        return indexed.test(identity) && !byName.containsKey(identity);
+    }
+
+    /** Returns all histories, ordered by identity. */
+    List<ObjectHistory> objects() {
+        return byName.values().stream()
+                .distinct()
+                .sorted(Comparator.comparing(ObjectHistory::identity, Identity.ORDER))
+                .toList();
+    }
+
+    /** See {@link Timeline#erasures}. */
+    Map<Long, Long> erasures() {
+        return erasures;
+    }
+
+    /** Returns the store that holds an indexed file. */
+    Store storeOf(long snapshot) {
+        return Objects.requireNonNull(storeBySnapshot.get(snapshot));
+    }
+}

@@ -1,0 +1,137 @@
+package dev.reknit.runtime.durable.history;
+
+import dev.reknit.runtime.durable.Identity;
+import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
+import dev.reknit.runtime.journal.CommitRecord;
+import dev.reknit.runtime.journal.UnitRecord;
+import dev.reknit.runtime.journal.records.JournalRecord;
+import dev.reknit.runtime.store.StoreException;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the objects that have shared a transaction after a position of the journal.
+ *
+ * <p>Rolling an object back also undoes the transactions that it has taken part in since. Each other object of those
+ * transactions, a <i>partner</i>, is therefore rolled back to just before the first such transaction, which undoes its
+ * own later transactions in turn. The result is the latest consistent cut; the technique is known as rollback
+ * propagation.
+ */
+final class PartnerSearch {
+    /**
+     * A deletion and an offline restore both retire an object's number (its id in the journal); after pruning, they
+     * look the same.
+     */
+    private static final String FORGOTTEN_PARTNER =
+            "a partner that has no checkpoint from that time, because it was deleted or replaced by a restore";
+
+    private final JoinedJournal journal;
+    private final HistoryIndex index;
+    private final BasePacks packs;
+    private final long after;
+
+    PartnerSearch(JoinedJournal journal, HistoryIndex index, BasePacks packs, long after) {
+        this.journal = journal;
+        this.index = index;
+        this.packs = packs;
+        this.after = after;
+    }
+
+    /** Returns whether any other object shares a transaction with an object. */
+    boolean anyShares(ObjectHistory object) {
+        Set<Long> numbers = object.numbers();
+        boolean[] any = {false};
+        journal.read(after + 1, record -> {
+            UnitRecord unit = unit(record);
+            any[0] |= unit != null
+                    && unit.parts().size() > 1
+                    && unit.parts().stream().anyMatch(each -> numbers.contains(each.object()));
+        });
+        return any[0];
+    }
+
+    /**
+     * Returns the state to which an object is rolled back, followed by the states of its partners.
+     *
+     * @param stateAt returns the state of a partner at a position
+     * @throws StoreException if a partner is no longer in this store, or never was
+     */
+    List<Recipe> rolledBackWith(
+            Identity identity, ObjectHistory object, Recipe state, BiFunction<ObjectHistory, Long, Recipe> stateAt) {
+        Map<ObjectHistory, Recipe> rolledBack =
+                new LinkedHashMap<>(Map.of(object, state));
+        journal.read(after + 1, record -> {
+            UnitRecord unit = unit(record);
+            if (unit == null
+                    || !unit.kind().isKept()
+                    || unit.parts().stream().noneMatch(each -> rolledBack.containsKey(index.find(each.object()).orElse(null)))) {
+                return;
+            }
+            if (!unit.stores().isEmpty()) {
+                throw refusedForPartner(
+                        identity, unit, String.join(", ", unit.stores()) + ", which is outside of its store");
+            }
+            for (UnitRecord.Part each : unit.parts()) {
+                ObjectHistory partner = index.find(each.object())
+                        .or(() -> findPacked(each.object()))
+                        .orElseThrow(() -> refusedForPartner(identity, unit, FORGOTTEN_PARTNER));
+                rolledBack.computeIfAbsent(
+                        partner, any -> stateAt.apply(partner, record.position() - 1));
+            }
+        });
+        return List.copyOf(rolledBack.values());
+    }
+
+    /** See {@link Timeline#forEachTransaction}. */
+    void forEachTransaction(BiConsumer<Long, List<ObjectHistory>> to) {
+        journal.read(after + 1, record -> {
+            UnitRecord unit = unit(record);
+            if (unit != null && unit.kind().isKept() && unit.parts().size() > 1) {
+                to.accept(
+                        record.position(),
+                        unit.parts().stream()
+                                .flatMap(each -> index.find(each.object()).stream())
+                                .toList());
+            }
+        });
+    }
+
+    /** Scans the packs for an object whose declaration is pruned. */
+    private Optional<ObjectHistory> findPacked(long number) {
+        return packs.intact()
+                .filter(each -> each.number() == number)
+                .findFirst()
+                .map(each -> index.register(each.identity(), number));
+    }
+
+    /**
+     * Returns the unit of the objects that a record has changed together; null if the record does not bind objects
+     * together.
+     */
+    private static @Nullable UnitRecord unit(JournalRecord record) {
+        if (!(record instanceof JournalRecord.Commit redo)) {
+            return record instanceof JournalRecord.Unit outcome ? outcome.unit() : null;
+        }
+        CommitRecord commit = redo.commit();
+        List<UnitRecord.Part> parts = commit.sections().stream()
+                .map(each -> new UnitRecord.Part(each.object(), record.position()))
+                .toList();
+        return new UnitRecord(
+                UnitRecord.Kind.DECIDED, new UUID(0, 0), commit.millis(), commit.method(), List.of(), parts);
+    }
+
+    private static StoreException refusedForPartner(Identity identity, UnitRecord unit, String other) {
+        return Timeline.refused(
+                identity,
+                unit.method() + " at " + Instant.ofEpochMilli(unit.millis()) + " would be rolled back here, and not in "
+                        + other + ". Choose a later moment, or accept that with: reknit restore --alone");
+    }
+}
