@@ -5,32 +5,59 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An external transaction, such as that of a database, whose commit decides whether an {@link AtomicUnit} commits. If
- * the transaction began before the first atomic call, it ends the unit. Otherwise it belongs to that call, and ends
- * with the call. Not thread-safe.
+ * The database transaction in which an {@code @Atomic} call runs. The call's {@link AtomicUnit} commits its objects
+ * exactly if this transaction commits: in two-phase commit, this is the participant that decides. Not thread-safe.
  *
- * <p>While the unit runs, {@link #enterCall} and {@link #leaveCall} enclose each nested call. To commit, the unit
- * calls:
+ * <p>There are two kinds:
  *
- * <ol>
- *   <li>{@link #elect}, and {@link #begin} on the result. If that returns false, the remaining steps are skipped.
- *   <li>{@link #announce}, once the other participants have begun to prepare.
- *   <li>{@link #decide} and {@link #awaitDecision}, once they are prepared.
- *   <li>{@link #finished}, once they have committed. Like the second step, this is skipped if there are no others.
- * </ol>
+ * <ul>
+ *   <li>An <i>own</i> transaction is begun within the outermost atomic call, and commits when that call returns.
+ *   <li>A <i>surrounding</i> transaction was begun earlier by the application, for example by {@code @Transactional}.
+ *       The unit then stays open after its calls have returned, until the application ends the transaction.
+ * </ul>
+ *
+ * <p>The methods stand in the order in which the unit calls them.
  *
  * @hidden Internal; not part of the API.
  */
 public interface OuterTransaction extends Participant {
-    /** Counts the writes so far that can only be rolled back with the whole transaction. */
+    // ---- while atomic calls run
+
+    /** Hands an open unit to this surrounding transaction, which must commit it or roll it back. */
+    void attach(PendingUnit unit);
+
+    /**
+     * Called at the start of a nested call: an atomic call that can fail without ending the unit. That is a call within
+     * another atomic call, or any atomic call in a surrounding transaction.
+     */
+    default void enterCall() {}
+
+    /**
+     * Returns the number of writes so far that only a rollback of the whole transaction can undo. The unit compares the
+     * numbers before and after a failed nested call, to see whether it can roll back that call alone.
+     */
     long changes();
+
+    /**
+     * Called if a nested call has failed, and {@link #changes} has not grown. Rolls back the other statements of that
+     * call, such as its queries. If that is impossible, counts them in {@link #changes}.
+     */
+    default void rollBackQueries() {}
+
+    /** Called when a nested call has returned or thrown. */
+    default void leaveCall() {}
+
+    /** Called when no atomic call is left running in this surrounding transaction. Not called for an own one. */
+    void returned();
+
+    // ---- what the application has done to the transaction
 
     /** Returns whether the application has rolled this transaction back during the running atomic call. */
     default boolean hasRolledBack() {
         return false;
     }
 
-    /** Returns whether this transaction surrounds the unit, and the running code has opted out of it. */
+    /** Returns whether this is a surrounding transaction that the running code has suspended. */
     default boolean isSuspended() {
         return false;
     }
@@ -41,54 +68,36 @@ public interface OuterTransaction extends Participant {
         return null;
     }
 
-    /**
-     * Attaches the pending atomic unit to a transaction that began before the atomic call, and that must end the unit.
-     */
-    void attach(PendingUnit unit);
-
-    /** Called at the start of a nested call: an atomic call whose failure does not end the unit. */
-    default void enterCall() {}
+    // ---- committing
 
     /**
-     * Called when the nested call has failed without {@link #changes}. Rolls back its other statements, or counts them
-     * as a change.
-     */
-    default void rollBackQueries() {}
-
-    /** Called when the nested call has ended. */
-    default void leaveCall() {}
-
-    /**
-     * Returns the transaction that is to decide, if the unit has used several databases.
+     * Step 1: returns the transaction that is to decide. It is another one only if the unit has used several databases.
+     * The remaining steps are called on the result.
      *
-     * @throws RuntimeException as {@link #begin}
+     * @throws RuntimeException if the unit cannot be committed; it is rolled back
      */
     default OuterTransaction elect(AtomicUnit unit) {
         return this;
     }
 
     /**
-     * Reports that the outermost atomic call inside this transaction has returned or thrown. Not called if the
-     * transaction belongs to that call.
-     */
-    void returned();
-
-    /**
-     * Begins the commit of the unit. The transaction decides if it has written anything.
+     * Step 2: begins the commit. Only a transaction that has written something decides.
      *
      * @param others the participants that will prepare; may be empty
-     * @return false if it has written nothing; it has then ended, and one of the others decides
-     * @throws RuntimeException if it cannot be committed; the unit is rolled back
+     * @return false if this transaction has written nothing. It has then ended, one of the others decides, and the
+     *     remaining steps are skipped
+     * @throws RuntimeException if the unit cannot be committed; it is rolled back
      */
     boolean begin(AtomicUnit unit, List<Participant> others);
 
     /**
-     * Writes the decision record in this transaction, while the others prepare. Not called if there are none.
+     * Step 3, skipped without other participants: writes the decision record in this transaction, while they prepare.
+     * Once they are prepared, {@link #decide} and {@link #awaitDecision} commit this transaction.
      *
-     * @throws RuntimeException as {@link #begin}
+     * @throws RuntimeException if the unit cannot be committed; it is rolled back
      */
     default void announce(AtomicUnit unit, List<Participant> others) {}
 
-    /** Reports that all other participants have committed. */
+    /** Step 4, skipped without other participants: reports that they have committed too. */
     void finished(AtomicUnit unit, List<Participant> others);
 }
