@@ -18,21 +18,30 @@ import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves composed annotations, to any depth. A composed annotation is called a carrier: given {@code @Retry
- * @interface RemoteCall {}}, {@code @RemoteCall} acts as the {@code @Retry} that it carries. The mapping of the
- * carrier's attributes is documented in the runtime, which resolves composed annotations by reflection for unwoven
- * classes. Safe for use by several threads.
+ * Resolves composed annotations in class files, to any depth. A composed annotation is called a <i>carrier</i>: given
+ * {@code @Retry @interface RemoteCall {}}, {@code @RemoteCall} <i>carries</i> {@code @Retry}, and acts as it.
+ *
+ * <p>An attribute of the carrier overrides an attribute of a carried annotation by the first rule that applies:
+ *
+ * <ol>
+ *   <li>It has an {@code @AliasFor} of Spring or Micronaut, which names its target.
+ *   <li>Its name is that of the annotation followed by that of the attribute, as in {@code retryDelay}.
+ *   <li>Exactly one carried annotation has an attribute of the same name and type, which does not
+ *       {@linkplain CarriedAttributes#needsPrefix need a prefix}.
+ * </ol>
+ *
+ * <p>The runtime's {@code MetaAnnotations} applies the same rules by reflection. Safe for use by several threads.
  */
 final class Carriers {
-    private static final String PLATFORM = "Ljava/";
-    private static final String ALIAS = "/AliasFor;";
-    private static final Carrier UNKNOWN = new Carrier(List.of(), List.of());
+    private static final String JDK_PACKAGES = "Ljava/";
+    private static final String ALIAS_FOR = "/AliasFor;";
+    private static final AnnotationType UNKNOWN = new AnnotationType(List.of(), List.of());
 
     private final ClassIndex index;
-    private final Map<String, Carrier> known = new ConcurrentHashMap<>();
+    private final Map<String, AnnotationType> known = new ConcurrentHashMap<>();
 
     /** The meta-annotations and attributes of an annotation type. */
-    private record Carrier(List<AnnotationModel> carried, List<Attribute> attributes) {
+    private record AnnotationType(List<AnnotationModel> carried, List<Attribute> attributes) {
         boolean has(String attribute, String descriptor) {
             return attributes.stream()
                     .anyMatch(each -> each.name.equals(attribute) && each.descriptor.equals(descriptor));
@@ -43,10 +52,10 @@ final class Carriers {
      * An attribute of an annotation.
      *
      * @param descriptor of its value
-     * @param aliases the attribute's annotations, among which an {@code @AliasFor} may name its target
+     * @param annotations the attribute's annotations, among which an {@code @AliasFor} may name its target
      */
     private record Attribute(
-            String name, String descriptor, @Nullable Object byDefault, List<AnnotationModel> aliases) {}
+            String name, String descriptor, @Nullable Object byDefault, List<AnnotationModel> annotations) {}
 
     /**
      * An annotation that was found through a composed annotation.
@@ -62,30 +71,37 @@ final class Carriers {
     /**
      * Finds the annotation with the given descriptor among the meta-annotations of the given annotations; returns empty
      * if there is none. The parts of {@code @Resilient} rank last.
+     *
+     * @param written the annotations on a class, method or field
      */
-    Optional<Found> find(List<AnnotationModel> borne, String descriptor) {
-        Optional<Found> found = carried(borne, descriptor);
-        if (found.isPresent() || borne.isEmpty() || !descriptor.startsWith(Marks.PACKAGE)) {
+    Optional<Found> find(List<AnnotationModel> written, String descriptor) {
+        Optional<Found> found = findCarried(written, descriptor);
+        if (found.isPresent() || written.isEmpty() || !descriptor.startsWith(Marks.PACKAGE)) {
             return found;
         }
+        return findInResilient(written, descriptor);
+    }
+
+    /** Finds a policy among the parts of a {@code @Resilient} that is written on the element, or carried. */
+    private Optional<Found> findInResilient(List<AnnotationModel> written, String descriptor) {
         Map<String, String> attributes =
                 ResilientParts.attributes(descriptor.substring(Marks.PACKAGE.length(), descriptor.length() - 1));
         if (attributes.isEmpty()) {
-            return found;
+            return Optional.empty();
         }
-        AnnotationModel direct = AnnotationModel.find(borne, Marks.RESILIENT).orElse(null);
-        Found whole = direct != null
+        AnnotationModel direct = AnnotationModel.find(written, Marks.RESILIENT).orElse(null);
+        Found resilient = direct != null
                 ? new Found(direct, Marks.RESILIENT)
-                : carried(borne, Marks.RESILIENT).orElse(null);
-        return whole == null
-                ? found
-                : Optional.of(new Found(Presets.part(whole.annotation, descriptor, attributes), whole.by));
+                : findCarried(written, Marks.RESILIENT).orElse(null);
+        return resilient == null
+                ? Optional.empty()
+                : Optional.of(new Found(Presets.part(resilient.annotation, descriptor, attributes), resilient.by));
     }
 
-    private Optional<Found> carried(List<AnnotationModel> borne, String descriptor) {
-        for (AnnotationModel each : borne) {
+    private Optional<Found> findCarried(List<AnnotationModel> written, String descriptor) {
+        for (AnnotationModel each : written) {
             if (!Marks.isOurs(nameOf(each.descriptor()))) {
-                AnnotationModel carried = find(each, descriptor, new HashSet<>());
+                AnnotationModel carried = findIn(each, descriptor, new HashSet<>());
                 if (carried != null) {
                     return Optional.of(new Found(carried, each.descriptor()));
                 }
@@ -94,18 +110,19 @@ final class Carriers {
         return Optional.empty();
     }
 
-    private @Nullable AnnotationModel find(AnnotationModel carrier, String descriptor, Set<String> seen) {
+    /** Searches a carrier, preferring the annotations that it carries directly. {@code seen} ends cycles. */
+    private @Nullable AnnotationModel findIn(AnnotationModel carrier, String descriptor, Set<String> seen) {
         if (!seen.add(carrier.descriptor()) || !mayCarry(carrier.descriptor())) {
             return null;
         }
-        List<AnnotationModel> carried = carrier(carrier.descriptor()).carried();
+        List<AnnotationModel> carried = typeOf(carrier.descriptor()).carried();
         for (AnnotationModel each : carried) {
             if (each.descriptor().equals(descriptor)) {
-                return as(carrier, each, carried);
+                return withOverrides(carrier, each, carried);
             }
         }
         for (AnnotationModel each : carried) {
-            AnnotationModel deeper = find(as(carrier, each, carried), descriptor, seen);
+            AnnotationModel deeper = findIn(withOverrides(carrier, each, carried), descriptor, seen);
             if (deeper != null) {
                 return deeper;
             }
@@ -122,14 +139,14 @@ final class Carriers {
         if (!seen.add(descriptor) || !mayCarry(descriptor)) {
             return found;
         }
-        List<AnnotationModel> all = carrier(descriptor).carried();
+        List<AnnotationModel> all = typeOf(descriptor).carried();
         for (AnnotationModel carried : all) {
             found.putAll(unprefixed(carried.descriptor(), seen));
             String policy = nameOf(carried.descriptor());
-            for (Attribute each : carrier(descriptor).attributes()) {
+            for (Attribute each : typeOf(descriptor).attributes()) {
                 if (CarriedAttributes.needsPrefix(policy, each.name)
-                        && carrier(carried.descriptor()).has(each.name, each.descriptor)
-                        && all.stream().allMatch(any -> meant(each, any.descriptor(), all) == null)) {
+                        && typeOf(carried.descriptor()).has(each.name, each.descriptor)
+                        && all.stream().allMatch(any -> overridden(each, any.descriptor(), all) == null)) {
                     found.put(
                             nameOf(descriptor).replace('/', '.') + "." + each.name,
                             uncapitalized(policy.substring(policy.lastIndexOf('/') + 1))
@@ -142,7 +159,7 @@ final class Carriers {
     }
 
     private boolean mayCarry(String descriptor) {
-        return !descriptor.startsWith(PLATFORM)
+        return !descriptor.startsWith(JDK_PACKAGES)
                 && !Marks.isOurs(nameOf(descriptor))
                 && index.passesOnAnnotations(nameOf(descriptor));
     }
@@ -152,10 +169,10 @@ final class Carriers {
     }
 
     /** Returns a carried annotation with the carrier's attribute overrides applied. */
-    private AnnotationModel as(AnnotationModel carrier, AnnotationModel carried, List<AnnotationModel> all) {
+    private AnnotationModel withOverrides(AnnotationModel carrier, AnnotationModel carried, List<AnnotationModel> siblings) {
         Map<String, Object> values = new LinkedHashMap<>(carried.values());
-        for (Attribute each : carrier(carrier.descriptor()).attributes()) {
-            String attribute = meant(each, carried.descriptor(), all);
+        for (Attribute each : typeOf(carrier.descriptor()).attributes()) {
+            String attribute = overridden(each, carried.descriptor(), siblings);
             Object value = carrier.values().getOrDefault(each.name, each.byDefault);
             if (attribute != null && value != null) {
                 values.put(attribute, value);
@@ -164,35 +181,22 @@ final class Carriers {
         return new AnnotationModel(carried.descriptor(), values);
     }
 
-    /** Returns the attribute of the carried annotation that a carrier's attribute overrides, or null. */
-    private @Nullable String meant(Attribute attribute, String carried, List<AnnotationModel> all) {
-        for (AnnotationModel each : attribute.aliases) {
-            if (each.descriptor().endsWith(ALIAS)) {
-                return alias(each, attribute.name, carried);
+    /**
+     * Returns the attribute of a carried annotation that a carrier's attribute overrides, or null.
+     *
+     * @param siblings all annotations that the carrier carries directly
+     */
+    private @Nullable String overridden(Attribute attribute, String carried, List<AnnotationModel> siblings) {
+        for (AnnotationModel each : attribute.annotations) {
+            if (each.descriptor().endsWith(ALIAS_FOR)) {
+                return byAlias(each, attribute.name, carried);
             }
         }
-        String simple = carried.substring(Math.max(carried.lastIndexOf('/'), carried.lastIndexOf('$')) + 1);
-        String prefix = uncapitalized(simple.substring(0, simple.length() - 1));
-        if (attribute.name.startsWith(prefix) && attribute.name.length() > prefix.length()) {
-            String own = uncapitalized(attribute.name.substring(prefix.length()));
-            if (carrier(carried).has(own, attribute.descriptor)) {
-                return own;
-            }
-        }
-        List<String> having = new ArrayList<>();
-        for (AnnotationModel each : all) {
-            if (carrier(each.descriptor()).has(attribute.name, attribute.descriptor)
-                    && !CarriedAttributes.needsPrefix(nameOf(each.descriptor()), attribute.name)) {
-                having.add(each.descriptor());
-            }
-        }
-        if (having.size() > 1) {
-            having.removeIf(each -> CarriedAttributes.yields(nameOf(each), attribute.name));
-        }
-        return having.equals(List.of(carried)) ? attribute.name : null;
+        String prefixed = byPrefix(attribute, carried);
+        return prefixed != null ? prefixed : bySameName(attribute, carried, siblings);
     }
 
-    private static @Nullable String alias(AnnotationModel alias, String name, String carried) {
+    private static @Nullable String byAlias(AnnotationModel alias, String name, String carried) {
         if (!(alias.values().get("annotation") instanceof Type of)
                 || !of.getDescriptor().equals(carried)) {
             return null;
@@ -205,21 +209,45 @@ final class Carriers {
         return name;
     }
 
+    private @Nullable String byPrefix(Attribute attribute, String carried) {
+        int simpleName = Math.max(carried.lastIndexOf('/'), carried.lastIndexOf('$')) + 1;
+        String prefix = uncapitalized(carried.substring(simpleName, carried.length() - 1));
+        if (!attribute.name.startsWith(prefix) || attribute.name.length() == prefix.length()) {
+            return null;
+        }
+        String target = uncapitalized(attribute.name.substring(prefix.length()));
+        return typeOf(carried).has(target, attribute.descriptor) ? target : null;
+    }
+
+    private @Nullable String bySameName(Attribute attribute, String carried, List<AnnotationModel> siblings) {
+        List<String> candidates = new ArrayList<>();
+        for (AnnotationModel each : siblings) {
+            if (typeOf(each.descriptor()).has(attribute.name, attribute.descriptor)
+                    && !CarriedAttributes.needsPrefix(nameOf(each.descriptor()), attribute.name)) {
+                candidates.add(each.descriptor());
+            }
+        }
+        if (candidates.size() > 1) {
+            candidates.removeIf(each -> CarriedAttributes.yields(nameOf(each), attribute.name));
+        }
+        return candidates.equals(List.of(carried)) ? attribute.name : null;
+    }
+
     private static String uncapitalized(String name) {
         return name.substring(0, 1).toLowerCase(Locale.ROOT) + name.substring(1);
     }
 
-    private Carrier carrier(String descriptor) {
-        Carrier found = known.get(descriptor);
+    private AnnotationType typeOf(String descriptor) {
+        AnnotationType found = known.get(descriptor);
         if (found == null) {
-            found = Marks.isOurs(nameOf(descriptor)) ? ours(descriptor) : read(descriptor);
+            found = Marks.isOurs(nameOf(descriptor)) ? reflect(descriptor) : read(descriptor);
             known.put(descriptor, found);
         }
         return found;
     }
 
     /** Reads one of Reknit's annotations by reflection, because the application's index may not contain it. */
-    private static Carrier ours(String descriptor) {
+    private static AnnotationType reflect(String descriptor) {
         List<Attribute> attributes = new ArrayList<>();
         try {
             String name = nameOf(descriptor).replace('/', '.');
@@ -231,11 +259,11 @@ final class Carriers {
         } catch (ClassNotFoundException unknown) {
             return UNKNOWN;
         }
-        return new Carrier(List.of(), attributes);
+        return new AnnotationType(List.of(), attributes);
     }
 
-    private Carrier read(String descriptor) {
-        ClassModel type = descriptor.startsWith(PLATFORM)
+    private AnnotationType read(String descriptor) {
+        ClassModel type = descriptor.startsWith(JDK_PACKAGES)
                 ? null
                 : index.find(nameOf(descriptor)).orElse(null);
         if (type == null) {
@@ -249,6 +277,6 @@ final class Carriers {
                         each.name(), each.result().getDescriptor(), defaults.get(each.name()), each.annotations()));
             }
         }
-        return new Carrier(type.annotations(), attributes);
+        return new AnnotationType(type.annotations(), attributes);
     }
 }
