@@ -14,58 +14,72 @@ import org.jspecify.annotations.Nullable;
  * The change tracker of one durable object. It is notified of writes to the state that happen outside a checkpointed
  * call (a {@linkplain dev.reknit.runtime.state scope}), so that the next checkpoint can save them: writes by another
  * thread, by code that obtained a reference into the state, or by an unguarded call. Writes within a scope are in the
- * {@link UndoLog} instead. Each tracked object finds its keeper through a {@code long} field, its
- * {@linkplain Marked mark}.
+ * {@link UndoLog} instead.
  *
- * <p>A mark holds, from its lowest bits, the number that the keeper assigned to the object (0 if none yet), the
- * keeper's id, and four flags: whether the object was in the keeper's {@linkplain #noteInFinalState final state},
- * whether it has sharers, whether the keeper is notified when the object exposes an untracked object, and, in the sign
- * bit, whether the object is <i>watched</i>. A write tests only the sign. The first write to a watched object clears
- * that flag and notifies the keeper, so later writes cost nothing.
+ * <h2>The life of a tracked object</h2>
  *
- * <p>An object has one <i>owner</i>: the keeper that numbered it last. A keeper cannot know at once whether its state
- * still refers to the object, so a former owner stays a {@linkplain Sharers sharer}. It keeps its number and is
- * notified of writes, until it has searched its state and {@linkplain #release released} the object.
+ * <ol>
+ *   <li>When the object is saved or loaded, {@link #takeOver} gives it a number and <i>watches</i> it. The keeper is
+ *       now its <i>owner</i>.
+ *   <li>On the first write, the woven write barrier calls {@link #written(Marked)}. That ends the watch, so later
+ *       writes cost nothing, and notifies the owner by {@link #told(Marked)}.
+ *   <li>The next checkpoint saves the object, and {@link #keep} watches it again.
+ *   <li>If another keeper takes the object over, the former owner cannot know at once whether its own state still
+ *       refers to it. It stays a {@linkplain Sharers sharer}, keeps its number, and is notified by
+ *       {@link #sharedWritten} until it has searched its state and {@linkplain #release released} the object.
+ *   <li>When the keeper's state will not be saved again, it is the <i>final state</i>, and {@link #noteInFinalState}
+ *       flags its objects. Once the keeper is {@linkplain #retire retired} or garbage collected, they are
+ *       {@link Orphans}: a write causes a warning, because nothing will save it.
+ * </ol>
  *
- * <p>A <i>claim</i> is a keeper's id and an object's number, packed as in a mark. A keeper's <i>final state</i> is its
- * state when it will not be saved again. A mark with a number is {@linkplain #bound bound} to the identity of its
- * object. If reflection copies the mark to another object, it decodes to no keeper's number there.
+ * <h2>Marks</h2>
+ *
+ * <p>Each tracked object has a {@code long} field, its {@linkplain Marked mark}. It consists of four flags and a
+ * <i>claim</i>, which is the owner's id and the object's number:
+ *
+ * <pre>
+ * | WATCHED | REPORTS_EXPOSURE | SHARED | IN_FINAL_STATE | keeper id: 25 bits | number: 35 bits, 0 for none |
+ * </pre>
+ *
+ * <p>A claim with a number is stored {@linkplain #scrambled scrambled} with the identity hash of its object. If
+ * reflection copies the mark to another object, it decodes to no keeper's number there.
  *
  * <p>A write races with setting the watched flag: a write that happens while the object is being read may go
  * unreported. Code that reads objects just after it has begun to watch them therefore reads them once more, later. Any
  * write after that is reported: the mark is volatile, so the compiler cannot hoist the test out of a loop.
- *
- * <p>The instance methods serve the code that saves the state, and most static ones serve the barriers:
- *
- * <ol>
- *   <li>When an object is saved or loaded, {@link #takeOver} writes its number into its mark, and watches it.
- *   <li>A barrier calls {@link #written(Marked)}, which ends the watch and calls {@link #told(Marked)} of the owner, or
- *       {@link #sharedWritten} of all keepers of a shared object. {@link #keep} renews the watch.
- *   <li>When the state is given up, {@link #noteInFinalState} flags its remaining parts, and {@link #endFinalState}
- *       declares that search complete. Once the keeper is {@linkplain #retire retired} or garbage collected, a write to
- *       such a part causes a warning, because nothing will save it.
- * </ol>
  *
  * @hidden Linkage for woven code; not part of the API.
  */
 public abstract class Keeper {
     private static final int NUMBER_BITS = 35;
     private static final long NUMBER_MASK = (1L << NUMBER_BITS) - 1;
+
+    /** The next write is reported. This is the sign bit, so a write barrier only tests whether the mark is negative. */
     private static final long WATCHED = Long.MIN_VALUE;
+
+    /** The keeper is notified when the object hands out an untracked object; see {@link #met(Marked, Object)}. */
     private static final long REPORTS_EXPOSURE = WATCHED >>> 1;
+
+    /** The object may have sharers. */
     private static final long SHARED = REPORTS_EXPOSURE >>> 1;
+
+    /** The object was in its owner's final state. */
     private static final long IN_FINAL_STATE = SHARED >>> 1;
+
     private static final long FLAGS = WATCHED | REPORTS_EXPOSURE | SHARED | IN_FINAL_STATE;
     private static final int FLAG_BITS = 4;
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+
     /** The highest keeper id, and the mask that makes an id from the counter {@code LAST}. */
     static final long KEEPERS = (1L << Long.SIZE - FLAG_BITS - NUMBER_BITS) - 1;
 
+    /** Counts the keepers that were ever created. Beyond {@link #KEEPERS}, ids are reused. */
     static final AtomicLong LAST = new AtomicLong();
 
     /** The highest number that any keeper has assigned. */
     private static final AtomicLong HIGHEST_NUMBER = new AtomicLong();
 
+    /** The keepers in use, by id. */
     private static final Map<Long, Reference> ALL = new ConcurrentHashMap<>();
     private static final ReferenceQueue<Keeper> COLLECTED = new ReferenceQueue<>();
 
@@ -99,6 +113,7 @@ public abstract class Keeper {
      */
     private final long salt;
 
+    /** The highest number that this keeper has assigned. */
     private long highest;
 
     /**
@@ -126,7 +141,7 @@ public abstract class Keeper {
         salt = Long.reverse(next / (KEEPERS + 1)) >>> (Long.SIZE - NUMBER_BITS);
     }
 
-    // ---- operations for the owner of the state
+    // ---- numbering and watching objects
 
     /** Returns whether this keeper owns an object. */
     public final boolean keeps(Marked object) {
@@ -136,12 +151,12 @@ public abstract class Keeper {
     /** Returns the number that this keeper gave to an object, as its owner or a sharer; 0 if it gave none. */
     public final long number(Marked object) {
         long mark = object.reknit$mark();
-        long claim = bound(object, mark);
-        if (keeperId(claim) == id || (mark & SHARED) == 0) {
+        long claim = scrambled(object, mark);
+        if (keeperId(claim) == id || !has(mark, SHARED)) {
             return numberIn(claim);
         }
         synchronized (lock(object)) {
-            return numberIn(keeps(object) ? bound(object, object.reknit$mark()) : Sharers.claim(object, id));
+            return numberIn(keeps(object) ? ownersClaim(object) : Sharers.claim(object, id));
         }
     }
 
@@ -171,7 +186,7 @@ public abstract class Keeper {
     private boolean claim(Marked object, long number, boolean takesOver) {
         long claim = id << NUMBER_BITS | (number == 0 ? 0 : number ^ salt);
         // A number whose scrambled bits are all 0 would read as "no number".
-        if (number > NUMBER_MASK || (number != 0 && (number == salt || (bound(object, claim) & NUMBER_MASK) == 0))) {
+        if (number > NUMBER_MASK || (number != 0 && (number == salt || (scrambled(object, claim) & NUMBER_MASK) == 0))) {
             return false;
         }
         if (number > highest) {
@@ -180,13 +195,13 @@ public abstract class Keeper {
                 HIGHEST_NUMBER.accumulateAndGet(number, Math::max);
             }
         }
-        if (object.reknit$mark() == (WATCHED | REPORTS_EXPOSURE | bound(object, claim))) {
+        if (object.reknit$mark() == watchedMark(object, claim, false)) {
             return true;
         }
         synchronized (lock(object)) {
             long mark = object.reknit$mark();
-            long former = bound(object, mark);
-            boolean isShared = (mark & SHARED) != 0;
+            long former = scrambled(object, mark);
+            boolean isShared = has(mark, SHARED);
             Keeper owner = otherOwner(former);
             // The other keeper stays the owner. This one may only renew the watch, if it is a sharer with this number.
             if (owner != null && !(takesOver && owner.allowsTakeover())) {
@@ -202,7 +217,7 @@ public abstract class Keeper {
             }
             // The new owner is no longer a sharer. remove() returns whether other sharers remain.
             isShared = isShared && Sharers.remove(object, id);
-            object.reknit$mark(WATCHED | REPORTS_EXPOSURE | (isShared ? SHARED : 0) | bound(object, claim));
+            object.reknit$mark(watchedMark(object, claim, isShared));
             return true;
         }
     }
@@ -227,6 +242,8 @@ public abstract class Keeper {
     final long unnumbered() {
         return WATCHED | REPORTS_EXPOSURE | id << NUMBER_BITS;
     }
+
+    // ---- sharing objects with other keepers
 
     /**
      * Becomes a sharer without a number, if another keeper owns an object.
@@ -284,7 +301,7 @@ public abstract class Keeper {
                 List<Keeper> sharers = keeps(object) ? Sharers.of(object) : List.of();
                 if (!sharers.isEmpty()) {
                     long nextOwner = sharers.get(0).id;
-                    mark = (mark & FLAGS & ~IN_FINAL_STATE) | bound(object, Sharers.claim(object, nextOwner));
+                    mark = (mark & FLAGS & ~IN_FINAL_STATE) | scrambled(object, Sharers.claim(object, nextOwner));
                     isShared = Sharers.remove(object, nextOwner);
                 }
                 object.reknit$mark(isShared ? mark : unshared(object, mark));
@@ -298,13 +315,13 @@ public abstract class Keeper {
      */
     private static long unshared(Marked object, long mark) {
         boolean isAbandoned =
-                (mark & (SHARED | IN_FINAL_STATE)) == SHARED && find(keeperId(bound(object, mark))) == null;
+                (mark & (SHARED | IN_FINAL_STATE)) == SHARED && find(keeperId(scrambled(object, mark))) == null;
         return mark & ~(isAbandoned ? SHARED | WATCHED : SHARED);
     }
 
     /** Returns whether an object may have sharers. */
     public static boolean isShared(Marked object) {
-        return (object.reknit$mark() & SHARED) != 0;
+        return has(object.reknit$mark(), SHARED);
     }
 
     /**
@@ -349,6 +366,8 @@ public abstract class Keeper {
         }
     }
 
+    // ---- repairing marks that reflection has overwritten
+
     /** Restores the mark of a numbered object, if reflection has replaced it with the mark of another object. */
     static void restore(Marked object, long mark) {
         if (object.reknit$mark() != mark) {
@@ -366,7 +385,7 @@ public abstract class Keeper {
             synchronized (lock(object)) {
                 for (Keeper each : sharersAndOwner(object)) {
                     long claim =
-                            each.keeps(object) ? bound(object, object.reknit$mark()) : Sharers.claim(object, each.id);
+                            each.keeps(object) ? ownersClaim(object) : Sharers.claim(object, each.id);
                     if (each.numberIn(claim) != 0 && UndoLog.ofThread().isIn(each)) {
                         return claim;
                     }
@@ -384,7 +403,7 @@ public abstract class Keeper {
         synchronized (lock(object)) {
             if (!isNumbered(object, object.reknit$mark())) {
                 boolean isShared = Sharers.remove(object, keeperId(claim));
-                object.reknit$mark(WATCHED | REPORTS_EXPOSURE | (isShared ? SHARED : 0) | bound(object, claim));
+                object.reknit$mark(watchedMark(object, claim, isShared));
             } else if (ownerId(object) != keeperId(claim)) {
                 Sharers.add(object, keeperId(claim), claim);
                 object.reknit$mark(object.reknit$mark() | SHARED);
@@ -393,10 +412,12 @@ public abstract class Keeper {
     }
 
     private static boolean isNumbered(Marked object, long mark) {
-        long claim = bound(object, mark);
+        long claim = scrambled(object, mark);
         Keeper keeper = find(keeperId(claim));
         return keeper != null && keeper.numberIn(claim) != 0;
     }
+
+    // ---- the end of a keeper
 
     /**
      * Notes that an object of this keeper is in a state that will not be saved again. The mark records this, because
@@ -443,40 +464,41 @@ public abstract class Keeper {
         }
     }
 
-    // ---- notifications
+    // ---- reports of writes, by barriers and tracked collections
 
     /** Reports a write to a watched object outside a scope. Called by the writer, after the write. */
     public static void written(Marked object) {
-        Keeper keeper = null;
+        Keeper owner;
         long mark;
         synchronized (lock(object)) {
             mark = object.reknit$mark();
-            if (mark < 0) {
-                keeper = of(object);
-                if (keeper != null && UndoLog.isRollingBack(keeper)) {
-                    return;
-                }
-                object.reknit$mark(mark & ~WATCHED);
+            if (!has(mark, WATCHED)) {
+                return;
             }
+            owner = of(object);
+            if (owner != null && UndoLog.isRollingBack(owner)) {
+                return;
+            }
+            object.reknit$mark(mark & ~WATCHED);
         }
-        if (mark < 0 && (mark & SHARED) != 0) {
+        if (has(mark, SHARED)) {
             List<Keeper> all = sharersAndOwner(object);
             all.forEach(each -> each.sharedWritten(object));
-            if (all.isEmpty() && (mark & IN_FINAL_STATE) != 0) {
+            if (all.isEmpty() && has(mark, IN_FINAL_STATE)) {
                 reportOrphan(object, mark);
             }
-        } else if (keeper != null) {
-            keeper.told(object);
-        } else if (mark < 0) {
+        } else if (owner != null) {
+            owner.told(object);
+        } else {
             reportOrphan(object, mark);
         }
     }
 
     /** Reports a write to an object whose keeper is gone, unless the object is known to have left the state. */
     private static void reportOrphan(Marked object, long mark) {
-        long claim = bound(object, mark);
+        long claim = scrambled(object, mark);
         if (wasIssued(claim)
-                && ((mark & IN_FINAL_STATE) != 0
+                && (has(mark, IN_FINAL_STATE)
                         || ((mark & NUMBER_MASK) != 0 && !Orphans.wasSearched(keeperId(claim))))) {
             Orphans.report(object);
         }
@@ -523,6 +545,8 @@ public abstract class Keeper {
         }
     }
 
+    // ---- reports of exposed objects, which cannot report their own writes
+
     /**
      * Reports that code outside a scope has obtained an untracked object from a holder: an array, a date, or an
      * instance of a class that is not woven. Such an object cannot report its own changes.
@@ -531,9 +555,9 @@ public abstract class Keeper {
      */
     public static void met(Marked holder, @Nullable Object part) {
         long mark = holder.reknit$mark();
-        if ((mark & REPORTS_EXPOSURE) != 0 && (mark & SHARED) != 0) {
+        if (has(mark, REPORTS_EXPOSURE) && has(mark, SHARED)) {
             sharersAndOwner(holder).forEach(each -> each.handedOut(holder, part));
-        } else if ((mark & REPORTS_EXPOSURE) != 0) {
+        } else if (has(mark, REPORTS_EXPOSURE)) {
             Keeper keeper = of(holder);
             if (keeper == null || !keeper.handedOut(holder, part)) {
                 synchronized (lock(holder)) {
@@ -545,7 +569,7 @@ public abstract class Keeper {
 
     /** Like {@link #met(Marked, Object)}, for any value that a collection returns. Tracked values are ignored. */
     public static void handingOut(Marked holder, @Nullable Object part) {
-        if ((holder.reknit$mark() & REPORTS_EXPOSURE) != 0
+        if (has(holder.reknit$mark(), REPORTS_EXPOSURE)
                 && !(part instanceof TrackedCollection)
                 && CopyRules.isCopied(part)) {
             met(holder, part);
@@ -571,7 +595,7 @@ public abstract class Keeper {
 
     private static boolean mayBeForeign(Marked holder) {
         long mark = holder.reknit$mark();
-        return (mark & REPORTS_EXPOSURE) != 0 && keeperId(bound(holder, mark)) != keeperId(UndoLog.newborn());
+        return has(mark, REPORTS_EXPOSURE) && keeperId(scrambled(holder, mark)) != keeperId(UndoLog.newborn());
     }
 
     private static void reportIfForeign(Marked holder, @Nullable Object part) {
@@ -585,6 +609,8 @@ public abstract class Keeper {
     public static void met(Marked holder) {
         met(holder, null);
     }
+
+    // ---- writes that a scope has made to the state of another durable object
 
     /**
      * Notifies the keepers of changed objects that belong to a state on which this thread has no scope. Does not throw.
@@ -706,13 +732,26 @@ public abstract class Keeper {
      * Decodes a mark to the claim (keeper id and object number) that it holds, or encodes a claim as a mark; the
      * operation is its own inverse. The result has no flags.
      */
-    private static long bound(Marked object, long mark) {
+    private static long scrambled(Marked object, long mark) {
         long bits = mark & ~FLAGS;
         return (bits & NUMBER_MASK) == 0 ? bits : bits ^ (System.identityHashCode(object) * GOLDEN_RATIO >>> FLAG_BITS);
     }
 
+    private static long ownersClaim(Marked object) {
+        return scrambled(object, object.reknit$mark());
+    }
+
+    private static boolean has(long mark, long flag) {
+        return (mark & flag) != 0;
+    }
+
+    /** Returns the mark of a watched object with the given owner's claim. */
+    private static long watchedMark(Marked object, long claim, boolean isShared) {
+        return WATCHED | REPORTS_EXPOSURE | (isShared ? SHARED : 0) | scrambled(object, claim);
+    }
+
     private static long ownerId(Marked object) {
-        return keeperId(bound(object, object.reknit$mark()));
+        return keeperId(ownersClaim(object));
     }
 
     private static long keeperId(long claim) {
