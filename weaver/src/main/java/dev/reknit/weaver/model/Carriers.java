@@ -169,7 +169,8 @@ final class Carriers {
     }
 
     /** Returns a carried annotation with the carrier's attribute overrides applied. */
-    private AnnotationModel withOverrides(AnnotationModel carrier, AnnotationModel carried, List<AnnotationModel> siblings) {
+    private AnnotationModel withOverrides(
+            AnnotationModel carrier, AnnotationModel carried, List<AnnotationModel> siblings) {
         Map<String, Object> values = new LinkedHashMap<>(carried.values());
         for (Attribute each : typeOf(carrier.descriptor()).attributes()) {
             String attribute = overridden(each, carried.descriptor(), siblings);

@@ -3,7 +3,6 @@ package dev.reknit.runtime.state;
 import dev.reknit.Atomic;
 import dev.reknit.RefusedCallException;
 import dev.reknit.runtime.Environment;
-import dev.reknit.runtime.FailureMatcher;
 import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Site;
@@ -12,7 +11,6 @@ import dev.reknit.runtime.internal.Internal;
 import java.lang.invoke.MethodHandles;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,16 +84,7 @@ public final class CheckpointGate {
     public static CheckpointGate ofAttempts(
             MethodHandles.Lookup lookup, String name, String descriptor, boolean withArguments) {
         CheckpointGate gate = of(lookup, name, descriptor);
-        gate.linked = Optional.of(new CheckpointPlan(
-                GuardedMethod.find(lookup, name, descriptor),
-                FailureMatcher.any(),
-                (self, result) -> false,
-                withArguments,
-                /* readOnly= */ false,
-                Answer.JOURNALED,
-                /* lockNanos= */ Long.MAX_VALUE,
-                new CaptureLayouts(lookup),
-                new AtomicBoolean()));
+        gate.linked = Optional.of(CheckpointPlan.ofAttempts(lookup, GuardedMethod.find(lookup, name, descriptor), withArguments));
         return gate;
     }
 

@@ -20,7 +20,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The resolved settings of a checkpointed method. Thread-safe.
+ * The settings with which a method opens its scope, read once from its {@code @Checkpointed}, {@code @Journaled} or
+ * {@code @Atomic}. Thread-safe.
  *
  * <p>A result that {@code @Retry(on = ...)} or {@code @Redundant(accept = ...)} rejects also causes a rollback, so that
  * the next attempt starts from the same state as the first. A result that {@code @Classify} counts as failed does so
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param readOnly whether a call that changes anything is rejected
  * @param answer whether a normal return waits until the changes that the call may have read are durable
  * @param lockNanos how long an atomic method waits for the lock of an object
+ * @param layouts the fields that a scope copies, for each class
  * @param usesPool set once a call has needed a database connection, so that later calls {@linkplain PoolOrder reserve}
  *     one before they lock
  * @param timed whether the method has a timeout, which asks {@link TimedScopes} about a late attempt
@@ -47,27 +49,10 @@ record CheckpointPlan(
         CaptureLayouts layouts,
         AtomicBoolean usesPool,
         boolean timed) {
-    /** Creates a plan, which is timed if its method has a timeout. */
-    CheckpointPlan(
-            GuardedMethod method,
-            FailureMatcher restoring,
-            ResultTest rejects,
-            boolean arguments,
-            boolean readOnly,
-            Answer answer,
-            long lockNanos,
-            CaptureLayouts layouts,
-            AtomicBoolean usesPool) {
-        this(method, restoring, rejects, arguments, readOnly, answer, lockNanos, layouts, usesPool, isTimed(method));
-    }
-
-    /** Uses the weaver's record if there is one, so that a method without a timeout loads no further class. */
-    private static boolean isTimed(GuardedMethod method) {
-        return method.isWoven() ? method.woven().contains("Timeout") : method.annotation(Timeout.class) != null;
-    }
+    private static final long NO_LOCK_TIMEOUT = Long.MAX_VALUE;
 
     /**
-     * Reads the annotations. An atomic or journaled call is rolled back for every exception, regardless of its caller.
+     * Reads the state annotation of a method.
      *
      * @throws IllegalStateException if the method is missing, static, or not annotated
      * @throws IllegalArgumentException if an annotation names a predicate that does not exist
@@ -76,42 +61,91 @@ record CheckpointPlan(
         GuardedMethod method = GuardedMethod.find(lookup, name, descriptor);
         Atomic atomic = method.annotation(Atomic.class);
         if (atomic != null) {
-            return new CheckpointPlan(
-                    method,
-                    FailureMatcher.any(),
-                    rejects(method, atomic.rollBackFailedResult()),
-                    atomic.arguments(),
-                    /* readOnly= */ false,
-                    Answer.SAFE,
-                    Nanos.of(atomic.lockTimeout(), atomic.lockTimeoutUnit()),
-                    new CaptureLayouts(lookup, /* isAtomic= */ true),
-                    new AtomicBoolean());
+            return ofAtomic(lookup, method, atomic);
         }
-        Journaled journal = method.annotation(Journaled.class);
-        boolean journaled = journal != null;
-        Checkpointed checkpointed = journaled
-                ? method.method().getDeclaringClass().getAnnotation(Checkpointed.class)
-                : method.annotation(Checkpointed.class);
-        if (checkpointed == null) {
+        Journaled journaled = method.annotation(Journaled.class);
+        return journaled != null ? ofJournaled(lookup, method, journaled) : ofCheckpointed(lookup, method);
+    }
+
+    /** An atomic call is rolled back for every exception. */
+    private static CheckpointPlan ofAtomic(MethodHandles.Lookup lookup, GuardedMethod method, Atomic atomic) {
+        return new CheckpointPlan(
+                method,
+                FailureMatcher.any(),
+                resultsToRollBack(method, atomic.rollBackFailedResult()),
+                atomic.arguments(),
+                /* readOnly= */ false,
+                Answer.SAFE,
+                Nanos.of(atomic.lockTimeout(), atomic.lockTimeoutUnit()),
+                new CaptureLayouts(lookup, /* isAtomic= */ true),
+                new AtomicBoolean(),
+                hasTimeout(method));
+    }
+
+    /** A journaled call is rolled back for every exception. The annotation of its class says whether its arguments are. */
+    private static CheckpointPlan ofJournaled(MethodHandles.Lookup lookup, GuardedMethod method, Journaled journaled) {
+        Checkpointed ofClass =
+                validated(method, method.method().getDeclaringClass().getAnnotation(Checkpointed.class));
+        return new CheckpointPlan(
+                method,
+                FailureMatcher.any(),
+                resultsToRollBack(method, journaled.rollBackFailedResult()),
+                ofClass.arguments(),
+                /* readOnly= */ false,
+                Answer.JOURNALED,
+                NO_LOCK_TIMEOUT,
+                new CaptureLayouts(lookup),
+                new AtomicBoolean(),
+                hasTimeout(method));
+    }
+
+    /** A checkpointed call is rolled back for the exceptions that it selects, and a read-only one for all. */
+    private static CheckpointPlan ofCheckpointed(MethodHandles.Lookup lookup, GuardedMethod method) {
+        Checkpointed checkpointed = validated(method, method.annotation(Checkpointed.class));
+        return new CheckpointPlan(
+                method,
+                checkpointed.readOnly()
+                        ? FailureMatcher.any()
+                        : new FailureMatcher(checkpointed.restoreOn(), checkpointed.skipOn()),
+                resultsToRollBack(method, checkpointed.rollBackFailedResult()),
+                checkpointed.arguments(),
+                checkpointed.readOnly(),
+                answer(method),
+                NO_LOCK_TIMEOUT,
+                new CaptureLayouts(lookup),
+                new AtomicBoolean(),
+                hasTimeout(method));
+    }
+
+    /** Returns the plan for the attempts of a call, which every exception rolls back, whatever its annotations say. */
+    static CheckpointPlan ofAttempts(MethodHandles.Lookup lookup, GuardedMethod method, boolean withArguments) {
+        return new CheckpointPlan(
+                method,
+                FailureMatcher.any(),
+                (self, result) -> false,
+                withArguments,
+                /* readOnly= */ false,
+                Answer.JOURNALED,
+                NO_LOCK_TIMEOUT,
+                new CaptureLayouts(lookup),
+                new AtomicBoolean(),
+                hasTimeout(method));
+    }
+
+    private static Checkpointed validated(GuardedMethod method, @Nullable Checkpointed found) {
+        if (found == null) {
             throw new IllegalStateException(method.site() + " is not annotated with @Checkpointed");
         }
         if (Modifier.isStatic(method.method().getModifiers())) {
             throw new IllegalStateException(
                     "@Checkpointed on " + method.site() + ": a static method has no object; allowed: instance methods");
         }
-        boolean readOnly = !journaled && checkpointed.readOnly();
-        return new CheckpointPlan(
-                method,
-                journaled || readOnly
-                        ? FailureMatcher.any()
-                        : new FailureMatcher(checkpointed.restoreOn(), checkpointed.skipOn()),
-                rejects(method, journal != null ? journal.rollBackFailedResult() : checkpointed.rollBackFailedResult()),
-                checkpointed.arguments(),
-                readOnly,
-                journaled ? Answer.JOURNALED : answer(method),
-                /* lockNanos= */ Long.MAX_VALUE,
-                new CaptureLayouts(lookup),
-                new AtomicBoolean());
+        return found;
+    }
+
+    /** Uses the weaver's record if there is one, so that a method without a timeout loads no further class. */
+    private static boolean hasTimeout(GuardedMethod method) {
+        return method.isWoven() ? method.woven().contains("Timeout") : method.annotation(Timeout.class) != null;
     }
 
     private static Answer answer(GuardedMethod method) {
@@ -122,20 +156,21 @@ record CheckpointPlan(
     }
 
     /** Builds the test for a result that counts as a failure, asks for a retry, or is not accepted. */
-    private static ResultTest rejects(GuardedMethod method, boolean rollBackFailedResult) {
+    private static ResultTest resultsToRollBack(GuardedMethod method, boolean rollBackFailedResult) {
         Retry retry = method.annotation(Retry.class);
         Redundant redundant = method.annotation(Redundant.class);
         ResultTest retryOn = test(method, "Retry.on", retry == null || method.asynchronous() ? "" : retry.on());
         ResultTest accept = test(method, "Redundant.accept", redundant == null ? "" : redundant.accept());
-        Classification classification =
-                (retry == null && redundant == null && !rollBackFailedResult) || method.asynchronous()
-                        ? Classification.DEFAULT
-                        : Classification.of(method, method.annotation(Classify.class), null);
+        boolean classifies = (retry != null || redundant != null || rollBackFailedResult) && !method.asynchronous();
+        Classification classification = classifies
+                ? Classification.of(method, method.annotation(Classify.class), null)
+                : Classification.DEFAULT;
         return (self, result) -> !classification.verdict(self, result, null).isAnswer()
                 || (retryOn != null && retryOn.test(self, result))
                 || (accept != null && !accept.test(self, result));
     }
 
+    /** Returns the predicate method that an attribute names; null if the name is empty. */
     private static @Nullable ResultTest test(GuardedMethod method, String attribute, String name) {
         return name.isEmpty() ? null : method.resultTest(attribute, name);
     }
@@ -152,7 +187,8 @@ record CheckpointPlan(
                 Answer.SAFE,
                 defaultLockTimeout,
                 layouts,
-                usesPool);
+                usesPool,
+                timed);
     }
 
     /** Returns the method's location, for events. */
@@ -160,7 +196,7 @@ record CheckpointPlan(
         return method.site();
     }
 
-    /** The name of a parameter, for paths. */
+    /** Returns the name of a parameter, for the paths in messages. */
     String parameter(int index) {
         return method.method().getName() + "("
                 + method.method().getParameters()[index].getName() + ")";

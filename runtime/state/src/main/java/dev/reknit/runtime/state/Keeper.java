@@ -81,6 +81,7 @@ public abstract class Keeper {
 
     /** The keepers in use, by id. */
     private static final Map<Long, Reference> ALL = new ConcurrentHashMap<>();
+
     private static final ReferenceQueue<Keeper> COLLECTED = new ReferenceQueue<>();
 
     /**
@@ -186,7 +187,8 @@ public abstract class Keeper {
     private boolean claim(Marked object, long number, boolean takesOver) {
         long claim = id << NUMBER_BITS | (number == 0 ? 0 : number ^ salt);
         // A number whose scrambled bits are all 0 would read as "no number".
-        if (number > NUMBER_MASK || (number != 0 && (number == salt || (scrambled(object, claim) & NUMBER_MASK) == 0))) {
+        if (number > NUMBER_MASK
+                || (number != 0 && (number == salt || (scrambled(object, claim) & NUMBER_MASK) == 0))) {
             return false;
         }
         if (number > highest) {
@@ -384,8 +386,7 @@ public abstract class Keeper {
         if (isShared(object)) {
             synchronized (lock(object)) {
                 for (Keeper each : sharersAndOwner(object)) {
-                    long claim =
-                            each.keeps(object) ? ownersClaim(object) : Sharers.claim(object, each.id);
+                    long claim = each.keeps(object) ? ownersClaim(object) : Sharers.claim(object, each.id);
                     if (each.numberIn(claim) != 0 && UndoLog.ofThread().isIn(each)) {
                         return claim;
                     }

@@ -167,7 +167,8 @@ final class HistoryIndex {
     }
 
     /** Indexes an entry of the checkpoint directory, and joins the histories of an object that it shows as renamed. */
-    private void noteEntry(long position, Identity identity, CheckpointDirectory.@Nullable Entry entry, BasePacks packs) {
+    private void noteEntry(
+            long position, Identity identity, CheckpointDirectory.@Nullable Entry entry, BasePacks packs) {
         for (String each : entry == null ? List.<String>of() : entry.formerNames()) {
             ObjectHistory former = indexed.test(identity) && packs.mayHave(identity.named(each))
                     ? register(identity.named(each), 0)

@@ -66,13 +66,14 @@ final class PartnerSearch {
      */
     List<Recipe> rolledBackWith(
             Identity identity, ObjectHistory object, Recipe state, BiFunction<ObjectHistory, Long, Recipe> stateAt) {
-        Map<ObjectHistory, Recipe> rolledBack =
-                new LinkedHashMap<>(Map.of(object, state));
+        Map<ObjectHistory, Recipe> rolledBack = new LinkedHashMap<>(Map.of(object, state));
         journal.read(after + 1, record -> {
             UnitRecord unit = unit(record);
             if (unit == null
                     || !unit.kind().isKept()
-                    || unit.parts().stream().noneMatch(each -> rolledBack.containsKey(index.find(each.object()).orElse(null)))) {
+                    || unit.parts().stream()
+                            .noneMatch(each -> rolledBack.containsKey(
+                                    index.find(each.object()).orElse(null)))) {
                 return;
             }
             if (!unit.stores().isEmpty()) {
@@ -83,8 +84,7 @@ final class PartnerSearch {
                 ObjectHistory partner = index.find(each.object())
                         .or(() -> findPacked(each.object()))
                         .orElseThrow(() -> refusedForPartner(identity, unit, FORGOTTEN_PARTNER));
-                rolledBack.computeIfAbsent(
-                        partner, any -> stateAt.apply(partner, record.position() - 1));
+                rolledBack.computeIfAbsent(partner, any -> stateAt.apply(partner, record.position() - 1));
             }
         });
         return List.copyOf(rolledBack.values());

@@ -4,7 +4,6 @@ import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.StoreBackups.Moment;
 import dev.reknit.runtime.durable.format.CheckpointStamp;
 import dev.reknit.runtime.durable.history.ObjectHistory.Recipe;
-import dev.reknit.runtime.durable.pack.Pack;
 import dev.reknit.runtime.durable.pack.PackFinder;
 import dev.reknit.runtime.durable.pack.PackedObject;
 import dev.reknit.runtime.journal.CommitRecord;
@@ -185,10 +184,7 @@ public final class Timeline {
     public Stream<Identity> identities(Predicate<PackedObject> condition) {
         return Stream.concat(
                 objects().stream().map(ObjectHistory::identity),
-                packs.intact()
-                        .filter(condition)
-                        .map(PackedObject::identity)
-                        .filter(index::lacks));
+                packs.intact().filter(condition).map(PackedObject::identity).filter(index::lacks));
     }
 
     /** Returns the recipe for the state of an object at the point in time. */
@@ -321,8 +317,7 @@ public final class Timeline {
             states.put(each.object(), state);
             each.base()
                     .files()
-                    .forEach(file -> index.storeOf(file.number())
-                            .readSnapshot(file.snapshot(), state::readFile));
+                    .forEach(file -> index.storeOf(file.number()).readSnapshot(file.snapshot(), state::readFile));
             state.readCarried();
             each.object().numbers().forEach(number -> numbered.put(number, state));
         }
