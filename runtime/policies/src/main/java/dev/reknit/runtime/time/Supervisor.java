@@ -46,6 +46,13 @@ final class Supervisor implements Runnable, Scheduler.Cancellable {
         do {
             failure = attempt(failure);
         } while (failure != null && !repeatsLater(failure));
+        // A defect also reaches the scheduler. Virtual time records it, so that the test fails.
+        if (failure instanceof RuntimeException defect) {
+            throw defect;
+        }
+        if (failure instanceof Error defect && !(failure instanceof VirtualMachineError)) {
+            throw defect;
+        }
     }
 
     /** Runs the task, after a pause if it has failed before. Returns what it has thrown, or null. */
@@ -78,6 +85,8 @@ final class Supervisor implements Runnable, Scheduler.Cancellable {
             if (task != null) {
                 timer = scheduler.schedule(pauseNanos(), this);
             }
+        } catch (RuntimeException shutDown) {
+            task = null; // Waiting would keep the thread of a scheduler that was shut down, and so the JVM, alive.
         } catch (Throwable unscheduled) {
             return false;
         }
