@@ -3,6 +3,7 @@ package dev.reknit.agent.log;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.event.Event;
 import dev.reknit.runtime.event.Severity;
+import dev.reknit.runtime.time.Daemons;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,6 +38,9 @@ public final class WeaveLog {
     private volatile boolean slf4jUsed;
     private volatile long slf4jUsedAt;
     private volatile boolean ending;
+
+    /** The event that has left the queue, but is not due yet. It survives a failure. Confined to the publisher. */
+    private @Nullable Waiting taken;
 
     private record Waiting(Event event, long since) {}
 
@@ -106,6 +110,14 @@ public final class WeaveLog {
 
         @Override
         public void run() {
+            Daemons.supervised(new Publishing()).run();
+        }
+    }
+
+    /** A class is faster to load than a lambda. */
+    private final class Publishing implements Runnable {
+        @Override
+        public void run() {
             publishAll();
         }
     }
@@ -130,13 +142,15 @@ public final class WeaveLog {
 
     private void publishAll() {
         while (true) {
-            Waiting next = take();
+            Waiting next = taken != null ? taken : take();
             if (next == null) {
                 return;
             }
+            taken = next;
             while (!isDue(next)) {
                 LockSupport.parkNanos(GLANCE_NANOS);
             }
+            taken = null;
             // Clears the interrupt flag that end() has set, so that logging is not interrupted.
             var unused = Thread.interrupted();
             if (slf4jUsed || isWarning(next.event()) || !ending) {

@@ -70,9 +70,17 @@ final class FutureStage extends CompletableFuture<@Nullable Object> {
         }
         long gone = environment.clock().nanoTime() - startNanos;
         long wait = Math.min(LONGEST_NANOS, Math.max(SHORTEST_NANOS, gone / 8));
-        next = environment.scheduler().schedule(wait, this::poll);
+        next = environment.scheduler().schedule(wait, this::pollOrFail);
         if (isDone()) {
             stopPolling();
+        }
+    }
+
+    private void pollOrFail() {
+        try {
+            poll();
+        } catch (RuntimeException | Error broken) {
+            completeExceptionally(broken); // No further poll would complete this stage.
         }
     }
 

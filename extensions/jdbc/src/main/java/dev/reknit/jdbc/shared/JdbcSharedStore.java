@@ -379,6 +379,9 @@ public final class JdbcSharedStore implements VersionedStore {
             });
         } catch (IOException unavailable) {
             abandoned.add(object);
+        } catch (Error broken) {
+            abandoned.add(object);
+            throw broken;
         }
     }
 

@@ -38,7 +38,11 @@ final class QueuedCall extends CompletableFuture<Void> implements Waiter {
         if (cell == StripedPermits.NONE && !isDone()) {
             expiry = scheduler.schedule(nanos, () -> {
                 if (permits.withdraw(this)) {
-                    completeExceptionally(failure.get());
+                    try {
+                        completeExceptionally(failure.get());
+                    } catch (Error broken) {
+                        completeExceptionally(broken); // It has left the queue, so no permit would complete it.
+                    }
                 }
             });
         }

@@ -144,6 +144,9 @@ final class NamedLock {
             request.join();
             return true;
         } catch (CompletionException e) {
+            if (e.getCause() instanceof Error broken) {
+                throw broken;
+            }
             throw e.getCause() instanceof RuntimeException unusable ? unusable : e;
         }
     }
@@ -190,6 +193,10 @@ final class NamedLock {
         } catch (RuntimeException | VirtualMachineError unreachable) {
             refusal = "the lock store is unavailable: " + unreachable.getMessage();
             askLater(first, pause);
+            return;
+        } catch (Error broken) {
+            first.completeExceptionally(broken);
+            scheduleNext();
             return;
         }
         if (answer.token() == 0) {

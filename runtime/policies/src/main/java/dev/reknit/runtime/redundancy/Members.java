@@ -208,7 +208,8 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
             Thread.currentThread().interrupt();
             throw unread(stop);
         } catch (ExecutionException failed) {
-            throw (IllegalStateException) Objects.requireNonNull(failed.getCause());
+            Throwable cause = Objects.requireNonNull(failed.getCause());
+            throw cause instanceof IllegalStateException described ? described : unread(cause);
         }
     }
 
@@ -295,10 +296,14 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
             result.complete(after);
         } catch (Throwable failure) {
             endRead(environment);
-            if (before != null) {
-                environment.publish(new PoolEvent.Unread(source, failure));
+            try {
+                if (before != null) {
+                    environment.publish(new PoolEvent.Unread(source, failure));
+                }
+                result.completeExceptionally(unread(failure));
+            } catch (Error undescribed) {
+                result.completeExceptionally(failure);
             }
-            result.completeExceptionally(unread(failure));
             if (failure instanceof InterruptedException) {
                 Thread.currentThread().interrupt();
             }

@@ -263,8 +263,12 @@ final class Prober {
             }
         }));
         problem.thenAccept(reason -> {
-            timer.cancel();
-            within(environment, () -> ended(plan, record, pulse, reason));
+            try {
+                timer.cancel();
+                within(environment, () -> ended(plan, record, pulse, reason));
+            } catch (Error unrecorded) {
+                pulse.discarded(); // The next round probes the member again.
+            }
         });
         pulse.underWay.incrementAndGet();
         attempt.whenComplete((none, failure) -> pulse.underWay.decrementAndGet());

@@ -118,8 +118,12 @@ final class StageLayer implements Layer {
             this.timer = run.environment().scheduler().schedule(deadline.leftNanos(), () -> {
                 if (decided.compareAndSet(false, true)) {
                     late = true;
-                    timeUp.run();
-                    completeExceptionally(policy.timedOut(run));
+                    try {
+                        timeUp.run();
+                        completeExceptionally(policy.timedOut(run));
+                    } catch (RuntimeException | Error broken) {
+                        completeExceptionally(broken); // Nothing else completes this stage now.
+                    }
                 }
             });
             stage.whenComplete((value, failure) -> {

@@ -3,6 +3,8 @@ package dev.reknit.cluster.internal.state;
 import dev.reknit.StateCaptureException;
 import dev.reknit.cluster.internal.protocol.Protocol;
 import dev.reknit.runtime.store.ReplicatedStore.Replica;
+import dev.reknit.runtime.time.Daemons;
+import dev.reknit.runtime.time.SystemTime;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -121,9 +123,12 @@ public final class LiveReplica {
 
     private void startWorker(Replica replica) {
         if (!isBusy()) {
+            // Once the instance is busy, only a worker ends that. So both its start and its work are repeated.
+            Runnable worker = Daemons.supervised(() -> replica.exclusively(() -> work(replica)));
+            Runnable start = Daemons.supervised(SystemTime.INSTANCE, () -> WORKERS.execute(worker));
             startedNanos = System.nanoTime();
             drained = new CompletableFuture<>();
-            WORKERS.execute(() -> replica.exclusively(() -> work(replica)));
+            start.run();
         }
     }
 
@@ -141,8 +146,11 @@ public final class LiveReplica {
             }
         } finally {
             execution = null;
-            drain(replica);
-            working = false;
+            try {
+                drain(replica);
+            } finally {
+                working = false;
+            }
         }
     }
 

@@ -39,7 +39,13 @@ public final class InDoubtUnit {
     private final Participant decider;
     private final List<StoreParticipant> stores = new ArrayList<>();
     private final List<Suspended> objects = new ArrayList<>();
-    private volatile boolean isAnswered;
+
+    // The progress of resolve(), which is repeated after a failure. Applying the outcome to an object again would
+    // overwrite later changes.
+    private @Nullable Boolean outcome;
+    private int recordedStores;
+    private int resumedObjects;
+    private int reportedStores;
 
     /**
      * An object of the in-doubt unit. This record keeps the object reachable, so that it is not recovered again from a
@@ -106,8 +112,12 @@ public final class InDoubtUnit {
         return stores.add(store);
     }
 
+    private boolean isResolvable() {
+        return canDeciderAnswer() && !stores.stream().allMatch(StoreParticipant::isClosed);
+    }
+
     private void askLater() {
-        if (canDeciderAnswer() && !stores.stream().allMatch(StoreParticipant::isClosed)) {
+        if (isResolvable()) {
             var unused = Daemons.schedule(
                     environment.scheduler(),
                     PAUSE_NANOS,
@@ -116,22 +126,33 @@ public final class InDoubtUnit {
     }
 
     private void resolve() {
-        if (isAnswered) {
-            return; // Applying the outcome again would overwrite later changes.
-        }
         try (Environment.Binding here = environment.bind()) {
-            boolean isCommitted;
-            try {
-                isCommitted = askWhetherCommitted();
-            } catch (StoreException unreachable) {
-                askLater();
-                return;
+            if (outcome == null) {
+                try {
+                    outcome = askWhetherCommitted();
+                } catch (StoreException unreachable) {
+                    askLater();
+                    return;
+                }
             }
-            isAnswered = true;
-            stores.forEach(each -> each.appendOutcome(isCommitted ? Kind.FINISHED : Kind.DROPPED));
-            objects.forEach(each -> resume(each, isCommitted));
-            stores.forEach(each -> environment.publish(
-                    new AtomicEvent.Settled(each.name(), unit.toString(), decider.name(), isCommitted)));
+            apply(outcome);
+        } catch (RuntimeException | Error failure) {
+            if (isResolvable()) { // Otherwise the repetitions would outlive the stores.
+                throw failure;
+            }
+        }
+    }
+
+    private void apply(boolean isCommitted) {
+        for (; recordedStores < stores.size(); recordedStores++) {
+            stores.get(recordedStores).appendOutcome(isCommitted ? Kind.FINISHED : Kind.DROPPED);
+        }
+        while (resumedObjects < objects.size()) {
+            resume(objects.get(resumedObjects), isCommitted);
+        }
+        for (; reportedStores < stores.size(); reportedStores++) {
+            String store = stores.get(reportedStores).name();
+            environment.publish(new AtomicEvent.Settled(store, unit.toString(), decider.name(), isCommitted));
         }
     }
 
@@ -151,6 +172,7 @@ public final class InDoubtUnit {
     private void resume(Suspended suspended, boolean isCommitted) {
         ObjectContext object = suspended.context();
         object.lock().lock();
+        resumedObjects++;
         try {
             object.setInDoubt(/* why= */ null);
             suspended.target.resolved();

@@ -43,6 +43,11 @@ public final class CheckpointWriter {
         executor = serial;
     }
 
+    /** As {@link CompletableFuture#runAsync}, but the future also completes if the task fails for lack of heap. */
+    public static CompletableFuture<@Nullable Void> runAsync(Runnable task, Executor executor) {
+        return new CheckpointWriter(executor).submit(task);
+    }
+
     /** Queues a task behind the earlier ones. */
     public CompletableFuture<@Nullable Void> submit(Runnable task) {
         Submitted done = new Submitted(task);

@@ -147,7 +147,7 @@ public final class OutboxSweep {
             }
         } catch (StoreLockedException takenMeanwhile) {
             retryLater(key); // Retry in case the process that holds the object does not deliver the messages.
-        } catch (RuntimeException failure) {
+        } catch (RuntimeException | Error failure) {
             retryLater(key);
             if (reportedFailures.add(failure.getClass())) {
                 environment.publish(StoreCode.OUTBOX_NOT_LOADED.at(

@@ -8,6 +8,7 @@ import dev.reknit.runtime.durable.Identity;
 import dev.reknit.runtime.durable.changes.BetweenCalls;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.checkpoint.CheckpointRequests;
+import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.MovableObject;
 import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectExtension;
@@ -408,7 +409,12 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
                 && ((lock.isHeldByCurrentThread() && copy.postponesCheckpoint()) || fileRequested.getAndSet(true))) {
             return CompletableFuture.completedFuture(null);
         }
-        return CompletableFuture.runAsync(() -> checkpointOrReport(reason, evenIfUnchanged), BACKGROUND);
+        try {
+            return CheckpointWriter.runAsync(() -> checkpointOrReport(reason, evenIfUnchanged), BACKGROUND);
+        } catch (Error notStarted) {
+            fileRequested.set(false);
+            throw notStarted;
+        }
     }
 
     @Override
@@ -419,7 +425,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     private void checkpointOrReport(CheckpointReason reason, boolean evenIfUnchanged) {
         try {
             checkpoint(reason, evenIfUnchanged);
-        } catch (StoreException failure) {
+        } catch (StoreException | Error failure) {
             if (reason != CheckpointReason.ASKED && !home.isClosed()) {
                 ObjectContext context = copy.durable().context();
                 context.store().failed(context, failure);
