@@ -636,6 +636,12 @@ public final class ObjectTable extends Numbers {
         return reloaded != null && reloaded.isReplaced(object);
     }
 
+    /** Returns whether some objects were {@linkplain #wasReplaced replaced}, and none of their successors is left. */
+    @Internal
+    public boolean areSuccessorsRemoved(Object root, List<Object> objects) {
+        return reloaded != null && reloaded.areSuccessorsRemoved(objects, saved, new GraphWalk(this, root));
+    }
+
     @Internal
     public ReloadedParts reloaded() {
         if (reloaded == null) {

@@ -14,14 +14,25 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WrittenObjects implements ChangedObjects {
     private final List<Object> written = new ArrayList<>();
+    private final boolean listsUnchanged;
 
-    private WrittenObjects() {}
+    private WrittenObjects(boolean listsUnchanged) {
+        this.listsUnchanged = listsUnchanged;
+    }
 
     /** Returns the objects that were written since an index of the undo log, possibly with duplicates. */
     public static List<Object> since(UndoLog log, int from) {
-        WrittenObjects found = new WrittenObjects();
-        log.changedSince(from, found);
-        return found.written;
+        return new WrittenObjects(/* listsUnchanged= */ false).list(log, from);
+    }
+
+    /** Like {@link #since}, but also returns the unchanged objects of the copied graphs, such as arguments. */
+    public static List<Object> orCopiedSince(UndoLog log, int from) {
+        return new WrittenObjects(/* listsUnchanged= */ true).list(log, from);
+    }
+
+    private List<Object> list(UndoLog log, int from) {
+        log.changedSince(from, this);
+        return written;
     }
 
     @Override
@@ -36,7 +47,11 @@ public final class WrittenObjects implements ChangedObjects {
 
     @Override
     public void copied(Several all) {
-        all.forEachChanged(written::add);
+        if (listsUnchanged) {
+            all.forEach(written::add);
+        } else {
+            all.forEachChanged(written::add);
+        }
     }
 
     @Override

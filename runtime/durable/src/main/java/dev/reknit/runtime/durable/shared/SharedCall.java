@@ -7,6 +7,7 @@ import dev.reknit.runtime.durable.format.CheckpointDirectory;
 import dev.reknit.runtime.durable.shared.VersionedStore.Image;
 import dev.reknit.runtime.durable.shared.VersionedStore.Transaction;
 import dev.reknit.runtime.durable.shared.VersionedStore.Version;
+import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.Residence;
@@ -105,8 +106,10 @@ final class SharedCall implements Residence.Completion {
         if (!hasUpdatedObject) {
             return;
         }
-        for (Object part : WrittenObjects.since(log, from)) {
-            if ((Keeper.isOrphan(part) || wasReplaced(part))
+        List<Object> written = WrittenObjects.since(log, from);
+        boolean checksReplaced = written.stream().anyMatch(this::wasReplaced) && !hasRemovedSuccessors(log, from);
+        for (Object part : written) {
+            if ((Keeper.isOrphan(part) || (checksReplaced && wasReplaced(part)))
                     && objects()
                             .noneMatch(each -> each.copy().durable().unsaved().has(part))) {
                 Class<?> type =
@@ -124,6 +127,19 @@ final class SharedCall implements Residence.Completion {
                 && objects()
                         .anyMatch(
                                 each -> each.copy().durable().unsaved().table().wasReplaced(part));
+    }
+
+    /**
+     * Returns whether the successors of all replaced parts that the call has received are gone, so that no saved part
+     * lacks its changes. A call on several objects may only have moved a successor.
+     */
+    private boolean hasRemovedSuccessors(UndoLog log, int from) {
+        List<SharedObject> all = objects().toList();
+        if (all.size() != 1) {
+            return false;
+        }
+        ObjectTable table = all.get(0).copy().durable().unsaved().table();
+        return table.areSuccessorsRemoved(all.get(0).object(), WrittenObjects.orCopiedSince(log, from));
     }
 
     @Override

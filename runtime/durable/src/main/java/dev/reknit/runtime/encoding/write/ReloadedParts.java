@@ -8,10 +8,10 @@ import dev.reknit.runtime.encoding.types.FormSerializer;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.Marked;
 import java.util.ArrayDeque;
-import java.util.Collections;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +22,11 @@ import org.jspecify.annotations.Nullable;
 public final class ReloadedParts {
     private final NumberSet decoded = new NumberSet();
 
-    /** Held weakly and compared by identity; null until the first is added. */
-    private @Nullable Set<Object> replaced;
+    /**
+     * Maps each replaced object to its former number, which its successor has taken over. The keys are held weakly and
+     * compared by identity. Null until the first is added.
+     */
+    private @Nullable Map<Object, Long> replaced;
 
     /** Returns whether an object is an instance of an unwoven class, and is saved field by field. */
     public static boolean isUnwoven(Object object) {
@@ -53,22 +56,44 @@ public final class ReloadedParts {
      */
     public void addReplaced(Object part, ObjectTable table) {
         if (replaced == null) {
-            replaced = Collections.newSetFromMap(Caffeine.newBuilder()
+            replaced = Caffeine.newBuilder()
                     .weakKeys()
                     .executor(Runnable::run)
-                    .<Object, Boolean>build()
-                    .asMap());
+                    .<Object, Long>build()
+                    .asMap();
         }
         Deque<Object> ahead = new ArrayDeque<>(List.of(part));
         for (Object next = ahead.poll(); next != null; next = ahead.poll()) {
-            if (!(next instanceof Marked || Serializers.of(next) instanceof FormSerializer) && replaced.add(next)) {
+            if (!(next instanceof Marked || Serializers.of(next) instanceof FormSerializer)
+                    && replaced.putIfAbsent(next, table.number(next)) == null) {
                 table.forEachCompared(next, ahead::add);
             }
         }
     }
 
     public boolean isReplaced(Object object) {
-        return replaced != null && replaced.contains(object);
+        return replaced != null && replaced.containsKey(object);
+    }
+
+    /**
+     * Returns whether some of the given objects have saved successors, and the graph no longer contains any of them.
+     *
+     * @param walk a new walk of the graph
+     */
+    public boolean areSuccessorsRemoved(List<Object> objects, NumberSet saved, GraphWalk walk) {
+        List<Long> successors = new ArrayList<>();
+        for (Object each : objects) {
+            Long number = replaced == null ? null : replaced.get(each);
+            if (number != null) {
+                successors.add(number);
+            }
+        }
+        while (!walk.isDone()) {
+            boolean unused = walk.read();
+        }
+        return !walk.isIncomplete()
+                && successors.stream().anyMatch(saved::has)
+                && successors.stream().noneMatch(walk::hasMet);
     }
 
     /** Notes that an object has stayed in the graph, or has returned to it. */
