@@ -4,7 +4,6 @@ import dev.reknit.runtime.Deadline;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.time.Watch;
 import dev.reknit.spring.ServerGuard.Payload;
-import java.io.ByteArrayOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -17,6 +16,7 @@ import org.springframework.http.client.AbstractClientHttpRequest;
 import org.springframework.http.client.ClientHttpRequest;
 import org.springframework.http.client.ClientHttpResponse;
 import org.springframework.util.FastByteArrayOutputStream;
+import org.springframework.util.StringUtils;
 
 /**
  * A request of a blocking client, which creates a request of the underlying factory for each attempt. It streams its
@@ -68,36 +68,45 @@ final class GuardedRequest extends AbstractClientHttpRequest implements Streamin
         if (enclosing instanceof HttpCall.Attempt attempt) {
             return send(attempt);
         }
-        HttpCall call = enclosing != null ? null : factory.call(this, payload());
-        return call == null ? write(create(), body).execute() : GuardedRequestFactory.make(call, this::send);
+        HttpCall small = enclosing != null ? null : factory.call(this, Payload.SMALL);
+        if (small == null) {
+            return write(create(), body).execute();
+        }
+        try (SpooledBody spool = new SpooledBody()) {
+            Payload payload = payload(spool);
+            HttpCall call = payload == Payload.SMALL ? small : factory.call(this, payload);
+            return call == null ? write(create(), body).execute() : GuardedRequestFactory.make(call, this::send);
+        }
     }
 
-    /** Finds the kind of the body. Most converters announce no length, so it writes the body up to the bound. */
-    private Payload payload() throws IOException {
+    /** Finds the kind of the body. Most converters announce no length, so it has them write to the spool. */
+    private Payload payload(SpooledBody spool) throws IOException {
         if (body == null) {
             return Payload.SMALL;
         }
-        if (!body.repeatable()) {
+        // Parts may be files of any size, which are not to be copied.
+        long length = getHeaders().getContentLength();
+        String type = String.valueOf(getHeaders().getFirst(HttpHeaders.CONTENT_TYPE));
+        if (!body.repeatable() || (length < 0 && StringUtils.startsWithIgnoreCase(type, "multipart/"))) {
             return Payload.READ_ONCE;
         }
-        if (getHeaders().getContentLength() > ServerGuard.MAX_SMALL_BYTES) {
+        if (length > ServerGuard.MAX_SMALL_BYTES) {
             return Payload.LARGE;
         }
-        BoundedBuffer buffer = new BoundedBuffer();
-        try {
-            body.writeTo(buffer);
-        } catch (IOException | RuntimeException failure) {
-            if (!buffer.overflowed) {
-                throw failure;
-            }
-        }
-        body = buffer.overflowed ? body : repeatable(buffer.bytes::writeTo);
-        return buffer.overflowed ? Payload.LARGE : Payload.SMALL;
+        spool.fill(body);
+        body = spool;
+        return spool.isLarge() ? Payload.LARGE : Payload.SMALL;
     }
 
     private ClientHttpResponse send(HttpCall.Attempt attempt) throws IOException {
         HttpCall call = attempt.call();
         ClientHttpRequest request = create();
+        // The factory may wrap another guarded one, and a buffering request does not pass on its attributes.
+        Object next = request;
+        while (next instanceof ClientHttpRequest each) {
+            each.getAttributes().put(HttpCall.ATTEMPT, attempt);
+            next = ClientInternals.read(each, "request");
+        }
         Runnable abort = ClientInternals.abort(request, call.guard);
         long left = Deadline.remainingNanos(Environment.current());
         boolean upload = call.guard.isUpload();
@@ -198,25 +207,6 @@ final class GuardedRequest extends AbstractClientHttpRequest implements Streamin
         public void close() throws IOException {
             watch.waiting(true);
             out.close();
-        }
-    }
-
-    private static final class BoundedBuffer extends OutputStream {
-        private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        private boolean overflowed;
-
-        @Override
-        public void write(int value) throws IOException {
-            write(new byte[] {(byte) value}, 0, 1);
-        }
-
-        @Override
-        public void write(byte[] more, int offset, int length) throws IOException {
-            overflowed |= length > ServerGuard.MAX_SMALL_BYTES - bytes.size();
-            if (overflowed) {
-                throw new IOException("the body is too large to be buffered");
-            }
-            bytes.write(more, offset, length);
         }
     }
 }

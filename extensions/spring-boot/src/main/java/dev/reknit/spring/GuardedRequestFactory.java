@@ -1,5 +1,6 @@
 package dev.reknit.spring;
 
+import dev.reknit.runtime.Environment;
 import dev.reknit.spring.ServerGuard.Payload;
 import java.io.IOException;
 import java.net.URI;
@@ -29,7 +30,11 @@ import org.springframework.web.client.RestClient;
  */
 final class GuardedRequestFactory extends AbstractClientHttpRequestFactoryWrapper
         implements ClientHttpRequestInterceptor {
+    private static final String OF_MOCK_SERVER =
+            "org.springframework.test.web.client.MockRestServiceServer$MockClientHttpRequestFactory";
+
     private final long clientNanos;
+    private final boolean mocked;
 
     private GuardedRequestFactory(ClientHttpRequestFactory factory) {
         super(factory);
@@ -38,6 +43,7 @@ final class GuardedRequestFactory extends AbstractClientHttpRequestFactoryWrappe
             client = wrapper.getDelegate();
         }
         clientNanos = ClientInternals.inspect(client);
+        mocked = client.getClass().getName().equals(OF_MOCK_SERVER);
     }
 
     static GuardedRequestFactory of(ClientHttpRequestFactory factory) {
@@ -111,6 +117,9 @@ final class GuardedRequestFactory extends AbstractClientHttpRequestFactoryWrappe
 
     @Nullable
     HttpCall call(HttpRequest request, Payload payload) {
+        if (mocked && Environment.current().equals(Environment.system())) {
+            return null; // The test was not written for Reknit, and a retry would be an unexpected request.
+        }
         Object declared = request.getAttributes().get(ReknitHttp.IDEMPOTENT);
         return HttpServers.call(
                 request.getMethod().name(), request.getURI().toString(), declared, payload, clientNanos);

@@ -23,8 +23,8 @@ final class HttpCall {
 
     private static final String EVENT_STREAM = "text/event-stream";
 
-    /** Finds a URL with a query or user information. */
-    private static final Pattern PRIVATE_URL = Pattern.compile("://\\S*[?@]");
+    /** Finds the query or user information of a URL, which may be relative. */
+    private static final Pattern PRIVATE_URL = Pattern.compile("\\?\\S|://\\S*@");
 
     final ServerGuard guard;
     final String method;
