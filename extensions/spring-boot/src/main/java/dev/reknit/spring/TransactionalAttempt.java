@@ -60,7 +60,9 @@ record TransactionalAttempt(
             throw failure;
         }
         // Rows are committed with state that the attempt has committed, since a retry would change that state again.
-        if (isLate() && !method.hasCommittedLate(AdviceChain.targetClass(call), Environment.current())) {
+        if (isLate()
+                && !method.hasCommittedLate(
+                        AdviceChain.targetClass(call), call.getArguments(), Environment.current())) {
             rollBack();
             throw new TransactionTimedOutException(method.site() + " returned after its deadline");
         }

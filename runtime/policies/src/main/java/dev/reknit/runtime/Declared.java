@@ -115,6 +115,11 @@ public final class Declared {
         return guards == null ? List.of() : List.of(guards.value());
     }
 
+    /** Returns whether an alternate must take the locks of this method; see {@link Guards#lockFree}. */
+    boolean needsLocks(Method alternate) {
+        return guards == null || !List.of(guards.lockFree()).contains(alternate.getName());
+    }
+
     /** Returns whether an annotation applies to this method alone, rather than to a whole class or interface. */
     public boolean isOfMethod(Class<? extends Annotation> type) {
         if (addsNoPolicy(type)) {

@@ -352,9 +352,9 @@ public final class GuardedMethod implements Guarded {
      * committed changes of state.
      */
     @Internal
-    public boolean hasCommittedLate(@Nullable Class<?> type, Environment environment) {
+    public boolean hasCommittedLate(@Nullable Class<?> type, @Nullable Object[] arguments, Environment environment) {
         Timeout timeout = annotation(Timeout.class);
-        if (timeout == null || asynchronous() || !KeptChanges.areCommittedBy(method)) {
+        if (timeout == null || asynchronous() || !KeptChanges.areCommittedBy(method, arguments)) {
             return false;
         }
         if (annotation(Atomic.class) != null || annotation(Journaled.class) != null) {
@@ -472,7 +472,9 @@ public final class GuardedMethod implements Guarded {
         if ((atomic || annotation(Journaled.class) != null)
                 && own.annotation(Journaled.class) == null
                 && MetaAnnotations.by(alternate, Checkpointed.class) == null) {
-            return durableScope().around(lookup, method, plain);
+            return declared.needsLocks(alternate)
+                    ? durableScope().around(lookup, method, plain)
+                    : durableScope().aroundLockFree(lookup, method, plain);
         }
         return atomic || annotation(Checkpointed.class) == null
                 ? plain

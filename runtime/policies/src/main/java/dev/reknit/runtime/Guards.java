@@ -24,6 +24,12 @@ public @interface Guards {
      */
     String[] ofClass() default {};
 
+    /**
+     * Returns the names of an atomic method's alternates that use no mutable state of its object and arguments, and so
+     * can answer when their locks are not available.
+     */
+    String[] lockFree() default {};
+
     /** The value of {@link #explicit} in classes woven by earlier versions. */
     String UNKNOWN = "?";
 

@@ -12,4 +12,9 @@ import java.lang.reflect.Method;
 public interface StandInScope {
     /** Returns an invoker that runs the alternate in a scope of the method. */
     Invoker around(MethodHandles.Lookup lookup, Method method, Invoker standIn);
+
+    /** Like {@link #around}, for an alternate that {@linkplain Guards#lockFree needs no lock} of an atomic method. */
+    default Invoker aroundLockFree(MethodHandles.Lookup lookup, Method method, Invoker standIn) {
+        return around(lookup, method, standIn);
+    }
 }

@@ -65,6 +65,9 @@ final class WrittenGuards {
             if (!ofClass.isEmpty()) {
                 values.put("ofClass", ofClass);
             }
+            if (!method.lockFree().isEmpty()) {
+                values.put("lockFree", method.lockFree());
+            }
             all.add(new AnnotationModel(GUARDS, values));
         }
         return all;

@@ -13,11 +13,13 @@ import org.jspecify.annotations.Nullable;
  * @param applied the annotations that take effect, outermost policy first
  * @param deferred whether its result is lazy, such as a publisher, and is guarded when it runs
  * @param readsOnce whether an argument can be read only once, and must be prepared for a retry
+ * @param lockFree the alternates of an atomic method that need none of its locks
  */
-public record MethodPlan(MethodModel method, List<Applied> applied, boolean deferred, boolean readsOnce) {
+public record MethodPlan(
+        MethodModel method, List<Applied> applied, boolean deferred, boolean readsOnce, List<String> lockFree) {
     /** Creates the plan of a method without a deferred result or read-once arguments. */
     public MethodPlan(MethodModel method, List<Applied> applied) {
-        this(method, applied, false, false);
+        this(method, applied, false, false, List.of());
     }
 
     /** Returns whether the method has a policy in the attempts tier, or restricts the retries of enclosing calls. */

@@ -16,6 +16,7 @@ import dev.reknit.weaver.check.registry.Checks;
 import dev.reknit.weaver.check.replay.JournalChoice;
 import dev.reknit.weaver.check.replay.ReplayCheck;
 import dev.reknit.weaver.check.replay.ReplayFallback;
+import dev.reknit.weaver.check.state.LockFreeAlternates;
 import dev.reknit.weaver.check.workflow.RecordedMethods;
 import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.AnnotationValues;
@@ -388,7 +389,19 @@ public final class Selection {
             problems.addAll(Unreached.warnings(type, method, acting, index));
         }
         return new MethodPlan(
-                method, acting, DeferredWork.isGuarded(method, index), ReadOnceTypes.isAmongParameters(method, index));
+                method,
+                acting,
+                DeferredWork.isGuarded(method, index),
+                ReadOnceTypes.isAmongParameters(method, index),
+                lockFreeAlternates(plan));
+    }
+
+    private List<String> lockFreeAlternates(MethodPlan plan) {
+        Applied atomic = plan.applied(PolicyAnnotation.ATOMIC);
+        Applied redundant = plan.applied(PolicyAnnotation.REDUNDANT);
+        return atomic == null || redundant == null || atomic.values().flag("arguments")
+                ? List.of()
+                : LockFreeAlternates.of(type, plan.method(), redundant.values().texts("alternates"), index);
     }
 
     /** Returns the error messages of a method, or the error messages of its class if the method has none. */

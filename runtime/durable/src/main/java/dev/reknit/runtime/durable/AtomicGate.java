@@ -101,6 +101,14 @@ public final class AtomicGate {
         }
     }
 
+    /** Begins a call that locks neither its object nor its arguments, but only the objects that it goes on to call. */
+    AtomicCall openUnlocked(@Nullable Object self) {
+        AtomicGate detached = new AtomicGate(gate.detachedFrom(self));
+        detached.calls = calls();
+        detached.hasCommitted = true; // Reserves no connection as a precaution, since the database may be down.
+        return detached.open(/* self= */ null, /* arguments= */ null);
+    }
+
     private Scope reserveConnectionsAndOpen(
             @Nullable Object self, @Nullable Object @Nullable [] arguments, AtomicUnit unit) {
         PoolOrder.Call call = hasCommitted ? PoolOrder.Call.ATOMIC : PoolOrder.Call.FIRST_ATOMIC;

@@ -30,15 +30,21 @@ final class DurableAlternate implements StandInScope {
     public Invoker around(MethodHandles.Lookup lookup, Method method, Invoker alternate) {
         String descriptor = GuardedMethod.descriptor(method);
         if (Declared.of(method).annotation(Atomic.class) != null) {
-            return atomic(AtomicGate.of(lookup, method.getName(), descriptor), alternate);
+            return atomic(AtomicGate.of(lookup, method.getName(), descriptor), alternate, /* locks= */ true);
         }
         JournalGate gate = JournalGate.of(lookup, method.getName(), descriptor);
         return AlternateScope.around(lookup, method, alternate, (self, result) -> save(gate, self, result));
     }
 
-    private static Invoker atomic(AtomicGate gate, Invoker alternate) {
+    @Override
+    public Invoker aroundLockFree(MethodHandles.Lookup lookup, Method method, Invoker alternate) {
+        AtomicGate gate = AtomicGate.of(lookup, method.getName(), GuardedMethod.descriptor(method));
+        return atomic(gate, alternate, /* locks= */ false);
+    }
+
+    private static Invoker atomic(AtomicGate gate, Invoker alternate, boolean locks) {
         return (self, arguments) -> {
-            AtomicGate.AtomicCall call = gate.open(self, arguments);
+            AtomicGate.AtomicCall call = locks ? gate.open(self, arguments) : gate.openUnlocked(self);
             Object result;
             try {
                 result = alternate.invoke(self, arguments);

@@ -16,15 +16,15 @@ public abstract class KeptChanges {
     }
 
     /** Returns whether the attempt of a method that has just returned on this thread has kept changes. */
-    public static boolean areOf(Method method) {
+    public static boolean areOf(Method method, @Nullable Object[] arguments) {
         KeptChanges record = installed;
-        return record != null && method.equals(record.keptBy());
+        return record != null && record.areKeptBy(method, arguments);
     }
 
     /** Like {@link #areOf}, but false if the changes belong to an open transaction, which may still roll them back. */
-    public static boolean areCommittedBy(Method method) {
+    public static boolean areCommittedBy(Method method, @Nullable Object[] arguments) {
         KeptChanges record = installed;
-        return record != null && method.equals(record.keptBy()) && !record.isInTransaction();
+        return record != null && record.areKeptBy(method, arguments) && !record.isInTransaction();
     }
 
     /** Records that an attempt of a method has kept changes outside of the method's own scope. */
@@ -35,8 +35,7 @@ public abstract class KeptChanges {
         }
     }
 
-    /** Returns the method whose attempt has last kept changes on this thread; null if there is none. */
-    protected abstract @Nullable Method keptBy();
+    protected abstract boolean areKeptBy(Method method, @Nullable Object[] arguments);
 
     protected abstract void keptBy(Method method);
 

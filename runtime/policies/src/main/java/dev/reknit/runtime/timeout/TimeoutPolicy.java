@@ -182,8 +182,8 @@ final class TimeoutPolicy implements Policy {
      * changes stay, because a caller that saw a failure would apply them again. A checkpointed method may have stopped
      * early at the interrupt, so its first such result is reported.
      */
-    boolean keepsLateResult() {
-        if (keepsLateResults || checkpointed == null || !KeptChanges.areOf(checkpointed.method())) {
+    boolean keepsLateResult(Run run) {
+        if (keepsLateResults || checkpointed == null || !KeptChanges.areOf(checkpointed.method(), run.arguments())) {
             return keepsLateResults;
         }
         if (isFirstLateReturn()) {

@@ -84,7 +84,8 @@ public final class CheckpointGate {
     public static CheckpointGate ofAttempts(
             MethodHandles.Lookup lookup, String name, String descriptor, boolean withArguments) {
         CheckpointGate gate = of(lookup, name, descriptor);
-        gate.linked = Optional.of(CheckpointPlan.ofAttempts(lookup, GuardedMethod.find(lookup, name, descriptor), withArguments));
+        gate.linked = Optional.of(
+                CheckpointPlan.ofAttempts(lookup, GuardedMethod.find(lookup, name, descriptor), withArguments));
         return gate;
     }
 
@@ -153,6 +154,14 @@ public final class CheckpointGate {
     public CheckpointGate forTransaction() {
         CheckpointGate gate = of(lookup, name, descriptor);
         gate.linked = Objects.requireNonNull(linked).map(CheckpointPlan::forTransaction);
+        return gate;
+    }
+
+    /** Returns a guard that is opened without a receiver, and whose results the predicates of {@code self} test. */
+    @Internal
+    public CheckpointGate detachedFrom(@Nullable Object self) {
+        CheckpointGate gate = of(lookup, name, descriptor);
+        gate.linked = link().map(plan -> plan.detachedFrom(self));
         return gate;
     }
 

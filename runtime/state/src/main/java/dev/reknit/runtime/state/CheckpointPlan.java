@@ -14,6 +14,8 @@ import dev.reknit.runtime.GuardedMethod;
 import dev.reknit.runtime.event.Site;
 import dev.reknit.runtime.time.Nanos;
 import java.lang.invoke.MethodHandles;
+import java.lang.ref.WeakReference;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -36,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * @param layouts the fields that a scope copies, for each class
  * @param usesPool set once a call has needed a database connection, so that later calls {@linkplain PoolOrder reserve}
  *     one before they lock
- * @param timed whether the method has a timeout, which asks {@link TimedScopes} about a late attempt
+ * @param timed the method, if it has a timeout, which asks {@link TimedScopes} about a late attempt; otherwise null. It
+ *     is weak because threads keep it
  */
 record CheckpointPlan(
         GuardedMethod method,
@@ -48,7 +51,7 @@ record CheckpointPlan(
         long lockNanos,
         CaptureLayouts layouts,
         AtomicBoolean usesPool,
-        boolean timed) {
+        @Nullable WeakReference<Method> timed) {
     private static final long NO_LOCK_TIMEOUT = Long.MAX_VALUE;
 
     /**
@@ -79,7 +82,7 @@ record CheckpointPlan(
                 Nanos.of(atomic.lockTimeout(), atomic.lockTimeoutUnit()),
                 new CaptureLayouts(lookup, /* isAtomic= */ true),
                 new AtomicBoolean(),
-                hasTimeout(method));
+                ifTimed(method));
     }
 
     /** A journaled call is rolled back for every exception. The annotation of its class says whether its arguments are. */
@@ -96,7 +99,7 @@ record CheckpointPlan(
                 NO_LOCK_TIMEOUT,
                 new CaptureLayouts(lookup),
                 new AtomicBoolean(),
-                hasTimeout(method));
+                ifTimed(method));
     }
 
     /** A checkpointed call is rolled back for the exceptions that it selects, and a read-only one for all. */
@@ -114,7 +117,7 @@ record CheckpointPlan(
                 NO_LOCK_TIMEOUT,
                 new CaptureLayouts(lookup),
                 new AtomicBoolean(),
-                hasTimeout(method));
+                ifTimed(method));
     }
 
     /** Returns the plan for the attempts of a call, which every exception rolls back, whatever its annotations say. */
@@ -129,7 +132,7 @@ record CheckpointPlan(
                 NO_LOCK_TIMEOUT,
                 new CaptureLayouts(lookup),
                 new AtomicBoolean(),
-                hasTimeout(method));
+                ifTimed(method));
     }
 
     private static Checkpointed validated(GuardedMethod method, @Nullable Checkpointed found) {
@@ -144,8 +147,10 @@ record CheckpointPlan(
     }
 
     /** Uses the weaver's record if there is one, so that a method without a timeout loads no further class. */
-    private static boolean hasTimeout(GuardedMethod method) {
-        return method.isWoven() ? method.woven().contains("Timeout") : method.annotation(Timeout.class) != null;
+    private static @Nullable WeakReference<Method> ifTimed(GuardedMethod method) {
+        boolean isTimed =
+                method.isWoven() ? method.woven().contains("Timeout") : method.annotation(Timeout.class) != null;
+        return isTimed ? new WeakReference<>(method.method()) : null;
     }
 
     private static Answer answer(GuardedMethod method) {
@@ -189,6 +194,13 @@ record CheckpointPlan(
                 layouts,
                 usesPool,
                 timed);
+    }
+
+    /** Returns the plan for a scope that has no receiver, but still tests results by the predicates of one. */
+    CheckpointPlan detachedFrom(@Nullable Object self) {
+        ResultTest ofSelf = (none, result) -> rejects.test(self, result);
+        return new CheckpointPlan(
+                method, restoring, ofSelf, arguments, readOnly, answer, lockNanos, layouts, usesPool, timed);
     }
 
     /** Returns the method's location, for events. */

@@ -58,8 +58,11 @@ final class LogScope extends CopyingScope {
     /** Whether this scope's changes have been written to a redo record. */
     private boolean committed;
 
-    /** Whether a nested call on another object has returned with entries. */
-    private boolean calledOthers;
+    /** Whether this scope, or an enclosing one, is that of a method with a timeout. */
+    private boolean isTimed;
+
+    /** Within a timed scope, the other receivers whose nested calls have returned with entries; null until needed. */
+    private @Nullable OtherReceivers others;
 
     private final Compensations compensations = new Compensations();
     private @Nullable ScopeCaches caches;
@@ -155,7 +158,7 @@ final class LogScope extends CopyingScope {
         undone = false;
         repeatable = false;
         committed = false;
-        calledOthers = false;
+        isTimed = plan.timed() != null || (depth > 0 && log.scope(depth - 1).isTimed);
         startPosition = log.mark();
         arrayEntriesBefore = log.arrays().entryCount();
         savedAgain = 0;
@@ -573,8 +576,8 @@ final class LogScope extends CopyingScope {
     }
 
     private void report() {
-        if (plan != null && plan.timed()) {
-            TimedScopes.ending(plan.method().method(), this, undone);
+        if (plan != null && plan.timed() != null) {
+            TimedScopes.ending(plan.timed(), this, undone);
         }
         InstanceLock held = lock;
         // After a nested journaled call, entries must be reported before handOver() can drop them.
@@ -627,6 +630,9 @@ final class LogScope extends CopyingScope {
         lock = null;
         copied = null;
         wrappers = null;
+        if (others != null) {
+            others.clear();
+        }
         savepoint = null;
         inheritedListener = null;
         AssertionError verificationFailure = null;
@@ -658,7 +664,12 @@ final class LogScope extends CopyingScope {
     /** Transfers this scope's entries and copies to the enclosing scope. */
     private void handOver() {
         LogScope outer = log.scope(depth - 1);
-        outer.calledOthers |= calledOthers || (self != outer.self && log.mark() != startPosition);
+        if (outer.isTimed && log.mark() != startPosition) {
+            outer.others().addAll(others());
+            if (self != outer.self && savepoint == null) {
+                outer.others().add(self);
+            }
+        }
         Set<Object> known = copied;
         boolean hasCopies = known != null || log.arrays().entryCount() != arrayEntriesBefore;
         if (isWorthDropping(hasCopies)) {
@@ -728,8 +739,11 @@ final class LogScope extends CopyingScope {
         repeatable = true;
     }
 
-    boolean hasCalledOthers() {
-        return calledOthers;
+    OtherReceivers others() {
+        if (others == null) {
+            others = new OtherReceivers();
+        }
+        return others;
     }
 
     boolean isRepeatable() {

@@ -70,7 +70,7 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
     /** Returns whether an object is a view that shows its elements, but not the collection to which it writes. */
     static boolean hidesTarget(Object object) {
         return of(object).role == Role.WRAPPER
-                || (!(object instanceof TrackedCollection)
+                || (!(object instanceof Marked)
                         && object.getClass().getPackageName().equals(TRACKED_COLLECTIONS));
     }
 

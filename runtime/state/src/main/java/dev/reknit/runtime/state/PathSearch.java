@@ -1,5 +1,7 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.state.wrappers.TrackedDelegate;
+import dev.reknit.runtime.state.wrappers.WrappedObjects;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
@@ -15,6 +17,10 @@ final class PathSearch implements Codec.References {
     private final Deque<Reached> pending = new ArrayDeque<>();
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Predicate<Object> target;
+
+    /** Whether the search also follows a view to the collection that it writes to. */
+    private final boolean unwraps;
+
     private @Nullable ObjectPath current;
     private @Nullable ObjectPath found;
 
@@ -23,23 +29,32 @@ final class PathSearch implements Codec.References {
 
     private record Reached(Object object, ObjectPath path) {}
 
-    private PathSearch(Predicate<Object> target) {
+    private PathSearch(Predicate<Object> target, boolean unwraps) {
         this.target = target;
+        this.unwraps = unwraps;
     }
 
     /** Returns the path; null if the target is not among the nearest {@link #MAX_SEARCHED} objects. */
     static @Nullable ObjectPath find(Object root, Object target) {
-        return search(root, each -> each == target).found;
+        return search(root, each -> each == target, /* unwraps= */ false).found;
     }
 
     /** Returns false only if none of the objects in a set is the root or one of its parts. */
     static boolean mayReach(Object root, Set<Object> targets) {
-        PathSearch search = search(root, targets::contains);
-        return search.found != null || search.isIncomplete || search.seen.size() >= MAX_SEARCHED;
+        return !Boolean.FALSE.equals(reaches(root, targets::contains));
     }
 
-    private static PathSearch search(Object root, Predicate<Object> target) {
-        PathSearch search = new PathSearch(target);
+    /** Returns whether the root or one of its parts is a target; null if the search cannot tell. */
+    static @Nullable Boolean reaches(Object root, Predicate<Object> target) {
+        PathSearch search = search(root, target, /* unwraps= */ true);
+        if (search.found != null) {
+            return true;
+        }
+        return search.isIncomplete || search.seen.size() >= MAX_SEARCHED ? null : false;
+    }
+
+    private static PathSearch search(Object root, Predicate<Object> target, boolean unwraps) {
+        PathSearch search = new PathSearch(target, unwraps);
         UndoLog paused = UndoLog.pause();
         try {
             search.reach(root, root.getClass());
@@ -54,9 +69,23 @@ final class PathSearch implements Codec.References {
 
     private void visit(Reached next) {
         current = next.path();
-        isIncomplete |= PartLayout.hidesTarget(next.object());
+        if (unwraps && PartLayout.hidesTarget(next.object())) {
+            unwrap(next.object());
+        }
         for (Codec<?, ?> each : PartLayout.of(next.object()).codecs()) {
             follow(each, next.object());
+        }
+    }
+
+    private void unwrap(Object view) {
+        try {
+            if (view instanceof TrackedDelegate || PartLayout.of(view).role() == PartLayout.Role.WRAPPER) {
+                WrappedObjects.of(view).forEach(each -> reach(each, "wrapped"));
+            } else {
+                isIncomplete = true;
+            }
+        } catch (RuntimeException unreadable) {
+            isIncomplete = true;
         }
     }
 

@@ -3,10 +3,14 @@ package dev.reknit.runtime.state;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.internal.KeptChanges;
 import dev.reknit.runtime.internal.Unloading;
+import java.lang.ref.WeakReference;
 import java.lang.reflect.Method;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -24,14 +28,18 @@ final class TimedScopes extends KeptChanges {
 
     private TimedScopes() {}
 
-    /** Records the end of a scope. Allocates nothing, unless the scope has copied objects. Does not throw. */
-    static void ending(Method method, LogScope scope, boolean isRolledBack) {
+    /** Records the end of a scope. Allocates nothing, unless it has copied objects or is late. Does not throw. */
+    static void ending(WeakReference<Method> method, LogScope scope, boolean isRolledBack) {
         try {
             Last last = LAST.get();
-            if (!isRolledBack && hasChanges(scope, last.writes)) {
+            List<WeakReference<Object>> before = last.unplaced;
+            last.unplaced = null;
+            if (!isRolledBack && mayHaveChanges(scope, last)) {
                 last.keptBy = method;
-            } else if (method.equals(last.keptBy)) {
+            } else if (last.keptBy != null && Objects.equals(method.get(), last.keptBy.get())) {
                 last.keptBy = null;
+            } else {
+                last.unplaced = before;
             }
         } catch (VirtualMachineError exhausted) {
             // Ignored, since the scope must end.
@@ -39,13 +47,33 @@ final class TimedScopes extends KeptChanges {
     }
 
     @Override
-    protected @Nullable Method keptBy() {
-        return LAST.get().keptBy;
+    protected boolean areKeptBy(Method method, @Nullable Object[] arguments) {
+        Last last = LAST.get();
+        if (last.keptBy == null || !method.equals(last.keptBy.get())) {
+            return false;
+        }
+        if (last.unplaced == null) {
+            return true;
+        }
+        Set<Object> written = Collections.newSetFromMap(new IdentityHashMap<>());
+        last.unplaced.forEach(each -> written.add(each.get()));
+        Object[] roots = Arrays.stream(arguments).filter(Objects::nonNull).toArray();
+        return !Boolean.FALSE.equals(PathSearch.reaches(roots, each -> written.contains(each) || isOpaque(each)));
+    }
+
+    /** Returns whether an object can change others that a search does not find, as a callback or a view does. */
+    private static boolean isOpaque(Object object) {
+        Class<?> type = object.getClass();
+        Class<?> host = type.getNestHost();
+        boolean isView = host != type && (Map.class.isAssignableFrom(host) || Collection.class.isAssignableFrom(host));
+        return isView || type.isHidden() || PartLayout.of(object).role() == PartLayout.Role.CURSOR;
     }
 
     @Override
     protected void keptBy(Method method) {
-        LAST.get().keptBy = method;
+        Last last = LAST.get();
+        last.keptBy = new WeakReference<>(method);
+        last.unplaced = null;
     }
 
     @Override
@@ -54,42 +82,55 @@ final class TimedScopes extends KeptChanges {
     }
 
     /**
-     * Returns whether a scope has changed state. The log also has the writes to temporary objects, such as the list
-     * that a query builds. Distinguishing them takes a search, which is made only if the call is late already, and its
-     * receiver is the only state that it can reach.
+     * Returns whether a scope may have changed state. The log also has the writes to temporary objects, such as the
+     * list that a query builds. Distinguishing them takes a search, which is made only if the call is late already. A
+     * scope does not know its arguments, so {@link #areKeptBy} searches those.
      */
-    private static boolean hasChanges(LogScope scope, Writes writes) {
+    private static boolean mayHaveChanges(LogScope scope, Last last) {
         Object self = scope.receiver();
         try {
             if (scope.hasChangedTouchedPart()) {
                 return true;
             }
-            if (self == null
-                    || scope.hasCalledOthers()
-                    || !Environment.current().watch().isOverdue()
-                    || takesObjects(scope)) {
-                return writes.findsAny(scope);
+            if (self == null || !Environment.current().watch().isOverdue()) {
+                return last.writes.findsAny(scope);
             }
             Set<Object> written = Collections.newSetFromMap(new IdentityHashMap<>());
-            return new Writes(written).findsAny(scope)
-                    && (written.stream().anyMatch(Undo.class::isInstance) || PathSearch.mayReach(self, written));
+            if (!new Writes(written).findsAny(scope)) {
+                return false;
+            }
+            if (written.stream().noneMatch(Undo.class::isInstance)
+                    && !hasChangedReceiver(scope, self, written)
+                    && !scope.others().mayReach(written)) {
+                last.unplaced = written.stream().map(WeakReference::new).toList();
+            }
+            return true;
         } catch (RuntimeException incomparable) {
             return true;
         }
     }
 
-    private static boolean takesObjects(LogScope scope) {
-        return !Arrays.stream(
-                        Objects.requireNonNull(scope.plan).method().method().getParameterTypes())
-                .allMatch(each -> each.isPrimitive() || CopyRules.isValueType(each));
+    /** A durable object knows its parts, even if they are too many for a search. */
+    private static boolean hasChangedReceiver(LogScope scope, Object self, Set<Object> written) {
+        Boolean found = PathSearch.reaches(self, written::contains);
+        if (found != null) {
+            return found;
+        }
+        CommitListener listener = scope.listener();
+        return listener == null || listener.keeper() == null || listener.isReplicated() || scope.hasChangedReceiver();
     }
 
-    /** The record of one thread. */
+    /** The record of one thread. Its references are weak, so that a pooled thread retains no class loader. */
     private static final class Last {
         final Writes writes = new Writes(null);
 
+        /** The method whose attempt has last ended with writes. */
         @Nullable
-        Method keptBy;
+        WeakReference<Method> keptBy;
+
+        /** The written objects, if they are temporary unless they belong to an argument; otherwise null. */
+        @Nullable
+        List<WeakReference<Object>> unplaced;
     }
 
     /** Finds the writes of a scope. An object that was copied as a precaution counts only if it has changed. */
