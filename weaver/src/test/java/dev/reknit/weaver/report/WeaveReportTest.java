@@ -130,7 +130,7 @@ class WeaveReportTest {
                                 "Fallback",
                                 null,
                                 null,
-                                "says no fallback; give fallbackMethod or value")),
+                                "specifies no fallback; set fallbackMethod, value or lastKnownGood")),
                 Set.of(),
                 List.of(
                         new StateField("market", Handling.SHARED, null),
