@@ -29,17 +29,8 @@ final class RetryLayer implements Layer, LongSupplier {
     private final RetryDeadline limit;
     private int attempts;
 
-    /** The failed attempts that have not counted against {@code maxRetries}, because the call awaits a recovery. */
-    private int excused;
-
-    /** The {@linkplain RetryPolicy#answers answers of the callee} when this layer last saw an attempt fail. */
-    private @Nullable Integer answersSeen;
-
-    /** The {@linkplain RetryPolicy#kindOfRetry kinds} of the retries that were not rejected; null for none. */
-    private @Nullable List<Object> kinds;
-
-    /** The kind of the running retry; null if no pause applies to it. */
-    private @Nullable Object kind;
+    /** Null unless the retries can pause, or the call awaits a recovery. */
+    private final @Nullable CalleeFeedback feedback;
 
     private boolean retried;
     private boolean counted;
@@ -59,6 +50,7 @@ final class RetryLayer implements Layer, LongSupplier {
     RetryLayer(RetryPolicy policy, Run run, long ticket) {
         this.policy = policy;
         this.run = run;
+        this.feedback = policy.learnsFromCalls() ? new CalleeFeedback(policy, run) : null;
         this.limit = new RetryDeadline(run, policy.settings().maxDurationNanos(), policy.timesCalls() ? ticket : 0);
         if (ticket == Admission.NOT_ENTERED) {
             policy.called();
@@ -113,7 +105,9 @@ final class RetryLayer implements Layer, LongSupplier {
             return PASS;
         }
         boolean again = policy.callsForRetry(run);
-        learn(again);
+        if (feedback != null) {
+            feedback.attemptEnded(again);
+        }
         if (!again) {
             ended(run.failure() == null && run.verdict().isAnswer() ? End.VALUE : End.NOT_RETRYABLE);
             return PASS;
@@ -125,9 +119,8 @@ final class RetryLayer implements Layer, LongSupplier {
             return PASS;
         }
         int most = policy.settings().maxRetries();
-        boolean counts = !policy.awaitsRecovery() || failedWhileCalleeIsUp();
-        excused += counts ? 0 : 1;
-        if (most >= 0 && attempts - excused > most) {
+        int failures = feedback == null ? attempts : feedback.countFailure(attempts);
+        if (most >= 0 && failures > most) {
             gaveUp("no attempt left", End.NO_RETRY_LEFT);
             return PASS;
         }
@@ -149,8 +142,7 @@ final class RetryLayer implements Layer, LongSupplier {
             return PASS;
         }
         // A step's retries are durable, and must not depend on the memory of one process.
-        kind = counts && step == null ? pausableKind() : null;
-        if (kind != null && policy.pauses(kind)) {
+        if (feedback != null && step == null && feedback.pausesRetry(failures)) {
             gaveUp("such retries almost never succeed, and are paused", End.NO_RETRY_LEFT);
             return PASS;
         }
@@ -184,53 +176,6 @@ final class RetryLayer implements Layer, LongSupplier {
             return 0;
         }
         return wait;
-    }
-
-    /** Passes the outcome of an attempt on to the calls that await a recovery, and to the pause of retries. */
-    private void learn(boolean failedAgain) {
-        if (kind != null && !wasRejected()) {
-            kinds = kinds == null ? new ArrayList<>() : kinds;
-            kinds.add(kind);
-        }
-        if (!failedAgain && (kinds != null || policy.awaitsRecovery())) {
-            boolean answered = !run.verdict().failure() && !wasRejected();
-            if (answered) {
-                policy.answered(run.self(), run.key());
-            }
-            judgeRetries(answered);
-        }
-    }
-
-    /** Judges the retries by the end of their call, since a failed one may have led to a later one that succeeded. */
-    private void judgeRetries(boolean answered) {
-        if (kinds != null) {
-            for (Object each : kinds) {
-                policy.retried(each, answered);
-            }
-            kinds = null;
-        }
-    }
-
-    /** Returns whether the failure belongs to this call alone, since the callee has answered others meanwhile. */
-    private boolean failedWhileCalleeIsUp() {
-        Integer before = answersSeen;
-        answersSeen = policy.answers(run);
-        return before != null && !before.equals(answersSeen) && !isToldToWait();
-    }
-
-    private @Nullable Object pausableKind() {
-        Object found = policy.kindOfRetry(run, attempts - excused);
-        return found == null || isToldToWait() ? null : found;
-    }
-
-    /** Returns whether a policy or the callee has turned the attempt away, which says nothing about the request. */
-    private boolean isToldToWait() {
-        return !run.verdict().delay().isZero() || wasRejected();
-    }
-
-    private boolean wasRejected() {
-        Throwable failure = run.failure();
-        return failure != null && FailureMatcher.hasCause(failure, FailureMatcher::isRejection);
     }
 
     @Override
@@ -280,7 +225,9 @@ final class RetryLayer implements Layer, LongSupplier {
     }
 
     private void gaveUp(String reason, End end) {
-        judgeRetries(false);
+        if (feedback != null) {
+            feedback.callEnded(/* answered= */ false);
+        }
         count(end);
         attachEarlier();
         publishGaveUp(reason);
@@ -310,7 +257,7 @@ final class RetryLayer implements Layer, LongSupplier {
         }
         if (!run.wasNotStarted()) {
             failedInBody = true;
-            rejectedInBody |= wasRejected();
+            rejectedInBody |= FailureMatcher.hasCause(failure, FailureMatcher::isRejection);
         }
         if (previous != null) {
             earlier = earlier == null ? new ArrayList<>(Suppressed.LIMIT) : earlier;

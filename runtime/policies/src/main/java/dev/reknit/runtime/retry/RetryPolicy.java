@@ -141,6 +141,11 @@ final class RetryPolicy implements Policy {
         return callNanos;
     }
 
+    /** Returns whether the retries of a call depend on the outcomes of other calls; see {@link CalleeFeedback}. */
+    boolean learnsFromCalls() {
+        return futile != null || answers != null;
+    }
+
     boolean awaitsRecovery() {
         return answers != null;
     }
