@@ -1,11 +1,11 @@
 package dev.reknit.spring;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.StreamingHttpOutputMessage.Body;
 import org.springframework.util.FastByteArrayOutputStream;
@@ -18,7 +18,7 @@ import org.springframework.util.FastByteArrayOutputStream;
 final class SpooledBody implements Body, AutoCloseable {
     private final FastByteArrayOutputStream head = new FastByteArrayOutputStream();
     private boolean large;
-    private @Nullable File undeleted;
+    private @Nullable Path undeleted;
 
     /** Not a channel, which the interrupt that ends an attempt would close. */
     @GuardedBy("this")
@@ -43,10 +43,10 @@ final class SpooledBody implements Body, AutoCloseable {
         if (!large && length > ServerGuard.MAX_SMALL_BYTES - head.size()) {
             large = true;
             try {
-                File file = Files.createTempFile("reknit-request", null).toFile();
+                Path file = Files.createTempFile("reknit-request", null);
                 undeleted = file;
-                tail = new RandomAccessFile(file, "rw");
-                undeleted = file.delete() ? null : file; // Windows deletes no open file.
+                tail = new RandomAccessFile(file.toFile(), "rw");
+                undeleted = file.toFile().delete() ? null : file; // Windows deletes no open file.
             } catch (IOException readOnly) {
                 // The rest stays in memory.
             }
@@ -95,7 +95,7 @@ final class SpooledBody implements Body, AutoCloseable {
             tail.close();
         }
         if (undeleted != null) {
-            Files.deleteIfExists(undeleted.toPath());
+            Files.deleteIfExists(undeleted);
         }
     }
 }

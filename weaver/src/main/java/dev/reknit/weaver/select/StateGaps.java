@@ -171,9 +171,7 @@ final class StateGaps {
                 problems.warning(
                         WeaveCode.WRITE_NOT_COVERED,
                         at,
-                        "does not cover the changes of the alternate " + alternate.display() + ", since " + reason
-                                + "; make them in a method with @"
-                                + state.values().name());
+                        "does not cover the changes of the alternate " + alternate.display() + ", since " + reason);
             } else if (commitsByItself(alternate) && rejectsResults()) {
                 problems.warning(
                         WeaveCode.FAILED_RESULT_COMMITTED,
@@ -205,20 +203,22 @@ final class StateGaps {
         return applied != null && !applied.values().text(attribute).isEmpty();
     }
 
-    /** Returns why the scope around an alternate is missing or does not suffice; empty if it does. */
+    /** Returns why the scope around an alternate is missing or does not suffice, with the remedy; empty if it does. */
     private String whyUncovered(MethodModel alternate) {
+        String annotation = state.values().name();
         if (at.index().annotation(type.type(), "Ldev/reknit/Replicated;").isPresent()) {
-            return "the object is replicated";
+            return "the object is replicated; make them in a method with @" + annotation;
         }
         for (MethodPlan each : type.methods()) {
             if (each.method().equals(alternate) && !each.hasState()) {
                 if (each.leavesThread()) {
-                    return "it runs on another thread";
+                    return "it runs on another thread; make them in a method with @" + annotation;
                 }
                 if (each.applied(PolicyAnnotation.RETRY) != null
                         || each.applied(PolicyAnnotation.FALLBACK) != null
                         || each.applied(PolicyAnnotation.REDUNDANT) != null) {
-                    return "its own policies continue after a failure without a rollback";
+                    return "its own policies continue after a failure without a rollback; make them in a method with @"
+                            + annotation;
                 }
             }
         }
