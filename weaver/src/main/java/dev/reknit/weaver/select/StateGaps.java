@@ -166,12 +166,9 @@ final class StateGaps {
             if (!Arrays.equals(alternate.parameters(), plan.method().parameters())) {
                 continue;
             }
-            String reason = whyUncovered(alternate);
-            if (!reason.isEmpty() && writes.areIn(each.owner(), alternate)) {
-                problems.warning(
-                        WeaveCode.WRITE_NOT_COVERED,
-                        at,
-                        "does not cover the changes of the alternate " + alternate.display() + ", since " + reason);
+            String gap = describeGap(alternate);
+            if (!gap.isEmpty() && writes.areIn(each.owner(), alternate)) {
+                problems.warning(WeaveCode.WRITE_NOT_COVERED, at, gap);
             } else if (commitsByItself(alternate) && rejectsResults()) {
                 problems.warning(
                         WeaveCode.FAILED_RESULT_COMMITTED,
@@ -203,22 +200,25 @@ final class StateGaps {
         return applied != null && !applied.values().text(attribute).isEmpty();
     }
 
-    /** Returns why the scope around an alternate is missing or does not suffice, with the remedy; empty if it does. */
-    private String whyUncovered(MethodModel alternate) {
+    /** Returns the warning for an alternate whose scope is missing or does not suffice; empty if it does. */
+    private String describeGap(MethodModel alternate) {
+        String name = alternate.display();
         String annotation = state.values().name();
         if (at.index().annotation(type.type(), "Ldev/reknit/Replicated;").isPresent()) {
-            return "the object is replicated; make them in a method with @" + annotation;
+            return "does not cover the alternate " + name
+                    + " of a replicated object; make its changes in a method with @" + annotation;
         }
         for (MethodPlan each : type.methods()) {
             if (each.method().equals(alternate) && !each.hasState()) {
                 if (each.leavesThread()) {
-                    return "it runs on another thread; make them in a method with @" + annotation;
+                    return "does not cover the alternate " + name
+                            + ", which runs on another thread; make its changes in a method with @" + annotation;
                 }
                 if (each.applied(PolicyAnnotation.RETRY) != null
                         || each.applied(PolicyAnnotation.FALLBACK) != null
                         || each.applied(PolicyAnnotation.REDUNDANT) != null) {
-                    return "its own policies continue after a failure without a rollback; make them in a method with @"
-                            + annotation;
+                    return "does not cover the alternate " + name + ", whose own policies continue after a failure"
+                            + " without a rollback; make its changes in a method with @" + annotation;
                 }
             }
         }
