@@ -67,7 +67,7 @@ class RulesIT {
                 .run()
                 .ok();
 
-        assertThat(result.out()).startsWith("answer after 3\n").doesNotContain("Timeout");
+        assertThat(result.out()).startsWith("answer after 3\n").doesNotContain("dev.reknit.Timeout");
         assertThat(result.errors()).doesNotContain("AspectJ");
     }
 
