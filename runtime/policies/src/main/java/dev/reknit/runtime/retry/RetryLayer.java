@@ -257,7 +257,9 @@ final class RetryLayer implements Layer, LongSupplier {
         }
         if (!run.wasNotStarted()) {
             failedInBody = true;
-            rejectedInBody |= FailureMatcher.hasCause(failure, FailureMatcher::isRejection);
+            // The first test spares an ordinary failure from loading the classes of the rejections.
+            rejectedInBody |= FailureMatcher.isCausedByPolicy(failure)
+                    && FailureMatcher.hasCause(failure, FailureMatcher::isRejection);
         }
         if (previous != null) {
             earlier = earlier == null ? new ArrayList<>(Suppressed.LIMIT) : earlier;

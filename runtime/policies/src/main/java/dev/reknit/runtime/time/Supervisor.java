@@ -35,7 +35,7 @@ final class Supervisor implements Runnable, Scheduler.Cancellable {
     }
 
     /** Schedules the first run. */
-    Supervisor start(long nanos) {
+    Scheduler.Cancellable start(long nanos) {
         timer = Objects.requireNonNull(scheduler).schedule(nanos, this);
         return this;
     }
