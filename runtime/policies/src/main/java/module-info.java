@@ -30,6 +30,7 @@ module dev.reknit.policies {
     exports dev.reknit.runtime.time;
     exports dev.reknit.runtime.view;
     exports dev.reknit.runtime.client to
+            dev.reknit.springboot,
             dev.reknit.weaver;
     exports dev.reknit.runtime.internal to
             dev.reknit.backup,
