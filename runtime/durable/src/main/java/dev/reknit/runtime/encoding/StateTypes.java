@@ -49,7 +49,11 @@ import org.jspecify.annotations.Nullable;
  * so that they reject an object which could not be recovered.
  *
  * <p>{@link #ofDurable} builds the list for a durable class, and {@link #with} derives the instance for one of its
- * objects. These instances share the admitted classes, but each has its own {@link #owners} and comparators.
+ * objects. These instances share the admitted classes, but each has its own {@link #owners}.
+ *
+ * <p>The instance of an object also records which comparators its constructor has set. A comparator may be
+ * {@linkplain ConstructorValues saved by the name of its field}, so writers check with {@link #mayHaveConstructed} that
+ * the constructor provides it.
  *
  * @hidden Internal; not part of the API.
  */
@@ -80,7 +84,7 @@ public final class StateTypes {
      * For each comparator that the durable object's constructor has set, a <i>token</i> that stands for its identity;
      * null if they are not known.
      */
-    private volatile @Nullable Map<ConstructorValues.Name, Object> constructed;
+    private volatile @Nullable Map<ConstructorValues.Name, Object> comparatorTokens;
 
     private StateTypes(
             @Nullable ClassLoader loader,
@@ -150,19 +154,19 @@ public final class StateTypes {
     /** Notes the comparators of the one durable object that uses this instance, before its recovery. */
     @Internal
     public void constructed(Object durable) {
-        constructed = hasNamedComparators ? ConstructorValues.tokens(durable) : Map.of();
+        comparatorTokens = hasNamedComparators ? ConstructorValues.tokens(durable) : Map.of();
     }
 
     /** Returns whether the constructor has set the comparator with a token under a name; true if unknown. */
     @Internal
     public boolean mayHaveConstructed(ConstructorValues.Name name, Object token) {
-        return constructed == null || constructedToken(name) == token;
+        return comparatorTokens == null || constructedToken(name) == token;
     }
 
     /** Returns the token of the comparator to which the durable object's constructor has given a name, if any. */
     @Internal
     public @Nullable Object constructedToken(ConstructorValues.Name name) {
-        Map<ConstructorValues.Name, Object> known = constructed;
+        Map<ConstructorValues.Name, Object> known = comparatorTokens;
         return known == null ? null : known.get(name);
     }
 
@@ -191,6 +195,7 @@ public final class StateTypes {
                 .toList();
     }
 
+    /** Allows a class under its current, stored and former names. */
     private void add(Class<?> type) {
         byName.put(type.getName(), type);
         if (type.isInterface() || type.isAnnotation()) {
@@ -208,15 +213,20 @@ public final class StateTypes {
         }
     }
 
-    /** Returns the serializer of a stored class; null if the class no longer exists or is not allowed. */
+    /**
+     * Returns the serializer of a stored class; null if the class no longer exists or is not allowed. Codecs and
+     * built-in types are found by their stored names. Any other class must be {@linkplain #named allowed}. A library
+     * class is read in the format in which it was stored, even if it would be written differently now.
+     */
     @Internal
     public @Nullable Serializer find(Descriptor descriptor) {
         String name = descriptor.name();
-        Serializer built = descriptor.kind() == Kind.CODEC ? Codecs.named(name) : builtIn(descriptor);
-        if (built != null) {
+        Serializer registered = descriptor.kind() == Kind.CODEC ? Codecs.named(name) : builtIn(descriptor);
+        if (registered != null) {
             // An earlier release may have stored a built-in type with other fields.
-            Serializer former = built.shapes().equals(descriptor.levels()) ? null : LegacySerializer.of(descriptor);
-            return former != null ? former : requireSameKind(built, descriptor);
+            Serializer legacy =
+                    registered.shapes().equals(descriptor.levels()) ? null : LegacySerializer.of(descriptor);
+            return legacy != null ? legacy : requireSameKind(registered, descriptor);
         }
         Class<?> type = name.endsWith("[]") ? arrayClass(name) : named(name);
         if (type == null) {
@@ -233,10 +243,10 @@ public final class StateTypes {
             current = LibraryTypes.serializer(type); // The value was saved before its class had a codec.
         }
         // A class may have been saved through its serialized form before it was woven.
-        boolean isLibrary = current instanceof FormSerializer
+        boolean hasLibraryFormat = current instanceof FormSerializer
                 || current instanceof FieldsSerializer
                 || (current instanceof SaveableSerializer && Form.of(descriptor) != null);
-        return requireSameKind(isLibrary ? LibraryTypes.stored(current, descriptor) : current, descriptor);
+        return requireSameKind(hasLibraryFormat ? LibraryTypes.stored(current, descriptor) : current, descriptor);
     }
 
     private static @Nullable Serializer builtIn(Descriptor descriptor) {
@@ -278,13 +288,13 @@ public final class StateTypes {
         if (known != null) {
             return known;
         }
-        Class<?> platform = loadJdkClass(name);
-        if (platform != null && platform.isEnum()) {
-            return platform;
+        Class<?> jdkClass = loadJdkClass(name);
+        if (jdkClass != null && jdkClass.isEnum()) {
+            return jdkClass;
         }
-        Class<?> data = admitApplicationClass(name);
-        Class<?> found = data != null ? data : admitLibraryClass(name);
-        found = found != null ? found : admitLaterClass(name);
+        Class<?> applicationClass = admitApplicationClass(name);
+        Class<?> found = applicationClass != null ? applicationClass : admitLibraryClass(name);
+        found = found != null ? found : admitLateWovenClass(name);
         String successor = found == null ? renamed.successor(name) : null;
         return successor == null ? found : named(successor);
     }
@@ -303,6 +313,7 @@ public final class StateTypes {
      */
     @Internal
     public void admit(List<StoredClass> stored) {
+        // Repeats until a pass admits no further class.
         for (int before = -1; before != byName.size(); ) {
             before = byName.size();
             for (StoredClass each : stored) {
@@ -364,6 +375,7 @@ public final class StateTypes {
         try {
             return load(name, Object.class);
         } catch (ClassNotFoundException | LinkageError gone) {
+            // Class.forName does not find primitive types.
             for (Class<?> each : List.of(
                     boolean.class,
                     byte.class,
@@ -400,10 +412,10 @@ public final class StateTypes {
      * canonical constructors and class initializers.
      */
     private @Nullable Class<?> admitApplicationClass(String name) {
-        return owners == StateOwners.NONE ? null : admitIf(name, StateTypes::isData);
+        return owners == StateOwners.NONE ? null : admitIf(name, StateTypes::isRecordEnumOrWoven);
     }
 
-    private static boolean isData(Class<?> type) {
+    private static boolean isRecordEnumOrWoven(Class<?> type) {
         return !isPlatform(type) && (type.isRecord() || type.isEnum() || Saveable.class.isAssignableFrom(type));
     }
 
@@ -427,7 +439,7 @@ public final class StateTypes {
     }
 
     /** Admits a class that the agent has woven after the durable class; null if it is not allowed. */
-    private @Nullable Class<?> admitLaterClass(String name) {
+    private @Nullable Class<?> admitLateWovenClass(String name) {
         Set<String> allowed = byName.values().stream().map(Class::getName).collect(Collectors.toSet());
         Class<?> type = LaterClasses.find(loader, name, allowed);
         if (type == null || !isSubtypeOfAllowed(type) || Serializers.of(type) instanceof RefusedSerializer) {

@@ -9,9 +9,10 @@ import java.lang.reflect.UndeclaredThrowableException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The proxy in a redundant field. Its subclasses are generated, one for each field, and implement the field's interface: a
- * call asks {@link #first} for an instance, and calls it directly. Successful calls therefore allocate nothing.
- * All other cases are delegated to the group.
+ * The proxy in a redundant field. Its subclasses are generated, one for each field, and implement the field's
+ * interface. A call asks {@link #first} for a <i>slot</i>, which holds one member of the pool, and calls that member
+ * directly. Successful calls therefore allocate nothing. All other cases are delegated to the {@code Group}, which
+ * manages the members. The method with the number 3 would be generated as:
  *
  * <pre>{@code
  * long get(long key) {
@@ -55,16 +56,20 @@ public abstract class Front {
     /**
      * Begins the attempt, and returns the member in the given slot. The prefix of this method's name avoids a clash
      * with a method of the interface.
+     *
+     * @throws Detour if the call must leave the fast path, to check first whether it is idempotent; the generated
+     *     method passes the detour to {@link #failed}
      */
     protected final Object reknit$instance(Object slot) {
-        FirstAttempts marked = marks(slot);
-        if (marked != null && !marked.enter()) {
+        FirstAttempts attempts = firstAttempts(slot);
+        if (attempts != null && !attempts.enter()) {
             throw Detour.TAKEN;
         }
         return ((Slot) slot).instance();
     }
 
-    private static @Nullable FirstAttempts marks(Object slot) {
+    /** Returns what maintains the pool's {@link AttemptMark}s; null while no method in this process sets such marks. */
+    private static @Nullable FirstAttempts firstAttempts(Object slot) {
         return AttemptMark.isUsed() ? ((Slot) slot).plan().firstAttempts() : null;
     }
 
@@ -86,9 +91,9 @@ public abstract class Front {
 
     /** Records that the direct call of a slot has succeeded. */
     protected final void succeeded(Object slot) {
-        FirstAttempts marked = marks(slot);
-        if (marked != null) {
-            marked.leave();
+        FirstAttempts attempts = firstAttempts(slot);
+        if (attempts != null) {
+            attempts.leave();
         }
         group.succeeded((Slot) slot);
     }
@@ -98,8 +103,8 @@ public abstract class Front {
         try {
             PoolCall call = group.resume((Slot) slot, methods[method], arguments);
             return failure instanceof FailedResult failed ? call.returned(failed.result) : call.failed(failure);
-        } catch (Throwable end) {
-            throw thrown(end, methods[method]);
+        } catch (Throwable thrown) {
+            throw rethrowOrWrap(thrown, methods[method]);
         }
     }
 
@@ -107,22 +112,22 @@ public abstract class Front {
     protected final @Nullable Object call(int method, @Nullable Object[] arguments) {
         try {
             return group.call(methods[method], arguments);
-        } catch (Throwable end) {
-            throw thrown(end, methods[method]);
+        } catch (Throwable thrown) {
+            throw rethrowOrWrap(thrown, methods[method]);
         }
     }
 
-    /** Wraps a checked exception that the method does not declare, as a JDK proxy does. */
-    private static RuntimeException thrown(Throwable end, Method method) {
-        if (end instanceof RuntimeException || end instanceof Error) {
-            throw Front.<RuntimeException>sneaky(end);
+    /** Rethrows an exception that the method may throw. Wraps any other, as a JDK proxy does. */
+    private static RuntimeException rethrowOrWrap(Throwable thrown, Method method) {
+        if (thrown instanceof RuntimeException || thrown instanceof Error) {
+            throw Front.<RuntimeException>sneaky(thrown);
         }
         for (Class<?> each : method.getExceptionTypes()) {
-            if (each.isInstance(end)) {
-                throw Front.<RuntimeException>sneaky(end);
+            if (each.isInstance(thrown)) {
+                throw Front.<RuntimeException>sneaky(thrown);
             }
         }
-        return new UndeclaredThrowableException(end);
+        return new UndeclaredThrowableException(thrown);
     }
 
     @SuppressWarnings("unchecked")

@@ -17,13 +17,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>To <i>report</i> a touch is to append an entry for its object to the undo log, where the commit finds it. A touch
  * is <i>certain</i> if its object is known to be a part. It is <i>stale</i> if it was made without the owner's lock,
- * and another call may have changed the object since.
+ * and another call may have changed the object since. A <i>replayable</i> call is a journaled call that is logged as a
+ * command, so that recovery runs it again.
  *
  * <p>The methods are called in this order:
  *
  * <ol>
  *   <li>While the body runs: {@link #add} or {@link #addUnlocked} for each touched object, and {@link #reportRecent}
- *       before a nested journaled call, whose record must follow the changes so far.
+ *       before a nested replayable call, whose record must follow the changes so far.
  *   <li>For a commit: {@link #report}, and outside a transaction {@link #retainReported}.
  *   <li>For a rollback: {@link #report} and {@link #toRestore} before it, and in a nested scope {@link #rolledBack}
  *       after it.
@@ -31,15 +32,15 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>A touch has two copies. A rollback restores {@code before}, the first one. {@code recent} dates from the first use
- * after the last nested journaled call, and is null until that use.
+ * after the last nested replayable call, and is null until that use.
  */
 final class ScopeTouches {
     private final UndoLog log;
     private final List<Touch> all = new ArrayList<>(4);
     private final Map<Object, Touch> byObject = new IdentityHashMap<>(4);
 
-    /** The touches of the objects that were passed on since the last nested journaled call. */
-    private final List<Touch> recent = new ArrayList<>(4);
+    /** The touches of the objects that were passed on since the last nested replayable call. */
+    private final List<Touch> recentTouches = new ArrayList<>(4);
 
     /**
      * The objects seen by a traversal of the entire state of each locked durable object; {@code coveredStateCount} is
@@ -48,7 +49,10 @@ final class ScopeTouches {
     private Set<Object> covered = Set.of();
 
     private int coveredStateCount;
-    private long work;
+
+    /** The number of references that this scope's traversals have followed. */
+    private long referencesFollowed;
+
     private @Nullable Wrappers wrappers;
 
     ScopeTouches(UndoLog log) {
@@ -59,7 +63,7 @@ final class ScopeTouches {
         return all;
     }
 
-    /** Whether an object needs no further copy. */
+    /** Returns whether an object needs no further copy, because it has a recent one that is not stale. */
     boolean has(Object object) {
         Touch touch = byObject.get(object);
         return touch != null && touch.recent != null && !touch.isStale();
@@ -96,6 +100,7 @@ final class ScopeTouches {
         return wrappers;
     }
 
+    /** Returns whether an object has any touch, even a stale one. */
     boolean contains(Object object) {
         return byObject.containsKey(object);
     }
@@ -115,15 +120,18 @@ final class ScopeTouches {
         byObject.put(touch.object, touch);
     }
 
+    /** Sets the recent copy of a touch. Always returns true. */
     private boolean setRecent(Touch touch, List<Saved<?, ?>> contents) {
         touch.recent = contents;
-        return recent.add(touch);
+        return recentTouches.add(touch);
     }
 
+    /** Returns the objects at which a traversal may stop; none if the number of locked durable objects has changed. */
     Set<Object> covered(int stateCount) {
         return stateCount == coveredStateCount ? covered : Set.of();
     }
 
+    /** Records the objects that a traversal of the entire state of {@code stateCount} durable objects has seen. */
     void cover(Set<Object> seen, int stateCount) {
         covered = seen;
         coveredStateCount = stateCount;
@@ -131,22 +139,22 @@ final class ScopeTouches {
 
     /** Adds to the number of references that this scope's traversals have followed, and returns the total. */
     long addWork(long more) {
-        work += more;
-        return work;
+        referencesFollowed += more;
+        return referencesFollowed;
     }
 
-    /** Reports the changes made since the last journaled call. Called before the next journaled call. */
+    /** Reports the changes made since the last nested replayable call. Called before the next one. */
     void reportRecent() {
-        for (Touch each : recent) {
+        for (Touch each : recentTouches) {
             each.restoreIdentity();
             if (each.recent != null && Touch.differs(each.recent)) {
                 TouchUndo.append(each, log);
             }
             each.recent = null;
         }
-        recent.clear();
+        recentTouches.clear();
         covered = Set.of();
-        work = 0;
+        referencesFollowed = 0;
     }
 
     boolean hasChangedCollection() {
@@ -235,15 +243,17 @@ final class ScopeTouches {
     /**
      * Returns the touches that a rollback restores, the oldest first.
      *
-     * <p>If a call fails within a journaled call, its unlogged changes are not rolled back, but become part of the
-     * journaled call. The reason is that replay must reach the acknowledged state, even if that state was acknowledged
+     * <p>If a call fails within a replayable call, its unlogged changes are not rolled back, but become part of the
+     * replayable call. The reason is that replay must reach the acknowledged state, even if that state was acknowledged
      * by a release that could not roll such changes back. An object that has an older log entry is restored by that
      * entry in any case.
+     *
+     * @param from the position in the undo log down to which the rollback undoes entries
      */
     List<Touch> toRestore(int from) {
         List<Touch> restored = new ArrayList<>(all);
         // Restoring an unchanged part without its lock would undo a call that begins at this moment.
-        restored.removeIf(each -> !each.certain || (each.unlocked != null && !each.reported) || reportIfStale(each));
+        restored.removeIf(each -> !each.certain || (each.unlocked != null && !each.reported) || logIfStale(each));
         if (log.touches().isInJournaledCall()) {
             Map<Object, Integer> oldest = new LoggedEntries(log).oldestPositions(from);
             restored.removeIf(each -> oldest.getOrDefault(each.object, Integer.MAX_VALUE) >= each.position);
@@ -251,8 +261,8 @@ final class ScopeTouches {
         return restored;
     }
 
-    /** Returns whether a changed part cannot be restored, and logs that once. */
-    private static boolean reportIfStale(Touch touch) {
+    /** Returns whether a changed part cannot be restored, and writes that once to the application log. */
+    private static boolean logIfStale(Touch touch) {
         boolean isStale = touch.isStale();
         if (isStale && touch.unlocked != null) {
             touch.unlocked.reportNotRestored(touch.object);
