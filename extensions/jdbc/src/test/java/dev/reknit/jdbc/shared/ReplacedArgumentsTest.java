@@ -25,7 +25,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** A call may change a replaced unwoven element, unless a successor that lacks the change stays in the state. */
+/**
+ * Two processes share a list of unwoven notes. When one of them edits a note, the other reloads the list. It may then
+ * have to <i>replace</i> its instance of that note by a new one, the <i>successor</i>, although its application still
+ * holds the old instance.
+ *
+ * <p>A change of the old instance is not saved. A call that makes one is therefore rejected if the successor, which
+ * lacks the change, stays in the state. The assertions show a note as {@code id:edits}, followed by its attachment.
+ */
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
 @Timeout(300)
 @Tag("integration")
@@ -59,7 +66,7 @@ class ReplacedArgumentsTest {
         return (Notebook) node.call(() -> Checkpoints.get(NOTEBOOK, key));
     }
 
-    /** Returns the first of two notes, which an edit of the other process has replaced. */
+    /** Adds two notes, and has the other process edit the first. Returns the old instance of that note. */
     private Note replacedNote(Object attachment) {
         Note note = new Note(1, attachment);
         here.add(LIST, note);
@@ -70,7 +77,7 @@ class ReplacedArgumentsTest {
     }
 
     @Test
-    void callThatEditsAndRemovesTheElement_commits() {
+    void callThatEditsAReplacedNoteAndRemovesItsSuccessor_commits() {
         Note replaced = replacedNote(new History());
 
         here.changeFirst(successor -> {
@@ -82,7 +89,7 @@ class ReplacedArgumentsTest {
     }
 
     @Test
-    void callThatStoresAnEditedCopy_commits_alsoAfterFurtherReloadsAndCheckpoints() {
+    void callThatStoresACopyOfAnEditedReplacedNote_commits_alsoAfterFurtherReloadsAndCheckpoints() {
         Note replaced = replacedNote(new Renderer());
         Checkpoints.checkpoint(here);
         there.edit(LIST, there.first());
@@ -98,7 +105,7 @@ class ReplacedArgumentsTest {
     }
 
     @Test
-    void callThatFillsAnUnsavedField_commits() {
+    void callThatSetsOnlyAnUnsavedFieldOfAReplacedNote_commits() {
         Note replaced = replacedNote(new Renderer());
 
         here.changeFirst(successor -> {
@@ -110,7 +117,7 @@ class ReplacedArgumentsTest {
     }
 
     @Test
-    void callThatRemovesAnotherElement_isRejected() {
+    void callThatEditsAReplacedNoteAndRemovesAnotherNote_isRejected() {
         Note replaced = replacedNote(new History());
 
         assertRejected(successor -> {
@@ -120,7 +127,7 @@ class ReplacedArgumentsTest {
     }
 
     @Test
-    void callThatKeepsTheContentsOfTheSuccessor_isRejected() {
+    void callThatEditsAReplacedNoteAndRetainsTheAttachmentOfItsSuccessor_isRejected() {
         Note replaced = replacedNote(new History());
 
         assertRejected(successor -> {
@@ -131,7 +138,7 @@ class ReplacedArgumentsTest {
     }
 
     @Test
-    void callThatMovesTheSuccessorToAnotherObject_isRejected() {
+    void callThatEditsAReplacedNoteAndMovesItsSuccessorToAnotherObject_isRejected() {
         Note replaced = replacedNote(new History());
         Notebook archive = notebook(one, "archive");
         Wallet.Rich wallet = one.get("ann");

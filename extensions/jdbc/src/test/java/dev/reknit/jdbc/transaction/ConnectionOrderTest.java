@@ -39,7 +39,11 @@ import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Direct calls and surrounding transactions compete for one object and a small pool. Any deadlock fails a call. */
+/**
+ * A call must take its connection before it locks an object. A database transaction holds its connection while it waits
+ * for the object, so the opposite order would deadlock once the pool is exhausted. Here, calls with and without a
+ * surrounding transaction compete for one object and a pool of one or two connections. Any deadlock fails a call.
+ */
 @Timeout(120)
 @Tag("integration")
 class ConnectionOrderTest {
@@ -54,7 +58,10 @@ class ConnectionOrderTest {
     private TransactionTemplate spring;
     private Teller teller;
 
-    /** Only {@code HIKARI} and {@code SHARED_WITH_THE_STORE} could hide a wrong order by an extra connection. */
+    /**
+     * The configurations of the pool. Reknit can open an extra connection if a HikariCP pool is exhausted, which could
+     * hide a wrong order with {@code HIKARI} and {@code SHARED_WITH_THE_STORE}. With the others, it cannot.
+     */
     enum Pool {
         HIKARI,
         BEHIND_A_PROXY,
@@ -157,7 +164,7 @@ class ConnectionOrderTest {
 
     @ParameterizedTest
     @EnumSource
-    void atomicCallsFromAColdStart_allCommit(Pool pool) throws Exception {
+    void competingAtomicCallsWithoutAnEarlierCall_allCommit(Pool pool) throws Exception {
         start(pool);
         compete(() -> teller.atomically(this::insert));
         assertThat(List.of(rows(), teller.calls())).containsOnly((long) THREADS * CALLS);
@@ -165,7 +172,7 @@ class ConnectionOrderTest {
 
     @ParameterizedTest
     @EnumSource(names = {"HIKARI", "BEHIND_A_PROXY", "JAKARTA"})
-    void journaledCallsThatQuery_allSucceed(Pool pool) throws Exception {
+    void competingJournaledCallsThatQuery_allSucceed(Pool pool) throws Exception {
         start(pool);
         Runnable call = () -> teller.journaled(() -> jdbc.execute("select 1"));
         call.run();
@@ -173,8 +180,9 @@ class ConnectionOrderTest {
         assertThat(teller.calls()).isEqualTo(1 + THREADS * CALLS);
     }
 
+    /** The first call uses no connection, so the second reserves none, and asks for one while it holds the object. */
     @Test
-    void firstUseWhileThePoolWaitsForTheObject_getsAnExtraConnection() throws Exception {
+    void unreservedRequestWhileTheOnlyConnectionIsHeld_getsAnExtraConnection() throws Exception {
         start(Pool.HIKARI);
         teller.atomically(() -> {});
         CompletableFuture<Void> poolIsTaken = new CompletableFuture<>();
@@ -211,7 +219,7 @@ class ConnectionOrderTest {
     }
 
     @Test
-    void tenantThatTheMethodSelects_getsTheRows() {
+    void methodThatSelectsATenant_writesToTheDatabaseOfThatTenant() {
         Map<Object, Object> tenants = Map.of("ann", TestDatabase.emptyInMemory(), "bob", TestDatabase.emptyInMemory());
         tenants.values().forEach(each -> Program.createLedger((DataSource) each));
         String[] tenant = {"ann"};

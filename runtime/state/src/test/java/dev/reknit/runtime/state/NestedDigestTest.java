@@ -12,11 +12,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The digest of a call's undo entries is independent of enclosing calls, and the entries identify the changes. */
+/**
+ * The <i>digest</i> of a call is a hash of its entries in the undo log, by which a replay detects divergence. Recovery
+ * replays a call on its own, so the digest must not depend on the calls that enclose or precede it.
+ */
 class NestedDigestTest {
     private final Woven object = new Woven();
 
-    /** An inner call writes the same field as the outer call, then another one, so its first entry leaves a gap. */
+    /**
+     * Writes a field, and has a nested call write the same field and then another one. The first entry of the nested
+     * call is redundant, so it is dropped when that call ends, and leaves a gap in the undo log.
+     */
     private static void writeTwo(Woven one, Woven other) {
         one.number(1);
         inScope(one, false, () -> {
@@ -26,7 +32,7 @@ class NestedDigestTest {
     }
 
     @Test
-    void repeatedCalls_haveTheSameDigest() {
+    void sameWritesToOtherInstances_haveTheSameDigest() {
         assertThat(digestOfTwo()).isEqualTo(digestOfTwo());
     }
 
@@ -41,7 +47,7 @@ class NestedDigestTest {
     }
 
     @Test
-    void entryDroppedFromTheMiddle_isNotReportedAsAChange() {
+    void gapLeftByADroppedEntry_isNotReportedAsAChange() {
         List<Object> changed = new ArrayList<>();
         inScope(object, false, () -> {
             writeTwo(object, new Woven());
@@ -62,7 +68,7 @@ class NestedDigestTest {
     }
 
     @Test
-    void scopeNumbersRunOut_digestIsUnchanged() {
+    void threadExhaustsItsRangeOfScopeIds_digestIsUnchanged() {
         Set<Long> digests = new HashSet<>();
         for (int i = 0; i < 40_000; i++) {
             Woven counter = new Woven();

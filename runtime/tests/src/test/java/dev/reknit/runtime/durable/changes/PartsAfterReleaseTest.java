@@ -19,8 +19,13 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A part is changed after its owner has been released. */
+/**
+ * A part is changed after the durable object that owned it has been released. If the part was still in that object's
+ * state, the change is not saved, and must be reported, even after the owner has been garbage collected. If the part
+ * had been removed, or moved to an object that is still open, nothing is lost, so there must be no report.
+ */
 class PartsAfterReleaseTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -73,7 +78,7 @@ class PartsAfterReleaseTest {
     }
 
     @Test
-    void partThatHasMoved_isSavedWithoutAWarning() {
+    void partMovedToAnotherOwner_isSavedWithoutAWarning() {
         World before = new World(disk);
         Cart cart = new Cart();
         Orders orders = new Orders();
@@ -95,7 +100,7 @@ class PartsAfterReleaseTest {
 
     @Test
     @Tag("integration")
-    void partThatHasLeft_isChangedWithoutAWarning_alsoAfterItsOwnerIsCollected() {
+    void changeOfARemovedPart_isNotReported_evenAfterItsOwnerIsCollected() {
         try (World world = new World(disk)) {
             Cart cart = new Cart();
             cart.add();
@@ -115,7 +120,7 @@ class PartsAfterReleaseTest {
 
     @Test
     @Tag("integration")
-    void partThatHasReturnedAndLeft_isChangedWithoutAWarning_afterItsLastOwnerIsCollected() {
+    void changeOfAPartMovedBackAndRemoved_isNotReported_afterItsInterimOwnerIsCollected() {
         try (World world = new World(disk)) {
             Cart cart = new Cart();
             Orders orders = new Orders();
@@ -136,8 +141,8 @@ class PartsAfterReleaseTest {
 
     @Test
     @Tag("integration")
-    void partThatHasStayed_causesAWarning_alsoAfterItsOwnerIsCollected() {
-        // The warning appears once for a class, but in each environment.
+    void changeOfAPartStillInItsOwner_isReported_evenAfterItsOwnerIsCollected() {
+        // The change is reported once per class and environment, so the second run reports it again.
         for (int run = 1; run <= 2; run++) {
             try (World world = new World(new SimulatedDisk())) {
                 Cart cart = new Cart();
@@ -155,7 +160,7 @@ class PartsAfterReleaseTest {
 
     @Test
     @Tag("integration")
-    void partThatHasMovedAndStayed_causesAWarning_afterBothOwnersAreCollected() {
+    void changeOfAPartStillInItsSecondOwner_isReported_afterBothOwnersAreCollected() {
         try (World world = new World(disk)) {
             Cart cart = new Cart();
             Orders orders = new Orders();
@@ -174,7 +179,7 @@ class PartsAfterReleaseTest {
 
     @Test
     @Tag("integration")
-    void partsThatHaveLeftOrWereDeleted_areChangedWithoutAWarning_afterManyOtherReleases() {
+    void changeOfARemovedPartOrAPartOfADeletedOwner_isNotReported_afterManyOtherReleases() {
         try (World world = new World(disk)) {
             Cart released = new Cart();
             released.add();
@@ -196,12 +201,13 @@ class PartsAfterReleaseTest {
         }
     }
 
+    /** Returns a weak reference to the change tracker of a durable object, so that a test can await its collection. */
     private static WeakReference<Object> keeperOf(Object durable) {
         return new WeakReference<>(DurableObject.of(durable).unsaved().table().keeper());
     }
 
     @Test
-    void partThatHasStayed_causesAWarning() {
+    void changeOfAPartStillInItsOwner_isReported() {
         try (World world = new World(disk)) {
             Cart cart = new Cart();
             Line line = cart.add();

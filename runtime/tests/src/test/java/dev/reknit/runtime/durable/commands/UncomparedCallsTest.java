@@ -34,13 +34,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A journaled call writes an external value to a place that the hash of its entry does not cover. */
+/**
+ * Recovery replays a call that was logged as a command, and compares a hash of its effects with the one in the journal.
+ * That hash does not cover every write. If a call makes a write that cannot be compared, recovery must report the call
+ * as <i>uncompared</i>, since it might have diverged unnoticed.
+ *
+ * <p>Each call writes an external value, which is 100 before the crash. A replay that reads 100 repeats the call
+ * exactly, and one that reads 101 diverges.
+ */
 class UncomparedCallsTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
+
+    /** The external value, which the journal does not record. */
     private static final ThreadLocal<Integer> READING = new ThreadLocal<>();
 
     private final SimulatedDisk disk = new SimulatedDisk();
 
+    /** The writes that the hash does not fully cover. */
     enum Hidden {
         AMONG_MANY,
         BESIDE_ANOTHER_THREAD,
@@ -63,6 +74,7 @@ class UncomparedCallsTest {
         FOUR_OBJECTS_DEEP
     }
 
+    /** The writes that the hash covers. */
     enum Seen {
         FIELD,
         NEW_OBJECT,
@@ -192,7 +204,7 @@ class UncomparedCallsTest {
 
     @ParameterizedTest
     @EnumSource
-    void uncomparedValue_isReported(Hidden place) {
+    void writeThatTheHashDoesNotCover_isReportedAsUncompared(Hidden place) {
         crashAfter(gauge -> {
             gauge.renew();
             gauge.open();
@@ -205,7 +217,7 @@ class UncomparedCallsTest {
 
     @ParameterizedTest
     @EnumSource
-    void fullyComparedCall_isNotReported(Seen place) {
+    void writeThatTheHashCovers_isReportedOnlyIfTheReplayDiverges(Seen place) {
         crashAfter(gauge -> gauge.write(place));
 
         assertThat(uncomparedAt(100)).isEmpty();
@@ -213,7 +225,7 @@ class UncomparedCallsTest {
     }
 
     @Test
-    void method_isReportedOnceForAllCallsAndObjects() {
+    void uncomparedMethod_isReportedOnceForAllCallsAndObjects() {
         crashAfter(gauge -> {
             gauge.hide(Hidden.VECTOR);
             gauge.hide(Hidden.BIT_SET);
@@ -223,6 +235,7 @@ class UncomparedCallsTest {
         assertThat(uncomparedAt(100)).containsExactly("Gauge.hide(Hidden)");
     }
 
+    /** Recovers with the given external value, and returns the methods whose replay diverged. */
     private List<String> divergedAt(int reading) {
         READING.set(reading);
         return World.diverging(disk, () -> new Gauge("a"));
@@ -235,6 +248,7 @@ class UncomparedCallsTest {
         world.crash(disk, NOTHING_UNSAFE_KEPT);
     }
 
+    /** Recovers with the given external value, and returns the methods that were reported as uncompared. */
     private List<String> uncomparedAt(int reading) {
         READING.set(reading);
         World world = new World(disk);
