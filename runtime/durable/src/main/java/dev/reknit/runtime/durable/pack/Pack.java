@@ -85,6 +85,7 @@ public final class Pack {
         return scan(PackIndex.forAtMost(scan(PackIndex.forAtMost(0)).entries()));
     }
 
+    /** Reads all blocks, and adds them and their entries to an index. */
     private PackIndex scan(PackIndex into) {
         long start = access.findRecord(snapshot, 0);
         if (start < 0 || read(start).type != HEAD) {
@@ -110,6 +111,7 @@ public final class Pack {
         return read(access, snapshot, offset);
     }
 
+    /** Reads the item at an offset, joining its leading {@link #PART} records with its last record. */
     static Item read(DirectAccess access, Snapshot snapshot, long offset) {
         PackBytes bytes = new PackBytes();
         int[] lastType = {PART};
@@ -124,6 +126,7 @@ public final class Pack {
         return new Item(lastType[0], bytes.take(), next);
     }
 
+    /** Reads a block. If it is damaged, notes that for {@link #blockDamage}, and throws. */
     PackBlock block(int number) {
         try {
             Item item = read(index.offset(number));

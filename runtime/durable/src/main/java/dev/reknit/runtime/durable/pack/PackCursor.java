@@ -73,6 +73,7 @@ public final class PackCursor {
             return entry != null && entry.identity().equals(identity) ? entry : null;
         }
 
+        /** Advances to the first entry that is not before an identity, and returns it; null at the end. */
         @Nullable
         PackEntry seek(Identity identity) {
             int wanted = pack.index().blockOf(identity);
@@ -121,6 +122,7 @@ public final class PackCursor {
         return found == null ? null : found.over(/* older= */ null);
     }
 
+    /** Combines the entries of one object from a newer and an older pack. Either may be null. */
     static @Nullable PackEntry join(@Nullable PackEntry newer, @Nullable PackEntry older) {
         return newer == null ? older : older == null ? newer : newer.over(older);
     }

@@ -81,7 +81,7 @@ public final class Durables {
             throw new IllegalStateException(type.type().getName() + " is @Redundant, and its store " + type.store()
                     + " keeps a replica on each machine already; remove @Redundant from the class");
         }
-        hazards.check(type.type(), false);
+        hazards.check(type.type(), /* replicated= */ false);
         checkReplicable(type);
         Object primary = replicas.primary().self();
         admit(new NewObject(primary, type, type.identityOf(primary), /* byContainer= */ false, replicas::begin));
@@ -132,7 +132,7 @@ public final class Durables {
         Identity identity = type.identityIfAny(self);
         boolean replicated = homes.isReplicated(type);
         if (replicated) {
-            hazards.check(type.type(), true);
+            hazards.check(type.type(), /* replicated= */ true);
             checkReplicable(type);
         }
         if (identity != null

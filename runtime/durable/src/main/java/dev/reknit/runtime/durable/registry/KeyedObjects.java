@@ -57,6 +57,8 @@ public final class KeyedObjects {
 
     private final Map<Identity, Activation> loading = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable OutboxSweep> sweep = new AtomicReference<>();
+
+    /** The factory for callers that pass none; null unless one was registered. */
     private volatile @Nullable Function<Object, ?> registered;
 
     /** Created by the first removal that joins a transaction. A race only creates a second one. */
@@ -106,15 +108,15 @@ public final class KeyedObjects {
                 cache.remove(entry);
             }
             Identity identity = identity(key);
-            Activation own = new Activation(
+            Activation activation = new Activation(
                     identity, /* replacesProvisional= */ factory != null || registered != null, /* movable= */ true);
-            Activation other = loading.putIfAbsent(identity, own);
+            Activation other = loading.putIfAbsent(identity, activation);
             if (other == null) {
                 try {
-                    entry = load(own, identity, key, factory, creates);
+                    entry = load(activation, identity, key, factory, creates);
                 } finally {
                     loading.remove(identity);
-                    own.end();
+                    activation.end();
                 }
                 cache.maintainIfDue();
                 return entry == null ? null : objectIfVisible(entry, key, creates);
@@ -253,13 +255,13 @@ public final class KeyedObjects {
             return;
         }
 
-        OutboxSweep own = new OutboxSweep(
+        OutboxSweep created = new OutboxSweep(
                 durables.home(type),
                 durables.environment(),
                 type,
                 key -> get(typed(key), registered != null ? null : factory, /* creates= */ false));
-        if (sweep.compareAndSet(null, own)) {
-            own.start();
+        if (sweep.compareAndSet(null, created)) {
+            created.start();
         }
     }
 

@@ -136,8 +136,8 @@ final class ReplicaCall {
         return answer;
     }
 
-    private void repeat(Replica standby, @Nullable Object[] own, Attempt answer) {
-        Attempt attempt = runOnStandby(standby, own);
+    private void repeat(Replica standby, @Nullable Object[] given, Attempt answer) {
+        Attempt attempt = runOnStandby(standby, given);
         attempt.end();
         if (attempt.keepsChanges()) {
             round.succeeded(standby.number());
@@ -259,13 +259,13 @@ final class ReplicaCall {
         try {
             ReplicaArguments given = new ReplicaArguments(replicas, arguments);
             Source source = given.hasParts() ? Source.PRIMARY : alignment.prepare(next);
-            @Nullable Object[] own = given.hasParts() ? given.moveTo(next) : arguments;
+            @Nullable Object[] passed = given.hasParts() ? given.moveTo(next) : arguments;
             long took = now() - began;
-            long written = durable.log().last();
+            long lastPosition = durable.log().last();
             promote(next);
             boolean stays = false;
             try {
-                Attempt attempt = runOnPrimary(own);
+                Attempt attempt = runOnPrimary(passed);
                 attempt.end();
                 stays = !attempt.isFault();
                 if (stays) {
@@ -274,7 +274,7 @@ final class ReplicaCall {
                 return attempt;
             } finally {
                 if (!stays) {
-                    reinstate(former, written);
+                    reinstate(former, lastPosition);
                 }
             }
         } finally {
@@ -291,10 +291,10 @@ final class ReplicaCall {
      * Reinstates the former primary. That replica cannot build on a checkpoint that the temporary primary has written
      * meanwhile.
      */
-    private void reinstate(Replica former, long written) {
+    private void reinstate(Replica former, long lastPosition) {
         Replica tried = replicas.primary();
         replicas.exchange(former);
-        if (durable.log().last() != written) {
+        if (durable.log().last() != lastPosition) {
             tried.fallBehind();
             durable.unsaved().pending().replaced();
         }
@@ -360,28 +360,28 @@ final class ReplicaCall {
         boolean ejectedToo = false;
         for (int left = replicas.size(); ; left--) {
             Poll poll = new Poll(copies, ejectedToo);
-            Attempt own = runOnPrimary();
-            if (own.hasOutsideEffects) {
-                return finishUnreplicated(failOver(own));
+            Attempt ofPrimary = runOnPrimary();
+            if (ofPrimary.hasOutsideEffects) {
+                return finishUnreplicated(failOver(ofPrimary));
             }
-            if (own.failure != null && round.stops(own.failure)) { // The thread was interrupted.
-                own.end();
-                return own;
+            if (ofPrimary.failure != null && round.stops(ofPrimary.failure)) { // The thread was interrupted.
+                ofPrimary.end();
+                return ofPrimary;
             }
-            BitSet majority = poll.take(own);
-            if (majority.get(own.replica.number())) {
+            BitSet majority = poll.take(ofPrimary);
+            if (majority.get(ofPrimary.replica.number())) {
                 poll.judge();
-                if (own.keepsChanges()) {
+                if (ofPrimary.keepsChanges()) {
                     repeatedBy(poll.voters);
                 }
-                return own;
+                return ofPrimary;
             }
             if (left == 0 || (majority.isEmpty() && (ejectedToo || poll.voters.size() == replicas.size() - 1))) {
                 throw round.noMajority();
             }
             ejectedToo = majority.isEmpty(); // Without a majority, the ejected replicas vote next time too.
             if (!majority.isEmpty()) {
-                depose(own, poll, copies);
+                depose(ofPrimary, poll, copies);
             }
             round = newRound();
             copies = new ReplicaArguments(replicas, arguments);
@@ -476,6 +476,7 @@ final class ReplicaCall {
             majority = round.majority();
         }
 
+        /** Reports the result of the vote to the pool, and marks the outvoted standbys as behind. */
         void judge() {
             round.judge(majority);
             voters.stream().filter(each -> !majority.get(each.number())).forEach(Replica::fallBehind);

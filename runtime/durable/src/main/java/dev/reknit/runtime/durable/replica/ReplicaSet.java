@@ -48,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 public final class ReplicaSet implements ObjectExtension {
+    /** The number of bytes of a copy of the state that each later call amortizes. */
     private static final long COPIED_BYTES_PER_CALL = 2 << 10;
     private static final long MAX_CHEAP_PARTS_AND_CALLS = 1_000;
     private static final String STANDBY =
@@ -212,12 +213,12 @@ public final class ReplicaSet implements ObjectExtension {
         }
         UndoLog log = UndoLog.current();
         if (log != null && lock.isHeldByCurrentThread()) {
-            return call(method, arguments, log);
+            return callInScope(method, arguments, log);
         }
         Scope scope = method.attempts().open(front, null);
         Object result;
         try {
-            result = call(method, arguments, scope.log());
+            result = callInScope(method, arguments, scope.log());
         } catch (Throwable failure) {
             scope.failed(failure);
             throw failure;
@@ -226,7 +227,7 @@ public final class ReplicaSet implements ObjectExtension {
         return result;
     }
 
-    private @Nullable Object call(ReplicaMethod method, @Nullable Object[] arguments, @Nullable UndoLog log)
+    private @Nullable Object callInScope(ReplicaMethod method, @Nullable Object[] arguments, @Nullable UndoLog log)
             throws Throwable {
         if (log == null || durable().context().state() != ObjectState.READY) {
             return invoke(primary, method, arguments);
@@ -251,11 +252,11 @@ public final class ReplicaSet implements ObjectExtension {
      */
     @Nullable
     Object invoke(Replica replica, ReplicaMethod method, @Nullable Object[] arguments) throws Throwable {
-        @Nullable Object[] own = arguments.clone();
-        for (int i = 0; i < own.length; i++) {
-            own[i] = own[i] == front ? replica.self() : own[i];
+        @Nullable Object[] passed = arguments.clone();
+        for (int i = 0; i < passed.length; i++) {
+            passed[i] = passed[i] == front ? replica.self() : passed[i];
         }
-        Object result = method.body().invoke(replica.self(), own);
+        Object result = method.body().invoke(replica.self(), passed);
         return result == replica.self() ? front : result;
     }
 

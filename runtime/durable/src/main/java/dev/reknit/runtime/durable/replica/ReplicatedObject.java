@@ -134,16 +134,16 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
                     + " deliver. Let the caller of the journaled method send its messages");
         }
         guardReads(type.type());
-        ReplicatedObject made = new ReplicatedObject(self, type, identity, store, environment);
-        made.lock.lock();
+        ReplicatedObject replica = new ReplicatedObject(self, type, identity, store, environment);
+        replica.lock.lock();
         try {
-            made.lock.listener(made);
-            made.lock.refuse(REFUSED);
+            replica.lock.listener(replica);
+            replica.lock.refuse(REFUSED);
         } finally {
-            made.lock.unlock();
+            replica.lock.unlock();
         }
-        made.provisional = self.getClass() != type.type();
-        return made;
+        replica.provisional = self.getClass() != type.type();
+        return replica;
     }
 
     /**
@@ -483,8 +483,8 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
 
     /** Returns whether a checkpoint is due, given the number of unsaved calls and the age of the oldest. */
     @Override
-    public boolean isDue(long made, long nanos) {
-        return (type.every() > 0 && made >= type.every())
+    public boolean isDue(long unsavedCalls, long nanos) {
+        return (type.every() > 0 && unsavedCalls >= type.every())
                 || (type.intervalNanos() > 0 && nanos >= type.intervalNanos());
     }
 

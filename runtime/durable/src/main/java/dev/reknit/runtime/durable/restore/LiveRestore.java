@@ -46,6 +46,8 @@ public final class LiveRestore {
     private final DurableObject target;
     private final DurableStore store;
     private final Moment moment;
+
+    /** The target, and the partners that have been found so far. */
     private final Map<Identity, Alive> known = new LinkedHashMap<>();
 
     /** Holds strong references to an object, so that it is not garbage collected during the restore. */
@@ -128,11 +130,11 @@ public final class LiveRestore {
     /** Finds the earlier states in the store, or else in its backups. Adds new partners to {@link #known}. */
     private List<PastState> find() {
         Identity identity = target.identity();
-        Timeline own =
+        Timeline ofStore =
                 new Timeline(List.of(store.storage()), moment, Set.of(), 0, identity).includingPartnersOf(identity);
         BackupSchedule schedule = BackupExtension.scheduleOf(store.context());
-        if (schedule == null || hasAll(own)) {
-            return load(own, own.withPartners(identity));
+        if (schedule == null || hasAll(ofStore)) {
+            return load(ofStore, ofStore.withPartners(identity));
         }
         return schedule.using(backups -> {
             try (Archive archive = new ArchiveSearch(
@@ -143,7 +145,7 @@ public final class LiveRestore {
                             schedule.keys())
                     .before(store.storage(), null)) {
                 Timeline all = archive == null
-                        ? own
+                        ? ofStore
                         : archive.timeline(store.storage(), identity).includingPartnersOf(identity);
                 return load(all, all.withPartners(identity));
             } catch (IOException e) {
@@ -152,9 +154,9 @@ public final class LiveRestore {
         });
     }
 
-    private boolean hasAll(Timeline own) {
+    private boolean hasAll(Timeline ofStore) {
         try {
-            return own.withPartners(target.identity()).stream().allMatch(this::isRestorable);
+            return ofStore.withPartners(target.identity()).stream().allMatch(this::isRestorable);
         } catch (StoreException refused) {
             return false; // The backups may know the partners; if not, the exception is thrown again.
         }
@@ -205,6 +207,10 @@ public final class LiveRestore {
         return timeline.load(recipes);
     }
 
+    /**
+     * Gives the locked objects their earlier states. One journal record commits all of them; after a failure before
+     * that record, all are rolled back.
+     */
     private RestorePoints.Restored apply(List<PastState> states) {
         List<Identity> identities =
                 states.stream().map(each -> each.object().identity()).toList();

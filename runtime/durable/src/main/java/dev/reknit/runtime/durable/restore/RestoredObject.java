@@ -30,8 +30,14 @@ final class RestoredObject implements ReplayListener {
     private final Object self;
     private final UnsavedState unsaved;
     private final List<Runnable> outboxRefills = new ArrayList<>();
+
+    /** The state before the restore, to which {@link #rollBack} returns. */
     private @Nullable EncodedCheckpoint present;
+
+    /** The restored state; null before {@link #prepare}. */
     private @Nullable EncodedCheckpoint past;
+
+    /** The journal position of the state that was appended last. */
     private long position;
 
     RestoredObject(DurableObject durable) {

@@ -128,9 +128,9 @@ final class CommittedReads {
                 }
                 repeats++;
             } else if (repeats > MAX_REPEATS || !awaitLock(seen.version)) {
-                Object second = snapshot(seen.version);
-                Object result = run(getter, second);
-                return ResultKinds.isValue(result, second) ? result : readPart(getter, seen);
+                Object committed = snapshot(seen.version);
+                Object result = run(getter, committed);
+                return ResultKinds.isValue(result, committed) ? result : readPart(getter, seen);
             } else if (updateOrUnlock(seen)) {
                 lock.unlock();
             } else {
@@ -296,7 +296,7 @@ final class CommittedReads {
                 return known;
             }
             Image image =
-                    (version.isReadable() ? version : store.read(subject, null, SharedCall.running(store))).open();
+                    (version.isReadable() ? version : store.read(subject, /* known= */ null, SharedCall.running(store))).open();
             Object created = copy.instantiate(image);
             snapshot = new SoftReference<>(new Snapshot(created, image));
             return created;

@@ -97,7 +97,7 @@ public final class SharedHome extends StoreHome implements Viewed {
     private final SharedStore store;
     private final Environment environment;
     private final StoreContext.Monitoring monitoring;
-    private final Map<Identity, Held> ownedObjects = new ConcurrentHashMap<>();
+    private final Map<Identity, Owned> ownedObjects = new ConcurrentHashMap<>();
 
     /** Held while an object is acquired or released, and taken after the object's own lock. */
     private final Cache<Identity, ReentrantLock> locks =
@@ -117,7 +117,7 @@ public final class SharedHome extends StoreHome implements Viewed {
     private volatile boolean closed;
 
     /** An object that this process owns. This entry must not keep the object reachable. */
-    private static final class Held {
+    private static final class Owned {
         final DurableStore store;
         final Ownership ownership;
         final DurableClass type;
@@ -126,7 +126,7 @@ public final class SharedHome extends StoreHome implements Viewed {
         /** The object; null until its recovery has succeeded, and for an object with replicas. */
         volatile @Nullable WeakReference<Object> recovered;
 
-        Held(DurableStore store, Ownership ownership, DurableClass type) {
+        Owned(DurableStore store, Ownership ownership, DurableClass type) {
             this.store = store;
             this.ownership = ownership;
             this.type = type;
@@ -192,30 +192,31 @@ public final class SharedHome extends StoreHome implements Viewed {
                 object.identity().member(),
                 type.formerNames(),
                 !OutboxFields.of(type).isEmpty());
-        Version version = versioned.read(subject, null, null);
+        Version version = versioned.read(subject, /* known= */ null, /* running= */ null);
         if (version.isReadable()) {
-            return admitCopy(object, versioned, subject, version.open());
+            return recoverCopy(object, versioned, subject, version.open());
         }
-        try (Transaction transaction = versioned.begin(null)) { // The large files must not change while they are read.
-            Version locked = transaction.lock(subject, null, versioned.timeoutNanos());
+        // The large files must not change while they are read.
+        try (Transaction transaction = versioned.begin(/* unit= */ null)) {
+            Version locked = transaction.lock(subject, /* known= */ null, versioned.timeoutNanos());
             Image image = locked.open();
             transaction.add(locked, image);
-            return admitCopy(object, versioned, subject, image);
+            return recoverCopy(object, versioned, subject, image);
         }
     }
 
-    private @Nullable Identity admitCopy(NewObject object, VersionedStore versioned, Subject subject, Image image) {
+    private @Nullable Identity recoverCopy(NewObject object, VersionedStore versioned, Subject subject, Image image) {
         Identity identity = object.identity();
-        DurableStore own = open(object.type(), identity, image);
-        return own.admit(
-                assemble(object, own),
+        DurableStore objectStore = open(object.type(), identity, image);
+        return objectStore.admit(
+                assemble(object, objectStore),
                 object,
                 durable -> locked(identity, () -> {
                             checkOpen(identity);
                             if (!admits(durable) || ownedObjects.containsKey(identity)) {
                                 return Optional.of(identity);
                             }
-                            own.claims().claim(durable);
+                            objectStore.claims().claim(durable);
                             copies.put(identity, new SharedObject(this, versioned, subject, durable, image));
                             return Optional.<Identity>empty();
                         })
@@ -232,17 +233,17 @@ public final class SharedHome extends StoreHome implements Viewed {
     /** Opens the store of an image: one object's files in memory. The holder of the row lock writes checkpoints. */
     DurableStore open(DurableClass type, Identity identity, Image image) {
         checkOpen(identity);
-        String own = name + "/" + identity;
-        Store named = Stores.of(environment).movable(own, image.store());
+        String storeName = name + "/" + identity;
+        Store named = Stores.of(environment).movable(storeName, image.store());
         StoreContext context = new StoreContext(
-                own, named, environment, new CheckpointWriter(Runnable::run), monitoring, /* ofOneObject= */ true);
+                storeName, named, environment, new CheckpointWriter(Runnable::run), monitoring, /* ofOneObject= */ true);
         DurableStore opened = DurableStore.openForOneObject(context, others);
         opened.resolveInDoubtInMemory(type.type().getClassLoader());
         return opened;
     }
 
-    DurableObject assemble(NewObject object, DurableStore own) {
-        return assembly.assemble(object, own);
+    DurableObject assemble(NewObject object, DurableStore objectStore) {
+        return assembly.assemble(object, objectStore);
     }
 
     /** Runs a factory, whose object does not become durable. */
@@ -276,34 +277,34 @@ public final class SharedHome extends StoreHome implements Viewed {
         if (object.replicas() == null && !Activation.isMovable(identity) && reportedAsOwned.add(identity.name())) {
             environment.publish(StoreCode.SHARED_OBJECT_OWNED.at(store, identity));
         }
-        DurableStore own = locked(identity, () -> {
-            Held known = ownedObjects.get(identity);
+        DurableStore objectStore = locked(identity, () -> {
+            Owned known = ownedObjects.get(identity);
             return (known != null ? known : acquire(object.type(), identity)).store.enter();
         });
         try {
-            DurableObject owned = assemble(object, own);
+            DurableObject owned = assemble(object, objectStore);
             owned.context().extend(new ObjectExtension() {
                 @Override
                 public void recovered(boolean foundAny) {
                     SharedHome.this.recovered(owned);
                 }
             });
-            return own.admit(owned, object, durable -> {
+            return objectStore.admit(owned, object, durable -> {
                 Identity other =
-                        locked(identity, () -> admits(durable)) ? own.claims().claim(durable) : identity;
-                Held current = ownedObjects.get(identity);
+                        locked(identity, () -> admits(durable)) ? objectStore.claims().claim(durable) : identity;
+                Owned current = ownedObjects.get(identity);
                 if (other == null && current != null) {
                     current.cleanups.add(COLLECTED.register(object.self(), releaseTask(identity)));
                 }
                 return other;
             });
         } finally {
-            own.leave();
+            objectStore.leave();
             releaseIfUnused(identity);
         }
     }
 
-    private Held acquire(DurableClass type, Identity identity) {
+    private Owned acquire(DurableClass type, Identity identity) {
         checkOpen(identity);
         Ownership ownership = store.acquire(
                 identity.member(),
@@ -313,22 +314,22 @@ public final class SharedHome extends StoreHome implements Viewed {
                         !OutboxFields.of(type).isEmpty(),
                         releaseTask(identity),
                         () -> checkOpen(identity)));
-        String own = name + "/" + identity;
+        String storeName = name + "/" + identity;
         ClassLoader loader = type.type().getClassLoader();
         Stores stores = Stores.of(environment);
         try {
-            Store named = stores.add(name, own, ownership.store(), loader);
+            Store named = stores.add(name, storeName, ownership.store(), loader);
             CheckpointWriter writer = new CheckpointWriter(new SerialExecutor(CHECKPOINTS));
             StoreContext context =
-                    new StoreContext(own, named, environment, writer, monitoring, /* ofOneObject= */ true);
-            Held acquired = new Held(DurableStore.openForOneObject(context, others), ownership, type);
+                    new StoreContext(storeName, named, environment, writer, monitoring, /* ofOneObject= */ true);
+            Owned acquired = new Owned(DurableStore.openForOneObject(context, others), ownership, type);
             acquired.store.resolveInDoubt(loader);
             ownedObjects.put(identity, acquired);
             checkOpen(identity);
             return acquired;
         } catch (Throwable failure) {
             ownedObjects.remove(identity);
-            stores.close(own);
+            stores.close(storeName);
             ownership.store().close();
             throw failure;
         }
@@ -362,7 +363,7 @@ public final class SharedHome extends StoreHome implements Viewed {
     }
 
     private void recovered(DurableObject durable) {
-        Held known = ownedObjects.get(durable.identity());
+        Owned known = ownedObjects.get(durable.identity());
         if (known != null && !durable.context().hasReplicas()) {
             known.recovered = new WeakReference<>(durable.object());
             known.ownership.recovered();
@@ -379,7 +380,7 @@ public final class SharedHome extends StoreHome implements Viewed {
     }
 
     private boolean isUnused(Identity identity) {
-        Held known = ownedObjects.get(identity);
+        Owned known = ownedObjects.get(identity);
         return known != null && known.store.isUnused();
     }
 
@@ -390,7 +391,7 @@ public final class SharedHome extends StoreHome implements Viewed {
     }
 
     private boolean release(Identity identity) {
-        Held known = ownedObjects.remove(identity);
+        Owned known = ownedObjects.remove(identity);
         if (known != null) {
             known.cleanups.forEach(Cleaner.Cleanable::clean);
             try (Environment.Binding here = environment.bind()) {
@@ -450,7 +451,7 @@ public final class SharedHome extends StoreHome implements Viewed {
             if (shared != null) {
                 shared.copy().end(ObjectCopy.removed(identity));
             }
-            Held known = ownedObjects.get(identity);
+            Owned known = ownedObjects.get(identity);
             for (DurableObject each : known == null ? List.<DurableObject>of() : known.store.durables()) {
                 each.delete();
                 each.store().claims().leave(each);
@@ -488,7 +489,7 @@ public final class SharedHome extends StoreHome implements Viewed {
 
     @Override
     public @Nullable DurableObject find(Identity identity) {
-        Held known = ownedObjects.get(identity);
+        Owned known = ownedObjects.get(identity);
         DurableObject alive = known == null ? null : known.store.claims().alive(identity);
         SharedObject shared = alive == null ? copy(identity) : null;
         return shared == null ? alive : shared.copy().durable();

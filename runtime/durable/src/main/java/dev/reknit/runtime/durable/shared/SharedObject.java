@@ -137,9 +137,9 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         }
         copy.confirmed(requests);
         if (!copy.hasEnded()) {
-            SharedCall.Rows own = call.in(store);
-            own.add(this, version, copy.image());
-            rows = own;
+            SharedCall.Rows callRows = call.in(store);
+            callRows.add(this, version, copy.image());
+            rows = callRows;
             holder = Thread.currentThread();
             copy.beginChanges();
         }
@@ -267,7 +267,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
             return task.get();
         }
         try (Environment.Binding here = home.environment().bind()) {
-            SharedCall call = new SharedCall(null);
+            SharedCall call = new SharedCall(/* unit= */ null);
             boolean isRolledBack = true;
             try {
                 enter(call, limitNanos, this::awaitLock);
@@ -657,6 +657,6 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
 
     @Override
     public void evicted() {
-        var unused = request(CheckpointReason.RELEASED, false);
+        var unused = request(CheckpointReason.RELEASED, /* evenIfUnchanged= */ false);
     }
 }

@@ -195,7 +195,7 @@ final class UnsavedFields {
             Serializer serializer = Serializers.of(type);
             byte[] zeros = new byte[Double.BYTES * serializer.descriptor().finals()];
             StateReader reader = new StateReader(new ObjectLoader(types));
-            reader.enter(zeros, 0, zeros.length, -1);
+            reader.enter(zeros, 0, zeros.length, /* slotOfObject= */ -1);
             known = serializer.make(reader);
             prototype = known;
         }
