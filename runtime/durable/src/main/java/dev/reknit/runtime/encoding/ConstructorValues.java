@@ -151,7 +151,7 @@ public final class ConstructorValues {
             boolean isUnsaveable = ComparatorSearch.isUnsaveable(each);
             if (isUnsaveable || (ComparatorSearch.isUnwoven(each) && ComparatorSearch.hasNothingToSave(each))) {
                 Name name = new Name(owner.getName(), field, index);
-                add(each, new Origin(name, FieldInitializers.hasFinal(owner, field)));
+                addOrigin(each, new Origin(name, FieldInitializers.hasFinal(owner, field)));
             }
             if (isUnsaveable || index >= NamedValueLookup.AMONG_ALL) {
                 index++;
@@ -348,7 +348,7 @@ public final class ConstructorValues {
         to.putInt(name.index);
     }
 
-    private static void add(Object value, Origin origin) {
+    private static void addOrigin(Object value, Origin origin) {
         hasNamedValues = true;
         Origins.BY_VALUE.merge(
                 value,
@@ -398,7 +398,7 @@ public final class ConstructorValues {
             if (constant == null) {
                 return false;
             }
-            add(value, new Origin(constant, false));
+            addOrigin(value, new Origin(constant, /* hasInitializer= */ false));
         }
         SERIALIZER.put(value, to);
         return true;
@@ -430,16 +430,16 @@ public final class ConstructorValues {
                     Map<Integer, Object> indexed = NamedValueLookup.indexed(Instances.get(field, root), types);
                     // The index at the time of the assignment comes first, since the constructor may have added more.
                     indexed.values()
-                            .forEach(value -> origins(value).forEach(each -> add(each.name, value, field, values)));
+                            .forEach(value -> origins(value).forEach(each -> putIfOfField(each.name, value, field, values)));
                     indexed.forEach((index, value) ->
-                            add(new Name(level.getName(), field.getName(), index), value, field, values));
+                            putIfOfField(new Name(level.getName(), field.getName(), index), value, field, values));
                 }
             }
         }
         return values;
     }
 
-    private static void add(Name name, Object value, Field field, Map<Name, Object> values) {
+    private static void putIfOfField(Name name, Object value, Field field, Map<Name, Object> values) {
         if (name.field.equals(field.getName())
                 && name.owner.equals(field.getDeclaringClass().getName())) {
             values.putIfAbsent(name, value);

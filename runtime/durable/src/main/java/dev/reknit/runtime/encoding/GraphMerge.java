@@ -83,7 +83,7 @@ public final class GraphMerge {
 
     private boolean hasElements(int slot) {
         ByteInput in = stored.input(slot);
-        stored.scan().fields(stored.typeOf(slot).descriptor, in, null);
+        stored.scan().fields(stored.typeOf(slot).descriptor, in, /* numbers= */ null);
         return !in.atEnd() || !stored.pieces(slot).isEmpty();
     }
 
@@ -122,7 +122,7 @@ public final class GraphMerge {
      * @throws StateReadException if a record is missing or corrupt
      */
     public void write(RecordSink sink) {
-        write(sink, true);
+        write(sink, /* withRevisions= */ true);
     }
 
     /**
@@ -131,7 +131,7 @@ public final class GraphMerge {
      * @throws StateReadException if a record is missing or corrupt
      */
     public void writeWithoutRevisions(RecordSink sink) {
-        write(sink, false);
+        write(sink, /* withRevisions= */ false);
     }
 
     private void write(RecordSink sink, boolean withRevisions) {
@@ -139,7 +139,7 @@ public final class GraphMerge {
         stored.classes().forEach(each -> table.add(each.descriptor));
         RecordOutput output = new RecordOutput(table, new ByteOutput(), sink);
         for (int slot = kept.nextSetBit(0); slot >= 0; slot = kept.nextSetBit(slot + 1)) {
-            write(slot, output);
+            writeSlot(slot, output);
             Integer revision = withRevisions ? stored.revision(slot) : null;
             if (revision != null && !stored.hasChangesByKey(slot)) {
                 EditEntries.writeRevision(stored.slots().number(slot), revision, output);
@@ -157,7 +157,7 @@ public final class GraphMerge {
      * Writes one object with the pieces that follow its record: changes by key are folded into the contents, and
      * otherwise the continuations are copied.
      */
-    private void write(int slot, RecordOutput output) {
+    private void writeSlot(int slot, RecordOutput output) {
         List<Piece> pieces = stored.pieces(slot);
         boolean hasChangesByKey = stored.hasChangesByKey(slot);
         output.begin(stored.slots().number(slot), stored.slots().classes[slot]);

@@ -266,12 +266,12 @@ public final class ObjectTable extends Numbers {
             return;
         }
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(4));
-        Deque<Object> ahead = new ArrayDeque<>(List.of(part));
-        while (!ahead.isEmpty()) {
-            forEachCompared(ahead.remove(), each -> {
+        Deque<Object> toVisit = new ArrayDeque<>(List.of(part));
+        while (!toVisit.isEmpty()) {
+            forEachCompared(toVisit.remove(), each -> {
                 // The walk ends at an object that is registered already, or its cost would be quadratic.
                 if (!(each instanceof Marked) && seen.add(each) && keeper.shareUnmarked(each, part)) {
-                    ahead.add(each);
+                    toVisit.add(each);
                 }
             });
         }

@@ -74,7 +74,7 @@ public final class StateChanges implements StoredGraph.Observer {
         } finally {
             found.stored.observe(null);
         }
-        found.replaced.forEach(found::compare);
+        found.replaced.forEach(found::compareObject);
         return found.changes;
     }
 
@@ -123,13 +123,13 @@ public final class StateChanges implements StoredGraph.Observer {
             Map<StateNode, StateNode> after = new LinkedHashMap<>();
             tree.entries(removed, before);
             tree.entries(added, after);
-            compare(number(), before, after, Operation.SET);
+            compareByKey(number(), before, after, Operation.SET);
         } else {
             List<StateNode> before = new ArrayList<>();
             List<StateNode> after = new ArrayList<>();
             tree.elements(type(), removed, before);
             tree.elements(type(), added, after);
-            compare(number(), type().name(), index, before, after);
+            compareElements(number(), type().name(), index, before, after);
         }
     }
 
@@ -150,18 +150,18 @@ public final class StateChanges implements StoredGraph.Observer {
         return type.endsWith("Set") && !type.equals("java.util.BitSet");
     }
 
-    private void compare(long object, StateNode before) {
+    private void compareObject(long object, StateNode before) {
         StateNode after = tree.node(object);
         if (before instanceof StateNode.Fields old && after instanceof StateNode.Fields now) {
-            compare(object, old.fields(), now.fields(), Operation.SET);
+            compareByKey(object, old.fields(), now.fields(), Operation.SET);
         } else if (before instanceof StateNode.Entries old && after instanceof StateNode.Entries now) {
-            compare(object, old.entries(), now.entries(), Operation.SET);
+            compareByKey(object, old.entries(), now.entries(), Operation.SET);
         } else if (before instanceof StateNode.Elements old && after instanceof StateNode.Elements now) {
-            compare(object, now.type(), 0, old.elements(), now.elements());
+            compareElements(object, now.type(), 0, old.elements(), now.elements());
         }
     }
 
-    private <K> void compare(long object, Map<K, StateNode> before, Map<K, StateNode> after, Operation put) {
+    private <K> void compareByKey(long object, Map<K, StateNode> before, Map<K, StateNode> after, Operation put) {
         before.forEach((key, value) -> {
             if (!after.containsKey(key)) {
                 changes.add(new Change(object, Operation.REMOVE, key, value, null));
@@ -178,9 +178,9 @@ public final class StateChanges implements StoredGraph.Observer {
      * Compares two lists of elements. The index of each reported change refers to the list after the preceding changes
      * have been applied.
      */
-    private void compare(long object, String type, int index, List<StateNode> before, List<StateNode> after) {
+    private void compareElements(long object, String type, int index, List<StateNode> before, List<StateNode> after) {
         if (isSet(type)) {
-            compare(object, byValue(before), byValue(after), Operation.ADD);
+            compareByKey(object, byValue(before), byValue(after), Operation.ADD);
             return;
         }
         // Skip the common prefix and suffix.

@@ -54,6 +54,7 @@ public record StateHash(long value, Map<String, Integer> classes) {
         /** The hashes of the previous round, by the index (slot) of each object in {@link #stored}. */
         private long[] hashes = new long[0];
 
+        /** The fields to ignore, as {@code Class.field}. */
         private final Set<String> notes;
         private final Set<Long> comparatorNames = new HashSet<>();
 

@@ -322,7 +322,7 @@ public final class StateReader extends ByteInput {
             at++;
             graph.refill(number(), existing);
         } else {
-            graph.stored().scan().skip('L', this, null);
+            graph.stored().scan().skip('L', this, /* numbers= */ null);
         }
     }
 
@@ -554,7 +554,7 @@ public final class StateReader extends ByteInput {
     @Internal
     public boolean mustWaitForChanges(Descriptor type) {
         if (graph.defersContents()) {
-            graph.stored().scan().keys(type, true, new ByteInput(bytes, at, end), number -> isDeferred = true);
+            graph.stored().scan().keys(type, /* changes= */ true, new ByteInput(bytes, at, end), number -> isDeferred = true);
         }
         return isDeferred;
     }
@@ -574,7 +574,7 @@ public final class StateReader extends ByteInput {
             changed.passFinalFields();
         } else if (type != null) {
             for (int i = 0; i < type.finals; i++) {
-                graph.stored().scan().skip(type.fields().get(i).letter(), this, null);
+                graph.stored().scan().skip(type.fields().get(i).letter(), this, /* numbers= */ null);
             }
         }
     }

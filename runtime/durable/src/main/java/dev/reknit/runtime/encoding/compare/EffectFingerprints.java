@@ -129,13 +129,13 @@ public final class EffectFingerprints {
             if (changes.hasUnknownChange) {
                 labels.labelAll(salt).forEach(changes::changed);
             }
-            Set<Long> whole = new TreeSet<>();
+            Set<Long> hashedInFull = new TreeSet<>();
             for (int at = Long.BYTES; otherFingerprint != null && at < otherFingerprint.length; at += Long.BYTES) {
-                whole.add(ByteBuffer.wrap(otherFingerprint).getLong(at));
+                hashedInFull.add(ByteBuffer.wrap(otherFingerprint).getLong(at));
             }
-            long hash = hash(changes, salt, whole);
-            ByteBuffer to = ByteBuffer.allocate(Long.BYTES * (1 + whole.size())).putLong(hash);
-            whole.forEach(to::putLong);
+            long hash = hash(changes, salt, hashedInFull);
+            ByteBuffer to = ByteBuffer.allocate(Long.BYTES * (1 + hashedInFull.size())).putLong(hash);
+            hashedInFull.forEach(to::putLong);
             return to.array();
         } finally {
             UndoLog.resume(paused);
@@ -143,14 +143,14 @@ public final class EffectFingerprints {
     }
 
     /**
-     * Hashes the changes. {@code whole} contains the labels of the large objects to hash in full; this method adds the
-     * labels of objects that cannot be hashed in any other way.
+     * Hashes the changes. {@code hashedInFull} contains the labels of the large objects to hash in full; this method
+     * adds the labels of objects that cannot be hashed in any other way.
      */
-    private long hash(Changes changes, long salt, Set<Long> whole) {
+    private long hash(Changes changes, long salt, Set<Long> hashedInFull) {
         Map<Object, List<Part>> written = new IdentityHashMap<>(4);
         ObjectLabels.Walk walk = labels.new Walk(salt, /* entersOld= */ false);
         changes.keys.forEach((object, keys) -> {
-            List<Part> parts = changedParts(object, keys, whole);
+            List<Part> parts = changedParts(object, keys, hashedInFull);
             written.put(object, parts);
             walk.add(object, parts);
         });
@@ -174,15 +174,15 @@ public final class EffectFingerprints {
     }
 
     /** Returns the fields, elements or entries to hash: only the changed ones of a large object, if known. */
-    private List<Part> changedParts(Object object, @Nullable Set<@Nullable Object> keys, Set<Long> whole) {
-        if (ObjectLabels.size(object) > ObjectLabels.MAX_SMALL && !whole.contains(labels.label(object))) {
+    private List<Part> changedParts(Object object, @Nullable Set<@Nullable Object> keys, Set<Long> hashedInFull) {
+        if (ObjectLabels.size(object) > ObjectLabels.MAX_SMALL && !hashedInFull.contains(labels.label(object))) {
             SpliceRecorder recorder = recorders.get(object);
             if (recorder != null && recorder.isComplete(object, InstanceLock.of(root))) {
                 return splices(object, recorder);
             } else if (keys != null) {
                 return byKey(object, keys);
             }
-            whole.add(labels.label(object));
+            hashedInFull.add(labels.label(object));
         }
         return labels.parts(object, /* withFinalFields= */ false);
     }

@@ -101,13 +101,13 @@ final class ObjectLabels {
     /** Labels the objects of the state that have no label yet, and returns all its objects. */
     List<Object> labelAll(long salt) {
         Walk all = new Walk(salt, /* entersOld= */ true);
-        all.ahead.add(new Candidate(1, root));
+        all.candidates.add(new Candidate(1, root));
         return all.run();
     }
 
     /** Visits objects in the order of their candidate labels, so that the order of hash tables has no influence. */
     final class Walk {
-        private final Queue<Candidate> ahead = new PriorityQueue<>(Comparator.comparingLong(Candidate::label));
+        private final Queue<Candidate> candidates = new PriorityQueue<>(Comparator.comparingLong(Candidate::label));
         private final Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>(4));
         private final long salt;
         private final boolean entersOld;
@@ -130,10 +130,10 @@ final class ObjectLabels {
                 long name = each.slot() == PartReader.UNORDERED ? ofContents(each.key()) : each.slot();
                 long position = Digest.mix(base, name);
                 if (key != null) {
-                    ahead.add(new Candidate(position, key));
+                    candidates.add(new Candidate(position, key));
                 }
                 if (value != null) {
-                    ahead.add(new Candidate(Digest.mix(position, 1), value));
+                    candidates.add(new Candidate(Digest.mix(position, 1), value));
                 }
             }
         }
@@ -145,7 +145,7 @@ final class ObjectLabels {
         /** Labels the objects that the walk reaches, and returns them. */
         List<Object> run() {
             List<Object> reached = new ArrayList<>();
-            for (Candidate next = ahead.poll(); next != null; next = ahead.poll()) {
+            for (Candidate next = candidates.poll(); next != null; next = candidates.poll()) {
                 if (visited.add(next.object)) {
                     if (!isOld(next.object)) {
                         tentative.put(next.object, next.label);

@@ -175,6 +175,7 @@ final class HolderSerializers {
         addRaw(type, fields, write, make, load);
     }
 
+    /** As {@link #add}, for a generic class, whose class literal lacks the type arguments of {@code T}. */
     private static <T> void addRaw(
             Class<?> type,
             String fields,

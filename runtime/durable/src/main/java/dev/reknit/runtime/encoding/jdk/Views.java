@@ -89,6 +89,10 @@ public final class Views extends Serializer {
         return Shape.parse(name + "\n=of Ljava/lang/Object;");
     }
 
+    /**
+     * Registers the views that a factory method of {@link Collections} creates. The method is applied to each sample to
+     * find the classes of its results, which are not public.
+     */
     @SafeVarargs
     private static <T> void add(String name, Function<T, Object> of, T... samples) {
         Views serializer = new Views(

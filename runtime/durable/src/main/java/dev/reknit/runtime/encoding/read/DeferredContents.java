@@ -241,13 +241,18 @@ final class DeferredContents {
                 || keys.stream().allMatch(keys::contains);
     }
 
+    /**
+     * Empties a collection, and adds its contents again.
+     *
+     * @param isLast whether an exception from hashing or comparing propagates, instead of leaving entries missing
+     */
     private void fillAgain(int slot, boolean isLast) {
         lacking.clear(slot);
         int at = loader.empty(slot);
         boolean before = setFilling(true);
         if (isLast) {
-            loader.fill(slot, -1, at, 0);
-        } else if (!loader.tryToFill(slot, -1, at, 0)) {
+            loader.fill(slot, /* from= */ -1, at, /* count= */ 0);
+        } else if (!loader.tryToFill(slot, /* from= */ -1, at, /* count= */ 0)) {
             lacking.set(slot);
         }
         filling = before;

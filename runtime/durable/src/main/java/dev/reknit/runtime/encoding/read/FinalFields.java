@@ -107,13 +107,13 @@ final class FinalFields {
     static boolean isInCycle(ObjectLoader loader, int slot, boolean asDeclared) {
         StoredGraph stored = loader.stored();
         BitSet seen = new BitSet();
-        Deque<Integer> ahead = new ArrayDeque<>(List.of(slot));
-        for (Integer next = ahead.poll(); next != null; next = ahead.poll()) {
+        Deque<Integer> toVisit = new ArrayDeque<>(List.of(slot));
+        for (Integer next = toVisit.poll(); next != null; next = toVisit.poll()) {
             LongConsumer follow = number -> {
                 int to = stored.slot(number);
                 if (stored.slots().objects[to] == null && !seen.get(to)) {
                     seen.set(to);
-                    ahead.add(to);
+                    toVisit.add(to);
                 }
             };
             StoredClass type = stored.typeOf(next);

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FixedParts {
     /** The largest set whose elements are paired; pairing takes quadratic time. */
-    private static final int MAX_OF_SET = 256;
+    private static final int MAX_SET_SIZE = 256;
 
     private final ObjectLoader loader;
     private final StoredGraph stored;
@@ -47,8 +47,10 @@ final class FixedParts {
 
     /** Receives the parts of an immutable object that is replaced, and therefore need not match the saved one. */
     interface Pairing {
+        /** Receives the number of a saved part that leads to mutable state, and its constructed counterpart. */
         void paired(long saved, Object existing);
 
+        /** Called if such a part has no definite counterpart among the constructed parts. */
         void ambiguous();
     }
 
@@ -70,9 +72,9 @@ final class FixedParts {
         if (Form.of(type.descriptor) != null) {
             refillForm(type, in, existing);
         } else if (existing instanceof Record record) {
-            refill(type, in, record);
+            refillRecord(type, in, record);
         } else if (existing instanceof Map<?, ?> map && map.size() > 1) {
-            refill(in, map);
+            refillMap(in, map);
         } else {
             List<Long> saved = new ArrayList<>();
             stored.scan().made(type, in, saved::add);
@@ -103,6 +105,7 @@ final class FixedParts {
         pair(saved, isAligned ? held(to -> Serializers.of(existing).write(existing, to)) : List.of(), existing);
     }
 
+    /** Reads a saved value, and returns whether it fits a constructed one. Inline values must be equal. */
     private boolean matches(ByteInput in, @Nullable Object value) {
         boolean isObject = in.bytes[in.at] == Tag.OBJECT;
         if (isObject || in.bytes[in.at] == Tag.NULL || !Serializers.isInline(value)) {
@@ -116,7 +119,7 @@ final class FixedParts {
      * classes and the values of their final fields, such as a name.
      */
     private List<Object> alike(long saved, List<Object> elements) {
-        if (elements.size() > MAX_OF_SET) {
+        if (elements.size() > MAX_SET_SIZE) {
             return List.of();
         }
         int slot = stored.slot(saved);
@@ -131,7 +134,7 @@ final class FixedParts {
                 .toList();
     }
 
-    private void refill(StoredClass type, ByteInput in, Record existing) {
+    private void refillRecord(StoredClass type, ByteInput in, Record existing) {
         List<List<Long>> saved = new ArrayList<>();
         type.fields().forEach(each -> saved.add(nextReferences(each.letter(), in)));
         FieldMapping mapping = ResolvedClass.of(type).mapping();
@@ -155,7 +158,7 @@ final class FixedParts {
         }
     }
 
-    private void refill(ByteInput in, Map<?, ?> existing) {
+    private void refillMap(ByteInput in, Map<?, ?> existing) {
         while (!in.atEnd()) {
             ByteInput key = new ByteInput(in.bytes, in.at, in.end);
             List<Long> ofKey = nextReferences('L', in);
@@ -175,6 +178,10 @@ final class FixedParts {
         return numbers;
     }
 
+    /**
+     * Pairs saved and constructed parts by position, which requires equally many of both. Saved parts that lead to
+     * nothing mutable are skipped.
+     */
     private void pair(List<Long> saved, List<Object> existing, Object holder) {
         for (int i = 0; i < saved.size(); i++) {
             if (!reachesMutable(saved.get(i))) {
@@ -227,9 +234,9 @@ final class FixedParts {
 
     /** Returns whether a saved object, or any object reachable from it, is mutable. */
     boolean reachesMutable(long number) {
-        Deque<Integer> ahead = new ArrayDeque<>(List.of(stored.slot(number)));
+        Deque<Integer> toVisit = new ArrayDeque<>(List.of(stored.slot(number)));
         List<Integer> visited = new ArrayList<>();
-        for (Integer slot = ahead.poll(); slot != null; slot = ahead.poll()) {
+        for (Integer slot = toVisit.poll(); slot != null; slot = toVisit.poll()) {
             if (!stored.typeOf(slot).descriptor.isFixed()) {
                 visited.forEach(constant::clear); // They were set only provisionally, to end cycles.
                 return true;
@@ -237,7 +244,7 @@ final class FixedParts {
             if (!constant.get(slot)) {
                 constant.set(slot);
                 visited.add(slot);
-                stored.scan().object(stored, slot, each -> ahead.add(stored.slot(each)));
+                stored.scan().object(stored, slot, each -> toVisit.add(stored.slot(each)));
             }
         }
         return false;

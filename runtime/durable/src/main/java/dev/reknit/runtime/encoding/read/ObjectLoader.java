@@ -240,7 +240,7 @@ public final class ObjectLoader implements ReadContext {
         reader.reset();
         return (@Nullable Object[]) ApplicationCode.run(() -> {
             StateReader.Place place = reader.leave();
-            reader.enter(bytes, from, to, -1);
+            reader.enter(bytes, from, to, /* slotOfObject= */ -1);
             reader.begin(call);
             @Nullable Object[] arguments = reader.takeAll(current);
             reader.goBack(place);
@@ -253,7 +253,7 @@ public final class ObjectLoader implements ReadContext {
     public Object value(ByteInput in) {
         return ApplicationCode.run(() -> {
             StateReader.Place place = reader.leave();
-            reader.enter(in.bytes, in.at, in.end, -1);
+            reader.enter(in.bytes, in.at, in.end, /* slotOfObject= */ -1);
             reader.begin(StoredClass.NONE);
             Object value = Objects.requireNonNull(reader.takeReference());
             in.at = reader.at;
@@ -614,7 +614,7 @@ public final class ObjectLoader implements ReadContext {
             reader.beginMap(slot, at);
         }
         if (type.descriptor.contents() != Contents.NONE && serializer.fillsLater()) {
-            fill(slot, -1, at, 0);
+            fill(slot, /* from= */ -1, at, /* count= */ 0);
         }
     }
 
@@ -639,7 +639,7 @@ public final class ObjectLoader implements ReadContext {
             reader.enter(stored.part(piece.part()), i == from ? at : piece.from(), piece.to(), -1);
             reader.begin(StoredClass.NONE);
             if (piece.kind() == DescriptorTable.MORE) {
-                index = fill(slot, made, serializer, index);
+                index = addContents(slot, made, serializer, index);
             } else if (!reader.mustWaitForChanges(stored.typeOf(slot).descriptor)) {
                 keys = keys == null && made instanceof List<?> list ? new ListOfKeys(list) : keys;
                 serializer.change(keys == null ? made : keys.set, reader);
@@ -690,17 +690,17 @@ public final class ObjectLoader implements ReadContext {
         return in.at;
     }
 
-    private int fill(int slot, Object made, Serializer serializer, int index) {
-        int before = serializer instanceof FormSerializer ? -1 : keys(made);
+    private int addContents(int slot, Object made, Serializer serializer, int index) {
+        int before = serializer instanceof FormSerializer ? -1 : keyCount(made);
         int reached = serializer.fill(made, reader, index);
-        if (before >= 0 && keys(made) - before < reached - index) {
+        if (before >= 0 && keyCount(made) - before < reached - index) {
             deferred.collapsed(slot);
         }
         return reached;
     }
 
     /** Returns the size of a map or set; -1 for other objects. */
-    private static int keys(Object made) {
+    private static int keyCount(Object made) {
         return made instanceof Map<?, ?> map ? map.size() : made instanceof Set<?> set ? set.size() : -1;
     }
 

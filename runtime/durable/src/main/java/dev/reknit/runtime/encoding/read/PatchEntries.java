@@ -167,6 +167,7 @@ final class PatchEntries {
 
     // ---- before any object changes
 
+    /** Returns the object that receives the changes: the given one, or its copy. */
     private Object toChange(Object object) {
         Object target = patch.toChange(object, returned);
         copiesCollection |= target != object;

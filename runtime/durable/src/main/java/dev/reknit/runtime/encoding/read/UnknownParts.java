@@ -71,9 +71,9 @@ final class UnknownParts {
     private void decide(int start) {
         Map<Integer, List<Integer>> holders = new HashMap<>();
         Deque<Integer> found = new ArrayDeque<>();
-        Deque<Integer> ahead = new ArrayDeque<>(List.of(start));
+        Deque<Integer> toVisit = new ArrayDeque<>(List.of(start));
         decided.set(start);
-        for (Integer slot = ahead.poll(); slot != null; slot = ahead.poll()) {
+        for (Integer slot = toVisit.poll(); slot != null; slot = toVisit.poll()) {
             List<Integer> targets = new ArrayList<>();
             if (isUnknown(slot, targets)) {
                 found.add(slot);
@@ -84,7 +84,7 @@ final class UnknownParts {
                     found.add(slot);
                 } else if (!decided.get(each)) {
                     decided.set(each);
-                    ahead.add(each);
+                    toVisit.add(each);
                 }
             }
         }

@@ -109,10 +109,10 @@ public class ByteOutput {
             to[from + 2] = (byte) (value >>> 14);
             return from + 3;
         }
-        return writeLong(value, to, from);
+        return writeLarge(value, to, from);
     }
 
-    private static int writeLong(long value, byte[] to, int from) {
+    private static int writeLarge(long value, byte[] to, int from) {
         int offset = from;
         long rest = value;
         for (int i = 0; i < 8; i++) {

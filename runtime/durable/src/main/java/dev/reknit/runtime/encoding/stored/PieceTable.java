@@ -194,8 +194,8 @@ public final class PieceTable {
         private @Nullable Piece left;
         private @Nullable Piece right;
         int pieces;
-        int size;
-        long length;
+        int size; // In elements.
+        long length; // In bytes.
 
         Piece(ElementBlock block, int from, int end) {
             this.block = block;
@@ -231,6 +231,7 @@ public final class PieceTable {
         return tree == null ? 0 : tree.length;
     }
 
+    /** Splits a tree before the element at an index. */
     private static Halves split(@Nullable Piece tree, int index) {
         if (tree == null || index == 0) {
             return new Halves(null, tree);
@@ -253,6 +254,7 @@ public final class PieceTable {
         if (left == null || right == null) {
             return left == null ? right : left;
         }
+        // Choosing the root with a probability proportional to the number of pieces keeps the tree balanced.
         return ThreadLocalRandom.current().nextInt(left.pieces + right.pieces) < left.pieces
                 ? left.setChildren(left.left, join(left.right, right))
                 : right.setChildren(join(left, right.left), right.right);

@@ -31,7 +31,7 @@ public final class RecordOutput {
     private long number;
 
     /** The entry type that continues the object in the next record, if this record becomes too long. */
-    private int rest;
+    private int continuationType;
 
     /** The offset of the byte reserved for the length of the current entry. The entry's <i>body</i> follows it. */
     private int lengthAt;
@@ -74,7 +74,7 @@ public final class RecordOutput {
     public void begin(long objectNumber, int type) {
         number = objectNumber;
         cutBytes = 0;
-        rest = type == DescriptorTable.CHANGES ? type : DescriptorTable.MORE;
+        continuationType = type == DescriptorTable.CHANGES ? type : DescriptorTable.MORE;
         to.references(0);
         lengthAt = to.putHead(objectNumber, type);
     }
@@ -141,7 +141,7 @@ public final class RecordOutput {
         int references = to.references();
         to.putLengthAt(lengthAt);
         flush();
-        begin(number, rest);
+        begin(number, continuationType);
         cutBytes = length;
         to.references(references);
     }

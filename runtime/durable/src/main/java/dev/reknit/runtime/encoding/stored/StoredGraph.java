@@ -97,11 +97,11 @@ public final class StoredGraph {
         } else if (type == RecordSink.BEGINNING) {
             beginning.writeBytes(bytes);
         } else if (type == RecordSink.OBJECTS) {
-            byte[] whole = whole(bytes);
+            byte[] whole = withBeginning(bytes);
             size += whole.length;
             parts.add(whole);
             held += whole.length;
-            objects(new ByteInput(whole, 0, whole.length));
+            readEntries(new ByteInput(whole, 0, whole.length));
             if (supersededBytes > COMPACTION_THRESHOLD && supersededBytes > held / 2) {
                 compact();
             }
@@ -110,7 +110,7 @@ public final class StoredGraph {
         }
     }
 
-    private byte[] whole(byte[] end) {
+    private byte[] withBeginning(byte[] end) {
         if (beginning.size() == 0) {
             return end;
         }
@@ -135,7 +135,7 @@ public final class StoredGraph {
         }
     }
 
-    private void objects(ByteInput in) {
+    private void readEntries(ByteInput in) {
         int part = parts.size() - 1;
         while (!in.atEnd()) {
             int slot = slots.of(in.number());
@@ -253,6 +253,7 @@ public final class StoredGraph {
         }
     }
 
+    /** Merges the changes by key into an object's contents, and stores the result as its new record. */
     private void foldKeys(int slot) {
         Contents contents = typeOf(slot).descriptor.contents();
         if (contents != Contents.ELEMENTS && contents != Contents.ENTRIES) {
@@ -377,7 +378,7 @@ public final class StoredGraph {
             withPendingEdits.clear();
         }
         size = bytes.length;
-        objects(objects);
+        readEntries(objects);
     }
 
     public List<StoredClass> classes() {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * stream does not serialize the written objects itself, so each keeps its identity.
  */
 final class FormOutput extends ObjectOutputStream {
+    /** The name of the class whose data is recorded. */
     final String name;
     final Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     final List<@Nullable Object> objects = new ArrayList<>();

@@ -184,6 +184,7 @@ public final class LibraryTypes {
                 .anyMatch(known -> known.endsWith(".") ? (name + '.').startsWith(known) : name.equals(known));
     }
 
+    /** Returns whether a class is immutable by contract, or has only final fields of immutable types. */
     private static boolean isImmutable(Class<?> type, Set<Class<?>> seen) {
         return isAnyOf(type, IMMUTABLE)
                 || !seen.add(type)

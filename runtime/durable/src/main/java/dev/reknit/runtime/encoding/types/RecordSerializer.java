@@ -89,21 +89,22 @@ final class RecordSerializer extends Serializer {
         }
     }
 
+    /** Returns a handle that reads one component of a record, and passes it to the writer's {@code put} method. */
     private static MethodHandle writer(RecordComponent component) throws ReflectiveOperationException {
         Class<?> type = component.getType();
         Method accessor = component.getAccessor();
         accessor.setAccessible(true);
         MethodHandle get = MethodHandles.lookup().unreflect(accessor);
-        Class<?> put = type.isPrimitive() ? type : Object.class;
+        Class<?> putType = type.isPrimitive() ? type : Object.class;
         String name = type.isPrimitive()
                 ? "put" + Character.toUpperCase(type.getName().charAt(0))
                         + type.getName().substring(1)
                 : "putReference";
         MethodHandle writer =
-                MethodHandles.lookup().findVirtual(StateWriter.class, name, MethodType.methodType(void.class, put));
-        MethodHandle whole =
-                MethodHandles.filterArguments(writer, 1, get.asType(get.type().changeReturnType(put)));
-        return whole.asType(MethodType.methodType(void.class, StateWriter.class, Object.class));
+                MethodHandles.lookup().findVirtual(StateWriter.class, name, MethodType.methodType(void.class, putType));
+        MethodHandle putComponent =
+                MethodHandles.filterArguments(writer, 1, get.asType(get.type().changeReturnType(putType)));
+        return putComponent.asType(MethodType.methodType(void.class, StateWriter.class, Object.class));
     }
 
     private static MethodHandle canonicalConstructor(Class<?> type) throws ReflectiveOperationException {

@@ -21,7 +21,11 @@ public final class ResolvedClass {
     private @Nullable Serializer serializer;
     private @Nullable FieldMapping mapping;
     private @Nullable StoredClass opaque;
+
+    /** The current fields that are no longer saved, by their stored field; null until needed. */
     private @Nullable Map<Shape.Field, Field> unsaved;
+
+    /** The added fields that {@link #reportUnset} examines; null until needed. */
     private @Nullable List<Field> uninitialized;
 
     /** The constants of an enum that have been read, by their index in the descriptor; null before the first. */

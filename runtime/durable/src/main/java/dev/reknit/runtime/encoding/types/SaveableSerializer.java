@@ -28,7 +28,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The serializer of a woven class. */
+/**
+ * The serializer of a woven class. It calls the {@link Saveable} methods and the constructor that the weaver has added.
+ */
 public final class SaveableSerializer extends Serializer {
     /** The woven classes of the hierarchy, in the order of {@link #shapes}. */
     private final List<Class<?>> classes;

@@ -122,10 +122,15 @@ record SerialClass(
                 || found.levels.stream().anyMatch(each -> each.writeObject != null || each.readObject != null);
     }
 
+    /** Returns whether serialization or deserialization may substitute another object for an instance. */
     boolean isReplaced() {
         return writeReplace != null || readResolve != null;
     }
 
+    /**
+     * Returns what creates an instance as deserialization does: by the parameterless constructor of an externalizable
+     * class, or else by that of the nearest superclass that is not serializable. Null if there is none.
+     */
     private static @Nullable Constructor<?> constructor(Class<?> type, boolean isExternal) {
         Class<?> base = type;
         while (!isExternal && base != null && Serializable.class.isAssignableFrom(base)) {
@@ -141,6 +146,7 @@ record SerialClass(
         }
     }
 
+    /** Returns the method {@code writeReplace} or {@code readResolve} that applies to a class; null if it has none. */
     private static @Nullable Method inherited(Class<?> type, String name) {
         for (Class<?> each = type; each != null && !StateTypes.isPlatform(each); each = each.getSuperclass()) {
             Method method = declared(each, name);

@@ -202,11 +202,11 @@ public final class TypeArguments {
     }
 
     private void addSome(ResolvedType type, Collection<?> all, Queue<Declared> pending) {
-        int places = MAX_VISITED;
-        int elements = MAX_ELEMENTS;
+        int visitsLeft = MAX_VISITED;
+        int valuesLeft = MAX_ELEMENTS;
         for (Object each : all) {
             add(type, each, all instanceof Set, pending);
-            if (--places == 0 || (each != null && --elements == 0)) {
+            if (--visitsLeft == 0 || (each != null && --valuesLeft == 0)) {
                 return;
             }
         }

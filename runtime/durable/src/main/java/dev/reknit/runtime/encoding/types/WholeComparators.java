@@ -311,7 +311,7 @@ public final class WholeComparators {
     public static void recovered(Object order, StateTypes types) {
         Name constant = isNamed(order) ? null : ComparatorConstants.find(order, types);
         if (constant != null) {
-            add(order, new Origin(constant, false));
+            add(order, new Origin(constant, /* hasInitializer= */ false));
         }
     }
 
@@ -394,7 +394,7 @@ public final class WholeComparators {
                 origins.stream().filter(each -> each.name().index() % 2 == 0).toList();
         Name constant = direct.size() == 1 ? null : ComparatorConstants.find(order, to.types());
         return constant != null
-                ? new Origin(constant, false)
+                ? new Origin(constant, /* hasInitializer= */ false)
                 : (direct.isEmpty() ? origins : direct).stream().findFirst().orElse(null);
     }
 }
