@@ -59,6 +59,8 @@ public final class Engines {
 
     private final Environment environment;
     private final Map<String, Engine> engines = new ConcurrentHashMap<>();
+
+    /** Whether {@link #close} has been registered to run before the stores are closed. */
     private boolean closesWithStores;
 
     private Engines(Environment environment) {
@@ -99,6 +101,7 @@ public final class Engines {
     public static Registration register(Object receiver) {
         Class<?> type = receiver instanceof Class<?> given ? given : receiver.getClass();
         List<Method> methods = workflows(type)
+                // A class as the receiver serves only its static methods.
                 .filter(each -> receiver != type || Modifier.isStatic(each.getModifiers()))
                 .toList();
         if (methods.isEmpty()) {
@@ -312,7 +315,7 @@ public final class Engines {
         Objects.requireNonNull(payload, "The payload is null. Send a value, such as true");
         Objects.requireNonNull(id, "The id of the message is null. Omit it to send without deduplication");
         checkCanCommit("The message for " + workflow);
-        return named(workflow).send(Operation.keyText(workflow, key), checkedMessageName(name), payload, id);
+        return newestVersion(workflow).send(Operation.keyText(workflow, key), checkedMessageName(name), payload, id);
     }
 
     private static String checkedMessageName(String name) {
@@ -344,7 +347,7 @@ public final class Engines {
         if (engines.isEmpty()) {
             throw new IllegalStateException("No workflow is served, so no store is open. Call Workflows.serve first");
         }
-        return new Selection(engines, "", null, "", Long.MIN_VALUE);
+        return new Selection(engines, /* name= */ "", /* state= */ null, /* keyPart= */ "", Long.MIN_VALUE);
     }
 
     /** Implements {@link Workflows#stepKey}. */
@@ -354,13 +357,13 @@ public final class Engines {
 
     /** Implements {@link Workflows#find}. */
     public static Optional<WorkflowRun> find(String name, Object key) {
-        Served served = named(name);
+        Served served = newestVersion(name);
         return Optional.ofNullable(served.engine.store.find(name, Operation.keyText(name, key)))
                 .map(run -> new RunHandle(served, run, null));
     }
 
-    /** Returns the newest version of a workflow. */
-    private static Served named(String name) {
+    /** Returns the newest served version of a workflow; throws if none is served. */
+    private static Served newestVersion(String name) {
         return served().filter(each -> each.operation.name().equals(name))
                 .max(Comparator.comparingInt(each -> each.operation.workflow().version()))
                 .orElseThrow(() -> new Misuse.Argument("No workflow " + name

@@ -45,7 +45,7 @@ final class SerializedFailure {
      * Classes whose instances Jackson's exceptions refer to. They are safe to read, because their {@code readObject}
      * methods are empty.
      */
-    private static final Set<String> READ_NOTHING =
+    private static final Set<String> WITH_EMPTY_READ_OBJECT =
             Set.of("com.fasterxml.jackson.core.io.ContentReference", "tools.jackson.core.io.ContentReference");
 
     private SerializedFailure() {}
@@ -108,7 +108,7 @@ final class SerializedFailure {
         if (type.isArray() || type.isPrimitive() || type.isEnum() || Throwable.class.isAssignableFrom(type)) {
             return true;
         }
-        if (READ_NOTHING.contains(type.getName())) {
+        if (WITH_EMPTY_READ_OBJECT.contains(type.getName())) {
             return true;
         }
         if (Proxy.class.isAssignableFrom(type) || type == SerializedLambda.class || type == SignedObject.class) {
@@ -143,7 +143,7 @@ final class SerializedFailure {
         protected Class<?> resolveClass(ObjectStreamClass type) throws IOException, ClassNotFoundException {
             try {
                 return Class.forName(type.getName(), false, values.loader);
-            } catch (ClassNotFoundException primitiveOrOwn) {
+            } catch (ClassNotFoundException notInLoader) {
                 return super.resolveClass(type);
             }
         }

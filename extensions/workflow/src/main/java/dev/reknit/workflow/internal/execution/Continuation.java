@@ -33,6 +33,7 @@ public final class Continuation {
     /** The epoch of the continuation, and the number of records before it, precede the arguments in the payload. */
     private static final int HEADER_BYTES = 2 * Long.BYTES;
 
+    /** Limits the numbering of steps, which spans all continuations of a run and must fit into an {@code int}. */
     private static final int MAX_POSITION = 2_000_000_000;
 
     private final Execution execution;
@@ -133,6 +134,7 @@ public final class Continuation {
         long now = execution.now();
         List<StoredRecord> records = execution.records();
         int kept = ParentLink.in(records) == null ? 1 : 2; // The start record, and a child's link to its parent.
+        // The attempt field of a continuation's record counts the continuations of the run.
         int count = latestContinuation == null ? 1 : latestContinuation.attempt() + 1;
         StoredRecord first =
                 new StoredRecord(kept, next.position, Kind.PATCH, NAME, now, count, "", next.payload.array());

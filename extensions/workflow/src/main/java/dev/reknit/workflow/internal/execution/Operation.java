@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A workflow or step method, with the values of its annotations. Thread-safe. */
 public final class Operation {
-    private static final ClassValue<Map<Method, Operation>> KNOWN = new ClassValue<>() {
+    private static final ClassValue<Map<Method, Operation>> CACHE = new ClassValue<>() {
         @Override
         protected Map<Method, Operation> computeValue(Class<?> type) {
             return new ConcurrentHashMap<>();
@@ -38,7 +38,11 @@ public final class Operation {
 
     public final Method method;
     public final Values values;
+
+    /** Whether the method is {@link Atomic} or {@link Journaled}. */
     final boolean atomic;
+
+    /** The method that compensates this step; null if there is none. */
     final @Nullable Method undo;
 
     /** The simple name of the class, a dot and the name of the method. */
@@ -46,6 +50,8 @@ public final class Operation {
 
     private final @Nullable Workflow workflow;
     private final @Nullable Step step;
+
+    /** The index of the {@link Key} parameter; -1 if there is none. */
     private final int keyIndex;
     private final MethodHandle handle;
     private final Map<Class<?>, Values> encodingsByType = new ConcurrentHashMap<>();
@@ -78,7 +84,7 @@ public final class Operation {
     }
 
     public static Operation of(Method method) {
-        Map<Method, Operation> known = KNOWN.get(method.getDeclaringClass());
+        Map<Method, Operation> known = CACHE.get(method.getDeclaringClass());
         Operation operation = known.get(method);
         if (operation == null) {
             operation = new Operation(method);
@@ -146,10 +152,12 @@ public final class Operation {
         return keyIndex >= 0;
     }
 
+    /** Returns the key of the run for a call: its {@link Key} argument, or a random one if the method declares none. */
     public String key(@Nullable Object[] arguments) {
         return keyIndex < 0 ? UUID.randomUUID().toString() : keyText(name(), arguments[keyIndex]);
     }
 
+    /** Returns the stored form of a key. The name of the workflow serves only the error message. */
     public static String keyText(String workflow, @Nullable Object key) {
         if (key instanceof Enum<?> constant) {
             return constant.name();

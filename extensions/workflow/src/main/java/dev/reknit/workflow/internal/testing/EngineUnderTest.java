@@ -37,6 +37,7 @@ public final class EngineUnderTest implements TestSupport {
     /** Null unless a test controls the time, or adds to it. */
     private volatile @Nullable SimulatedRuns simulated;
 
+    /** The test whose time the engine followed when the thread's current background task was submitted. */
     private final ThreadLocal<@Nullable Simulation> testOfThread = new ThreadLocal<>();
 
     public EngineUnderTest(Engine engine) {

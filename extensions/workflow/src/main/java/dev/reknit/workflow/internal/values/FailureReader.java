@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * {@link FormerNames}. No constructor runs. A node is a plain value, or an array that begins with its kind. {@code
  * declared} has the types of the fields that lead to a node, which limit the classes that it may have.
  *
+ * @param ofStep the encoding of the values of the step or workflow
  * @param owner the class of the step or workflow that has thrown the exception, if it is known
  */
 record FailureReader(Values ofStep, @Nullable Class<?> owner) {
@@ -65,9 +66,9 @@ record FailureReader(Values ofStep, @Nullable Class<?> owner) {
                 if (!FailureParts.isAllowed(type, declared)) {
                     throw new IllegalArgumentException("No field of the exception is declared as " + type.getName());
                 }
-                Object made =
+                Object instance =
                         Instances.allocator(type, Object.class.getConstructor()).newInstance();
-                yield fill(made, (Map<?, ?>) node[2], values, declared);
+                yield fill(instance, (Map<?, ?>) node[2], values, declared);
             }
             case FailureParts.ARRAY -> {
                 Class<?> type = resolve((String) node[1], Stream::empty);
@@ -80,6 +81,7 @@ record FailureReader(Values ofStep, @Nullable Class<?> owner) {
 
     private Throwable exception(String name, Map<?, ?> fields, Map<?, ?> inherited)
             throws ReflectiveOperationException, IOException {
+        // "inherited" has the fields that the JDK's classes declare, and "fields" those of their subclasses.
         Object[] trace = (Object[]) inherited.get(JdkFields.TRACE);
         Class<? extends Throwable> type =
                 resolve(name, () -> namedByCallers(trace)).asSubclass(Throwable.class);
@@ -96,10 +98,10 @@ record FailureReader(Values ofStep, @Nullable Class<?> owner) {
         return fill(JdkFields.create(type, restored), fields, values, Set.of());
     }
 
-    private <T> T fill(T made, Map<?, ?> nodes, Values values, Set<Class<?>> declared)
+    private <T> T fill(T instance, Map<?, ?> nodes, Values values, Set<Class<?>> declared)
             throws ReflectiveOperationException, IOException {
         for (Map.Entry<String, Field> each :
-                FailureParts.fields(made.getClass()).entrySet()) {
+                FailureParts.fields(instance.getClass()).entrySet()) {
             Field field = each.getValue();
             Object node = Stream.concat(Stream.of(each.getKey()), formerNames(field))
                     .filter(nodes::containsKey)
@@ -108,10 +110,10 @@ record FailureReader(Values ofStep, @Nullable Class<?> owner) {
                     .orElse(null);
             Object value = read(node, values, FailureParts.declaredWith(declared, field));
             if (value != null) {
-                field.set(made, widened(value, field.getType()));
+                field.set(instance, widened(value, field.getType()));
             }
         }
-        return made;
+        return instance;
     }
 
     /** Converts a number for a field that has become a wider primitive or box. */
@@ -136,17 +138,17 @@ record FailureReader(Values ofStep, @Nullable Class<?> owner) {
 
     @SuppressWarnings("unchecked") // The container is new, so it takes any object.
     private static @Nullable Object container(String kind, List<@Nullable Object> elements) {
-        Object made =
+        Object instance =
                 Objects.requireNonNull(FailureParts.CONTAINERS.get(kind), kind).get();
         try {
-            if (made instanceof Collection<?>) {
-                ((Collection<@Nullable Object>) made).addAll(elements);
+            if (instance instanceof Collection<?>) {
+                ((Collection<@Nullable Object>) instance).addAll(elements);
             } else {
                 for (int i = 0; i < elements.size(); i += 2) {
-                    ((Map<@Nullable Object, @Nullable Object>) made).put(elements.get(i), elements.get(i + 1));
+                    ((Map<@Nullable Object, @Nullable Object>) instance).put(elements.get(i), elements.get(i + 1));
                 }
             }
-            return made;
+            return instance;
         } catch (RuntimeException incomplete) {
             return null; // The hash code of a key depends on a value that was left out.
         }

@@ -124,6 +124,7 @@ final class FailureWriter {
         }
     }
 
+    /** Takes a node with that much data from the budget. Returns false, and takes nothing, if it does not fit. */
     private boolean reserveBytes(int bytes) {
         boolean fits = bytes + NODE_BYTES <= bytesLeft;
         bytesLeft -= fits ? bytes + NODE_BYTES : 0;
@@ -141,9 +142,9 @@ final class FailureWriter {
         message = Objects.toString(FailureReport.rawMessage(failure), "");
         Map<String, @Nullable Object> inherited = JdkFields.of(failure);
         // The JVM derives this message from the failed instruction.
-        Object own = type == NullPointerException.class ? failure.getMessage() : inherited.get(JdkFields.MESSAGE);
+        Object ownMessage = type == NullPointerException.class ? failure.getMessage() : inherited.get(JdkFields.MESSAGE);
         inherited.remove(JdkFields.MESSAGE);
-        Object text = own instanceof String given
+        Object text = ownMessage instanceof String given
                 ? node(FailureReport.cut(given, MAX_MESSAGE), String.class, Set.of())
                 : null;
         Map<String, @Nullable Object> fields = fields(failure, type, Set.of());
@@ -213,6 +214,7 @@ final class FailureWriter {
         return value instanceof String text && !text.isEmpty() && message.contains(text);
     }
 
+    /** Returns a node with the elements or fields of a value that cannot be encoded whole; null if it is left out. */
     private @Nullable Object takeApart(Object value, Class<?> variable, Set<Class<?>> declared) {
         Class<?> type = value.getClass();
         try {

@@ -100,7 +100,9 @@ public record Fingerprint(long value, int classes, int fields) {
         return text.chars().asLongStream().reduce(1, Fingerprint::mix);
     }
 
+    /** One traversal of the arguments, which hashes their contents and notes their classes. */
     private static final class Walk {
+        /** For each class that was met, the hash of its field names or the version of its codec. */
         final Map<String, Integer> classes = new HashMap<>();
 
         /**
@@ -109,6 +111,7 @@ public record Fingerprint(long value, int classes, int fields) {
          */
         private final Map<Object, long[]> known = new IdentityHashMap<>();
 
+        /** Hashes an object whose parts this traversal does not read, such as a service. */
         private final ToLongFunction<Object> hashOfOpaque;
 
         Walk(ToLongFunction<Object> hashOfOpaque) {
@@ -124,7 +127,7 @@ public record Fingerprint(long value, int classes, int fields) {
                 return date.getTime();
             } else if (value instanceof Pattern pattern) {
                 return mix(hashText(pattern.pattern()), pattern.flags());
-            } else if (isText(value)) {
+            } else if (isHashedAsString(value)) {
                 return hashText(value.toString());
             }
             long[] hashes = known.computeIfAbsent(value, any -> new long[MAX_DEPTH]);
@@ -134,7 +137,7 @@ public record Fingerprint(long value, int classes, int fields) {
             return hashes[depth];
         }
 
-        private static boolean isText(Object value) {
+        private static boolean isHashedAsString(Object value) {
             String name = value.getClass().getName();
             return value instanceof Path
                     || (name.startsWith("java.")
