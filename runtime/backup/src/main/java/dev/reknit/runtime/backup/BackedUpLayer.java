@@ -42,8 +42,10 @@ final class BackedUpLayer implements Layer {
     private final BackedUp annotation;
     private final Run run;
     private final long maxWaitNanos;
-    private volatile @Nullable Held held;
-    private volatile boolean isFuture;
+
+    /** The files of the current attempt, from the time it requests them; null between attempts. */
+    private volatile @Nullable HeldFiles held;
+    private volatile boolean returnedStage;
 
     BackedUpLayer(BackedUp annotation, Run run) {
         this.annotation = annotation;
@@ -53,16 +55,16 @@ final class BackedUpLayer implements Layer {
 
     @Override
     public @Nullable CompletionStage<?> before() {
-        Held asked = new Held(paths());
-        held = asked;
-        CompletableFuture<Boolean> granted = asked.turn.granted();
+        HeldFiles requested = new HeldFiles(paths());
+        held = requested;
+        CompletableFuture<Boolean> granted = requested.turn.granted();
         if (granted.isDone()) {
             return null;
         }
         if (run.method().asynchronous()) {
             var expiry = run.environment()
                     .scheduler()
-                    .schedule(maxWaitNanos, () -> granted.completeExceptionally(tooLate(null)));
+                    .schedule(maxWaitNanos, () -> granted.completeExceptionally(waitTimedOut(null)));
             var unused = granted.whenComplete((done, failure) -> expiry.cancel());
             return granted;
         }
@@ -70,11 +72,11 @@ final class BackedUpLayer implements Layer {
             granted.get(maxWaitNanos, TimeUnit.NANOSECONDS);
             return null;
         } catch (InterruptedException stop) {
-            asked.turn.end();
+            requested.turn.end();
             throw interrupted(stop);
         } catch (ExecutionException | TimeoutException late) {
-            asked.turn.end();
-            throw tooLate(null);
+            requested.turn.end();
+            throw waitTimedOut(null);
         }
     }
 
@@ -96,11 +98,11 @@ final class BackedUpLayer implements Layer {
 
     @Override
     public Invoker within(Invoker attempt) {
-        Held own = Objects.requireNonNull(held, "an attempt without its turn");
+        HeldFiles current = Objects.requireNonNull(held, "an attempt without its turn");
         return (self, arguments) -> {
-            own.backUp();
-            Object result = own.turn.during(() -> attempt.invoke(self, arguments));
-            isFuture = result instanceof CompletionStage<?>;
+            current.backUp();
+            Object result = current.turn.during(() -> attempt.invoke(self, arguments));
+            returnedStage = result instanceof CompletionStage<?>;
             return result;
         };
     }
@@ -111,11 +113,11 @@ final class BackedUpLayer implements Layer {
      */
     @Override
     public CompletionStage<?> started(CompletionStage<?> stage) {
-        Held own = held;
-        if (own == null || !isFuture) {
+        HeldFiles current = held;
+        if (current == null || !returnedStage) {
             return stage;
         }
-        own.work = stage;
+        current.work = stage;
         CompletableFuture<Object> copy = new CompletableFuture<>();
         stage.whenComplete((value, failure) -> {
             if (failure == null) {
@@ -129,23 +131,23 @@ final class BackedUpLayer implements Layer {
 
     @Override
     public long after() {
-        Held own = held;
+        HeldFiles current = held;
         held = null;
         Throwable failure = run.failure();
-        if (own != null) {
-            own.end(failure != null, failure);
+        if (current != null) {
+            current.end(failure != null, failure);
         }
         return PASS;
     }
 
     @Override
     public @Nullable Runnable abandoned() {
-        Held own = held;
+        HeldFiles current = held;
         held = null;
-        return own == null ? null : () -> own.work.whenComplete((value, failure) -> own.end(true, null));
+        return current == null ? null : () -> current.work.whenComplete((value, failure) -> current.end(/* failed= */ true, /* outcome= */ null));
     }
 
-    private BackedUpException tooLate(@Nullable Throwable cause) {
+    private BackedUpException waitTimedOut(@Nullable Throwable cause) {
         return failure(
                 "was not called, since another call held the files for more than " + Nanos.text(maxWaitNanos)
                         + ". Raise maxWait, or try again later",
@@ -174,17 +176,21 @@ final class BackedUpLayer implements Layer {
      * The locks and savepoints of one attempt. File operations run on uninterruptible threads, so that a timeout cannot
      * prevent the restore.
      */
-    private final class Held {
+    private final class HeldFiles {
         private final List<Path> paths;
+
+        /** This attempt's place among the calls of this process that wait for the files. */
         private final FileTurn turn;
         private final long begun = System.nanoTime();
         private final List<FileSavepoint> savepoints = new ArrayList<>();
         private final ReentrantLock lock = new ReentrantLock();
+
+        /** The stage that the method has returned, if any. An abandoned attempt is restored only after it completes. */
         private volatile CompletionStage<?> work = CompletableFuture.completedFuture(true);
         private boolean isBackedUp;
         private boolean hasEnded;
 
-        Held(List<Path> paths) {
+        HeldFiles(List<Path> paths) {
             this.paths = paths;
             this.turn = FileTurn.on(paths);
         }
@@ -221,13 +227,17 @@ final class BackedUpLayer implements Layer {
                     return FileSavepoint.open(path, annotation.to());
                 } catch (StoreLockedException other) {
                     if (System.nanoTime() - begun >= maxWaitNanos) {
-                        throw tooLate(other);
+                        throw waitTimedOut(other);
                     }
                     SystemTime.INSTANCE.sleep(POLL_NANOS);
                 }
             }
         }
 
+        /**
+         * Releases the files, after restoring them if the attempt has failed. A failure to restore them is added to
+         * {@code outcome} as a suppressed exception.
+         */
         void end(boolean failed, @Nullable Throwable outcome) {
             lock.lock();
             try {

@@ -102,6 +102,7 @@ public record Backup(
                 texts(format, in));
     }
 
+    /** Reads a list of strings. Format 1 stores neither the excluded nor the missed paths. */
     private static List<String> texts(int format, DataInputStream in) throws IOException {
         List<String> texts = new ArrayList<>();
         for (int left = format == 1 ? 0 : in.readInt(); left > 0; left--) {

@@ -66,7 +66,7 @@ final class BackupFolder extends ReadFolder {
             throw new NoSuchFileException(name);
         }
         entry.pieces().forEach(reader::checkIsThere);
-        return new PieceFile(name, entry);
+        return new ChunkedFile(name, entry);
     }
 
     @Override
@@ -112,25 +112,25 @@ final class BackupFolder extends ReadFolder {
     }
 
     /** The chunks of a file in their order, then zeros up to its size. */
-    private final class PieceFile extends ReadFile {
+    private final class ChunkedFile extends ReadFile {
         private final String name;
         private final long size;
-        private final List<ChunkId> pieces;
+        private final List<ChunkId> chunkIds;
 
         /** The end offset of each chunk. */
         private final long[] ends;
 
-        private int loaded = -1;
-        private byte[] piece = {};
+        private int loadedIndex = -1;
+        private byte[] loadedChunk = {};
 
-        PieceFile(String name, Entry entry) {
+        ChunkedFile(String name, Entry entry) {
             this.name = name;
             size = entry.size();
-            pieces = entry.pieces();
-            ends = new long[pieces.size()];
+            chunkIds = entry.pieces();
+            ends = new long[chunkIds.size()];
             long end = 0;
             for (int i = 0; i < ends.length; i++) {
-                end += reader.length(pieces.get(i));
+                end += reader.length(chunkIds.get(i));
                 ends[i] = end;
             }
         }
@@ -148,9 +148,9 @@ final class BackupFolder extends ReadFolder {
                         at += length;
                     } else {
                         load(index);
-                        int from = (int) (at - (ends[index] - piece.length));
-                        int length = Math.min(into.remaining(), piece.length - from);
-                        into.put(piece, from, length);
+                        int from = (int) (at - (ends[index] - loadedChunk.length));
+                        int length = Math.min(into.remaining(), loadedChunk.length - from);
+                        into.put(loadedChunk, from, length);
                         at += length;
                     }
                 }
@@ -159,7 +159,7 @@ final class BackupFolder extends ReadFolder {
         }
 
         private int indexOf(long position) {
-            int index = Math.max(0, loaded);
+            int index = Math.max(0, loadedIndex);
             while (index > 0 && ends[index - 1] > position) {
                 index--;
             }
@@ -170,9 +170,9 @@ final class BackupFolder extends ReadFolder {
         }
 
         private void load(int index) throws IOException {
-            if (index != loaded) {
-                piece = chunk(pieces.get(index), name, index == 0 ? 0 : ends[index - 1]);
-                loaded = index;
+            if (index != loadedIndex) {
+                loadedChunk = chunk(chunkIds.get(index), name, index == 0 ? 0 : ends[index - 1]);
+                loadedIndex = index;
             }
         }
 

@@ -67,6 +67,8 @@ public final class BackupRepository implements AutoCloseable {
     private final Storage storage;
     private final InstantSource clock;
     private String label = "";
+
+    /** Whether the backups are those of {@link FileSavepoint}, which are needed for only one call. */
     private boolean holdsSavepoints;
 
     BackupRepository(Folder folder, @Nullable KeyProvider keys, InstantSource clock, int packBytes) {
@@ -118,7 +120,12 @@ public final class BackupRepository implements AutoCloseable {
         return labelSources("savepoint");
     }
 
-    private <T> T attempt(String what, IoThread.Task<T> task) {
+    /**
+     * Runs one operation on the refreshed repository, and converts an I/O failure to a {@link StoreException}.
+     *
+     * @param what completes the message "Cannot ...", in which "them" stands for the backups
+     */
+    private <T> T operation(String what, IoThread.Task<T> task) {
         boolean done = false;
         try {
             storage.refresh();
@@ -141,7 +148,7 @@ public final class BackupRepository implements AutoCloseable {
     }
 
     private Catalog catalog() {
-        return attempt("list them", storage::catalog);
+        return operation("list them", storage::catalog);
     }
 
     /** Returns the finished backups, oldest first, without the {@linkplain #unreadable unreadable} ones. */
@@ -171,7 +178,7 @@ public final class BackupRepository implements AutoCloseable {
      *     {@linkplain #initialize initialized}
      */
     public void expect(String knownId) {
-        List<String> names = attempt("list them", folder::list);
+        List<String> names = operation("list them", folder::list);
         if (knownId.isEmpty() || names.contains(BackupFile.INITIALIZED)) {
             return;
         }
@@ -190,7 +197,7 @@ public final class BackupRepository implements AutoCloseable {
      * another repository accept this one.
      */
     public void initialize() {
-        attempt("initialize the repository", () -> {
+        operation("initialize the repository", () -> {
             BackupNumbers.mark(folder, BackupFile.INITIALIZED);
             folder.sync();
             return true;
@@ -204,24 +211,24 @@ public final class BackupRepository implements AutoCloseable {
      * @throws StoreException if it fails; the next backup continues from there
      */
     public Backup backUp(Path source, BackupOptions options) {
-        return backUp(Locations.path(source), own(), options);
+        return backUp(Locations.path(source), repositoryFolder(), options);
     }
 
     /**
      * Returns a predicate that matches the repository's own folder, which may lie within a folder that is backed up.
      */
-    private Predicate<Path> own() {
+    private Predicate<Path> repositoryFolder() {
         if (!(folder instanceof DiskFolder || folder instanceof ReadOnlyFolder)) {
             return any -> false;
         }
-        return attempt(
+        return operation(
                         "find them",
                         () -> FileAttributes.real(
                                 folder instanceof DiskFolder disk ? disk.path() : Path.of(folder.toString())))::equals;
     }
 
     Backup backUp(Path source, Predicate<Path> leftOut, BackupOptions options) {
-        return attempt("back up " + source, () -> {
+        return operation("back up " + source, () -> {
             Path root = source.toRealPath();
             return write(
                     FileNames.text(root),
@@ -242,7 +249,7 @@ public final class BackupRepository implements AutoCloseable {
      * @return the backup, which is complete unless it {@linkplain Backup#hasDamagedStore has a damaged store}
      */
     public Backup backUpStore(Folder store, BackupOptions options) {
-        return attempt(
+        return operation(
                 "back up the store in " + store,
                 () -> write(Sources.location(store), store, options, (known, writer) -> {
                     StoreBackup backup = known.store(store, "", writer);
@@ -261,15 +268,16 @@ public final class BackupRepository implements AutoCloseable {
     @Internal
     @SuppressWarnings("exports")
     public Backup backUpReplaced(Folder store, @Nullable String source, @Nullable CopyInfo info) {
-        return attempt("back up " + store, () -> new ReplacedStoreBackup(storage, clock, store).run(source, info));
+        return operation("back up " + store, () -> new ReplacedStoreBackup(storage, clock, store).run(source, info));
     }
 
-    /** Iterates over a source. */
+    /** Adds the files of a source to a backup. */
     interface Work {
         /** Returns the last position of a store's log, 0 for other folders. */
         long run(KnownFiles known, BackupWriter writer) throws IOException;
     }
 
+    /** Writes one backup of the source at a path. {@code store} is null unless that source is a store. */
     Backup write(String path, @Nullable Folder store, BackupOptions options, Work work) throws IOException {
         storage.recover();
         Catalog catalog = storage.catalog();
@@ -285,7 +293,7 @@ public final class BackupRepository implements AutoCloseable {
 
     /** Returns the {@link Backup#source} that the backups of a folder or file have. */
     public String sourceOf(Path source) {
-        return attempt("identify " + source, () -> {
+        return operation("identify " + source, () -> {
             Path root = Locations.path(source).toRealPath();
             return source(storage.catalog(), FileNames.text(root), storeAt(root))
                     .name();
@@ -294,14 +302,14 @@ public final class BackupRepository implements AutoCloseable {
 
     /** Returns the {@link Backup#source} that the backups of a store have. */
     public String sourceOf(Folder store) {
-        return attempt(
+        return operation(
                 "identify " + store,
                 () -> source(storage.catalog(), Sources.location(store), store).name());
     }
 
     /** Names a backup, so that retention keeps it. */
     public Backup name(Backup backup, String name) {
-        return attempt("name backup " + backup.number(), () -> {
+        return operation("name backup " + backup.number(), () -> {
             Catalog catalog = storage.catalog();
             catalog.save(catalog.get(backup.number()).named(name));
             return backup.named(name);
@@ -324,7 +332,7 @@ public final class BackupRepository implements AutoCloseable {
      */
     public List<Item> files(Backup backup, String path) {
         String wanted = FileNames.normalized(path);
-        return attempt("list backup " + backup.number(), () -> {
+        return operation("list backup " + backup.number(), () -> {
             Manifest manifest = storage.catalog().get(backup.number());
             List<Item> items = new ArrayList<>();
             try (ChunkReader reader = storage.reader(manifest.key())) {
@@ -363,7 +371,7 @@ public final class BackupRepository implements AutoCloseable {
      * @throws StoreException if the target contains other files, or the backup is damaged
      */
     public BackupProgress restore(Backup backup, Path target) {
-        return restore(backup, "", target, false, progress -> {});
+        return restore(backup, "", target, /* replace= */ false, progress -> {});
     }
 
     /**
@@ -378,7 +386,7 @@ public final class BackupRepository implements AutoCloseable {
      */
     public BackupProgress restore(
             Backup backup, String path, Path to, boolean replace, Consumer<BackupProgress> progress) {
-        return restore(select(backup, path, to, false), existing(replace), progress);
+        return restore(select(backup, path, to, /* besideStore= */ false), existing(replace), progress);
     }
 
     /**
@@ -401,7 +409,7 @@ public final class BackupRepository implements AutoCloseable {
      * @hidden Internal; not part of the API.
      */
     public BackupProgress restoreBesideStore(Backup backup, Path to, boolean replace) {
-        return restore(select(backup, "", to, true), existing(replace), progress -> {});
+        return restore(select(backup, "", to, /* besideStore= */ true), existing(replace), progress -> {});
     }
 
     /**
@@ -412,7 +420,7 @@ public final class BackupRepository implements AutoCloseable {
      */
     public void preview(Backup backup, String path, Path to, boolean replace, BiConsumer<String, String> changes) {
         Selection selection = select(backup, path, to, backup.isStore() && path.isEmpty());
-        attempt("restore backup " + backup.number() + " to " + to, () -> {
+        operation("restore backup " + backup.number() + " to " + to, () -> {
             try (ChunkReader reader = storage.reader(selection.manifest().key())) {
                 new FolderRestore(selection, reader, existing(replace), progress -> {}).checkIsFree();
                 selection.preview(reader, changes);
@@ -428,14 +436,16 @@ public final class BackupRepository implements AutoCloseable {
     private Selection select(Backup backup, String path, Path to, boolean besideStore) {
         Path target = Locations.path(to);
         String wanted = FileNames.normalized(path);
-        Predicate<Path> own = own();
-        return attempt("restore backup " + backup.number() + " to " + target, () -> {
+        Predicate<Path> spared = repositoryFolder();
+        return operation("restore backup " + backup.number() + " to " + target, () -> {
             // When the whole backup is restored, a target that is a link is followed to its folder, as it was when the
             // folder was backed up.
             Path place = wanted.isEmpty() || !Files.isSymbolicLink(target)
                     ? FileAttributes.real(target)
                     : target.toAbsolutePath().normalize();
             Manifest manifest = storage.catalog().get(backup.number());
+            // A part of the backup may replace a non-empty folder only if that has the same name, and is not the root
+            // of the source. Otherwise the caller has probably named the folder to restore it into.
             if (!wanted.isEmpty()
                     && Files.isDirectory(place)
                     && !SharedFiles.list(place).stream().allMatch(StoreLayout.LOST_AND_FOUND::equals)
@@ -446,20 +456,20 @@ public final class BackupRepository implements AutoCloseable {
                                 + target + File.separator + wanted + ".",
                         null);
             }
-            return Selection.of(manifest, wanted, place, besideStore, own);
+            return Selection.of(manifest, wanted, place, besideStore, spared);
         });
     }
 
     /** Restores a savepoint, and skips the files whose attributes show no change. */
     void rollBack(Backup backup, Path target, Predicate<Path> spared) {
-        Manifest manifest = attempt(
+        Manifest manifest = operation(
                 "read backup " + backup.number(), () -> storage.catalog().get(backup.number()));
-        restore(Selection.of(manifest, "", target, false, spared), FolderRestore.Existing.TRUSTED, progress -> {});
+        restore(Selection.of(manifest, "", target, /* besideStore= */ false, spared), FolderRestore.Existing.TRUSTED, progress -> {});
     }
 
     private BackupProgress restore(
             Selection selection, FolderRestore.Existing existing, Consumer<BackupProgress> progress) {
-        return attempt("restore backup " + selection.manifest().number() + " to " + selection.target(), () -> {
+        return operation("restore backup " + selection.manifest().number() + " to " + selection.target(), () -> {
             try (ChunkReader reader = storage.reader(selection.manifest().key())) {
                 return new FolderRestore(selection, reader, existing, progress)
                         .run(storage.catalog().of(selection.manifest().backup().source()));
@@ -540,7 +550,7 @@ public final class BackupRepository implements AutoCloseable {
      * @return null if no backup contains the state
      */
     public @Nullable StoreState findStore(String source, Predicate<Backup> isBefore, Predicate<Backup> isBehind) {
-        Optional<StoreState> state = attempt("look for the store of " + source, () -> {
+        Optional<StoreState> state = operation("look for the store of " + source, () -> {
             List<Manifest.StorePart> all = storage.catalog().stores(source);
             ChunkReader reader = storage.reader();
             return Optional.ofNullable(new StoreHistory(all, reader).find(isBefore, isBehind))
@@ -560,7 +570,7 @@ public final class BackupRepository implements AutoCloseable {
      * @throws StoreException if the newest backup is damaged or unverified; nothing is deleted then
      */
     public List<Backup> keep(Retention retention, String source) {
-        return attempt("delete old ones", () -> new Pruning(storage).keep(retention, source));
+        return operation("delete old ones", () -> new Pruning(storage).keep(retention, source));
     }
 
     /**
@@ -568,9 +578,10 @@ public final class BackupRepository implements AutoCloseable {
      */
     public List<Backup> expiring(Retention retention, String source) {
         Instant now = clock.instant();
+        // The maximal number, position and size make it the newest backup, and one that shows no loss of data.
         Backup next = new Backup(
                 Long.MAX_VALUE, "", source, false, BackupKind.FULL, now, now, Long.MAX_VALUE, 0, Long.MAX_VALUE, 0, 0);
-        return attempt(
+        return operation(
                 "list them",
                 () -> new Pruning(storage)
                         .expired(retention, source, List.of(next)).stream()
@@ -585,7 +596,7 @@ public final class BackupRepository implements AutoCloseable {
      * @throws StoreException if there is none, or several have that name
      */
     public long numberOf(String numberOrName) {
-        return attempt("find backup " + numberOrName, () -> {
+        return operation("find backup " + numberOrName, () -> {
             List<Long> found = numberOrName.matches("\\d{1,18}")
                     ? BackupNumbers.expected(folder).stream()
                             .filter(each -> each == Long.parseLong(numberOrName))
@@ -622,7 +633,7 @@ public final class BackupRepository implements AutoCloseable {
      *     in which case each backup is either intact or gone
      */
     public Deletion delete(Collection<Long> numbers) {
-        return attempt("delete backups " + numbers, () -> {
+        return operation("delete backups " + numbers, () -> {
             Set<Long> existing = BackupNumbers.expected(folder);
             for (long each : numbers) {
                 if (!existing.contains(each)) {
@@ -641,12 +652,12 @@ public final class BackupRepository implements AutoCloseable {
      * @throws StoreException if there are no keys, or a backup is damaged or needs a key that was not given
      */
     public List<Backup> reencrypt() {
-        return attempt("encrypt them", () -> new Pruning(storage).reencrypt());
+        return operation("encrypt them", () -> new Pruning(storage).reencrypt());
     }
 
     /** Returns the ids of all keys that a restore needs, by the number of the backup. Omits the unreadable backups. */
     public SortedMap<Long, SortedSet<String>> keys() {
-        return attempt("list their keys", () -> new StoreKeys(storage).needed());
+        return operation("list their keys", () -> new StoreKeys(storage).needed());
     }
 
     /**
@@ -656,7 +667,7 @@ public final class BackupRepository implements AutoCloseable {
      * @return the damage found; empty if there was none
      */
     public List<String> repair() {
-        return attempt("repair them", () -> new RepositoryDamage(folder, storage).repair());
+        return operation("repair them", () -> new RepositoryDamage(folder, storage).repair());
     }
 
     /**
@@ -669,7 +680,7 @@ public final class BackupRepository implements AutoCloseable {
      * @return the names of the repairable files, each with the number of a backup that has an intact copy
      */
     public Map<String, Long> repairStoreFiles(Folder store, String source, Collection<String> missing, boolean apply) {
-        return attempt("repair the store in " + store, () -> {
+        return operation("repair the store in " + store, () -> {
             try (ChunkReader reader = storage.reader()) {
                 Map<Long, Folder> newestFirst = new TreeMap<>(Comparator.reverseOrder());
                 for (Manifest.StorePart each : storage.catalog().stores(source)) {
@@ -700,7 +711,7 @@ public final class BackupRepository implements AutoCloseable {
 
     /** Verifies like {@link #verify()}, and reports its progress. */
     public List<String> verify(Consumer<BackupProgress> progress) {
-        return attempt("verify them", () -> new RepositoryDamage(folder, storage).verify(progress));
+        return operation("verify them", () -> new RepositoryDamage(folder, storage).verify(progress));
     }
 
     /**
@@ -709,7 +720,7 @@ public final class BackupRepository implements AutoCloseable {
      * @hidden Internal; not part of the API.
      */
     public SortedMap<Long, String> broken() {
-        return attempt("check them", () -> new RepositoryDamage(folder, storage).broken());
+        return operation("check them", () -> new RepositoryDamage(folder, storage).broken());
     }
 
     @Override

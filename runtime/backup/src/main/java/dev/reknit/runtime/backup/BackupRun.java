@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /** Writes one backup: chooses the earlier backups to build on, checks them, and saves the manifest last. */
 final class BackupRun {
     /** The number of packs after which progress is saved, so that an interrupted backup resumes there. */
-    private static final int PACKS = 4;
+    private static final int PACKS_PER_SAVE = 4;
 
     /** The size of the random sample of the previous backup that each backup reads back. */
     private static final long SCRUB_BYTES = 16 << 20;
@@ -35,14 +35,14 @@ final class BackupRun {
     private final String host = SharedFiles.thisHost();
 
     /** The earlier backups of the source, newest first. */
-    private final List<Manifest> same;
+    private final List<Manifest> earlierBackups;
 
     private final BackupKind kind;
     private final long number;
     private final PackWriter packs;
-    private final EntryWriter list;
+    private final EntryWriter fileList;
     private final BackupWriter writer;
-    private int unsaved;
+    private int packsSinceSave;
     private boolean isEnding;
 
     /**
@@ -63,27 +63,28 @@ final class BackupRun {
         this.options = options;
         begun = now();
         repository = catalog.repository() != 0 ? catalog.repository() : new SplittableRandom().nextLong() | 1;
-        same = catalog.all().stream()
+        earlierBackups = catalog.all().stream()
                 .filter(each -> each.backup().source().equals(source.name))
                 .filter(each -> !each.isFinished() || !each.backup().isOfReplacedStore())
                 .sorted(Comparator.comparing(Manifest::number).reversed())
                 .toList();
         kind = previous().isEmpty() ? BackupKind.FULL : options.kind();
         long last = BackupNumbers.last(storage.folder());
+        // A backup that resumes an interrupted one takes over its number.
         boolean continues =
-                !same.isEmpty() && !same.get(0).isFinished() && same.get(0).number() == last;
+                !earlierBackups.isEmpty() && !earlierBackups.get(0).isFinished() && earlierBackups.get(0).number() == last;
         number = continues ? last : last + 1;
         packs = storage.writer(this::afterPack);
-        list = new EntryWriter(packs);
+        fileList = new EntryWriter(packs);
         writer = new BackupWriter(
                 packs,
-                list,
+                fileList,
                 options,
                 previous().map(each -> each.backup().bytes()).orElse(0L));
     }
 
     private Optional<Manifest> previous() {
-        return same.stream().filter(Manifest::isFinished).findFirst();
+        return earlierBackups.stream().filter(Manifest::isFinished).findFirst();
     }
 
     Backup run(BackupRepository.Work work) throws IOException {
@@ -103,7 +104,7 @@ final class BackupRun {
             long position = work.run(new KnownFiles(bases, reader, storage.keys()), writer);
             isEnding = true;
             packs.flush();
-            return finish(manifest(true, position));
+            return finish(manifest(/* isFinished= */ true, position));
         }
     }
 
@@ -123,6 +124,10 @@ final class BackupRun {
         }
     }
 
+    /**
+     * Selects the chunks to read back: all for a full backup, and otherwise one random slice. A chunk of length 0 is
+     * always included, since the index does not have it.
+     */
     private List<ChunkId> sample(Set<ChunkId> pieces, ChunkReader reader) {
         long total = pieces.stream().mapToLong(reader::length).sum();
         long sliceBytes = reader.isRemote() ? REMOTE_SCRUB_BYTES : SCRUB_BYTES;
@@ -144,10 +149,10 @@ final class BackupRun {
      * finished backup that this one builds on.
      */
     private List<Manifest> bases() {
-        Stream<Manifest> interrupted = same.stream()
+        Stream<Manifest> interrupted = earlierBackups.stream()
                 .limit(1)
                 .filter(each -> !each.isFinished() && each.backup().kind() == kind);
-        Stream<Manifest> finished = same.stream()
+        Stream<Manifest> finished = earlierBackups.stream()
                 .filter(Manifest::isFinished)
                 .filter(each -> kind == BackupKind.INCREMENTAL || each.backup().kind() == BackupKind.FULL)
                 .limit(kind == BackupKind.FULL ? 0 : 1);
@@ -155,9 +160,9 @@ final class BackupRun {
     }
 
     private void afterPack() throws IOException {
-        if (++unsaved >= PACKS && !isEnding) {
-            unsaved = 0;
-            catalog.save(manifest(false, 0));
+        if (++packsSinceSave >= PACKS_PER_SAVE && !isEnding) {
+            packsSinceSave = 0;
+            catalog.save(manifest(/* isFinished= */ false, /* position= */ 0));
         }
     }
 
@@ -167,7 +172,7 @@ final class BackupRun {
         }
         catalog.save(done);
         BackupNumbers.finish(storage.folder(), number);
-        for (Manifest each : same) {
+        for (Manifest each : earlierBackups) {
             if (!each.isFinished() && each.number() != number) {
                 storage.folder().delete(BackupFile.BACKUP.name(each.number()));
             }
@@ -196,8 +201,8 @@ final class BackupRun {
                 backup,
                 writer.origin(repository, source.id, host, index.lastPack()),
                 isFinished,
-                list.pieces(),
-                list.rest(),
+                fileList.pieces(),
+                fileList.rest(),
                 index.key());
     }
 

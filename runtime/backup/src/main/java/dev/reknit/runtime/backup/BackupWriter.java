@@ -23,11 +23,17 @@ final class BackupWriter {
     private final Consumer<BackupProgress> progress;
     private final Consumer<String> problems;
     private final List<Origin.StoreMark> stores = new ArrayList<>();
+
+    /** False if a store could not be checked for missing files, for lack of its keys. */
     private boolean audited = true;
+
+    /** Whether a folder is traversed, as opposed to the files of a store alone. */
     private boolean sawFolder;
     private boolean reportedDamage;
     private long storeBytes;
-    private long verified;
+    private long verifiedBytes;
+
+    /** Estimates the total size for progress reports; 0 if it is unknown. */
     private LongSupplier expected;
     private final Set<String> missed = new LinkedHashSet<>();
     private List<String> excluded = List.of();
@@ -87,11 +93,11 @@ final class BackupWriter {
 
     private void reportProgress() {
         long done = bytes + pending;
-        if (done + verified - reportedBytes >= PROGRESS_BYTES || files - reportedFiles >= PROGRESS_FILES) {
-            reportedBytes = done + verified;
+        if (done + verifiedBytes - reportedBytes >= PROGRESS_BYTES || files - reportedFiles >= PROGRESS_FILES) {
+            reportedBytes = done + verifiedBytes;
             reportedFiles = files;
             long all = expected.getAsLong();
-            progress.accept(new BackupProgress(files, done, all == 0 ? 0 : Math.max(all, done), read + verified));
+            progress.accept(new BackupProgress(files, done, all == 0 ? 0 : Math.max(all, done), read + verifiedBytes));
         }
     }
 
@@ -115,7 +121,7 @@ final class BackupWriter {
 
     /** Counts bytes that were read back from the repository. */
     void verified(long more) {
-        verified += more;
+        verifiedBytes += more;
         reportProgress();
     }
 
@@ -139,6 +145,7 @@ final class BackupWriter {
         return List.copyOf(missed);
     }
 
+    /** Records the excluded patterns. Every backup of a folder calls this, also if there are none. */
     void exclude(List<String> patterns) {
         excluded = patterns;
         sawFolder = true;

@@ -37,18 +37,20 @@ final class ChunkCollector {
      * full disk.
      *
      * @param needed the chunks of all remaining backups, including unfinished ones
-     * @param unused the unused fraction of a pack, from 0 to 1, at which the pack is rewritten
+     * @param minUnusedFraction the unused fraction of a pack, from 0 to 1, at which the pack is rewritten
      * @return the number of bytes freed
      */
-    long run(Set<ChunkId> needed, double unused) throws IOException {
+    long run(Set<ChunkId> needed, double minUnusedFraction) throws IOException {
         long freed = -repairFromEarlierCopies(needed);
         List<Pack> sparse = packs(needed).stream()
-                .filter(each -> each.total - each.used >= unused * each.total)
+                .filter(each -> each.total - each.used >= minUnusedFraction * each.total)
                 .sorted(Comparator.comparingLong(each -> each.used))
                 .toList();
         List<Pack> batch = new ArrayList<>();
         long bytes = 0;
         for (Pack each : sparse) {
+            // The wholly unused packs form the first batch, which frees space without writing. The needed chunks of a
+            // later batch fit into one pack.
             if (!batch.isEmpty() && (bytes == 0 ? each.used > 0 : bytes + each.used > packBytes)) {
                 freed += replace(batch);
                 batch.clear();
@@ -140,12 +142,12 @@ final class ChunkCollector {
                 PackWriter writer = new PackWriter(index, folder, keys, packBytes, () -> {})) {
             for (Pack pack : from) {
                 for (ChunkId each : pack.needed.values()) {
-                    byte[] piece = read(reader, each);
-                    if (piece == null) {
+                    byte[] chunk = read(reader, each);
+                    if (chunk == null) {
                         pack.isUnreadable = true;
                     } else {
                         index.remove(each);
-                        writer.add(piece, reader.packing(pack.number), id -> {});
+                        writer.add(chunk, reader.packing(pack.number), id -> {});
                     }
                 }
             }

@@ -42,12 +42,20 @@ final class ChunkIndex {
     /** The state that the views share. */
     private static final class Packs {
         final Map<String, Map<ChunkId, Place>> byKey = new ConcurrentHashMap<>();
+
+        /** The earlier copies of the chunks that are stored more than once. */
         final Map<Place, ChunkId> superseded = new ConcurrentHashMap<>();
         final Map<Long, String> keyIds = new ConcurrentSkipListMap<>();
         final Map<Long, String> damage = new ConcurrentSkipListMap<>();
         final Map<String, RuntimeException> lackingKeys = new ConcurrentHashMap<>();
+
+        /** The numbers of the packs that the folder had when the index was read. */
         List<Long> listed = List.of();
+
+        /** The highest pack number in use. */
         long last;
+
+        /** Whether this process has begun a pack. It is then the only writer, so the index needs no refresh. */
         boolean isWritten;
     }
 
@@ -83,6 +91,7 @@ final class ChunkIndex {
         return true;
     }
 
+    /** Reads the index of one pack. Returns false if another process has deleted the pack meanwhile. */
     private boolean load(Folder folder, @Nullable KeyProvider keys, long number) throws IOException {
         try (BackupFileReader pack = BackupFileReader.open(folder, BackupFile.PACK, number, keys)) {
             RuntimeException lacking = RepositoryKeys.lacking(pack, keys);
@@ -120,6 +129,7 @@ final class ChunkIndex {
                 .toList();
     }
 
+    /** Returns the view for another key. */
     ChunkIndex under(String otherKey) {
         return new ChunkIndex(shared, otherKey);
     }
@@ -186,6 +196,7 @@ final class ChunkIndex {
         return places;
     }
 
+    /** Ensures that new packs get higher numbers than the given one. */
     void skipTo(long usedPack) {
         shared.last = Math.max(shared.last, usedPack);
     }

@@ -22,11 +22,12 @@ final class FileAttributes {
             FileSystems.getDefault().supportedFileAttributeViews().contains("unix");
 
     /** The attributes to read. The names of the owner and group are omitted, because each would need a lookup. */
-    private static final String WANTED = "unix:mode,ino,dev,nlink,uid,gid,ctime,size,lastModifiedTime";
+    private static final String UNIX_ATTRIBUTES = "unix:mode,ino,dev,nlink,uid,gid,ctime,size,lastModifiedTime";
 
+    // The masks and file types of a POSIX file mode.
     private static final int PERMISSIONS = 07777;
-    private static final int OWNER = 0700;
-    private static final int TYPE = 0170000;
+    private static final int OWNER_PERMISSIONS = 0700;
+    private static final int TYPE_MASK = 0170000;
     private static final int FOLDER = 0040000;
     private static final int FILE = 0100000;
     private static final int LINK = 0120000;
@@ -46,7 +47,7 @@ final class FileAttributes {
     static void restrict(Path path, Entry entry) throws IOException {
         Found now = read(path, "");
         if (UNIX && entry.mode() >= 0 && now != null) {
-            int allowed = now.entry().mode() & (OWNER | (now.entry().group() == entry.group() ? entry.mode() : 0));
+            int allowed = now.entry().mode() & (OWNER_PERMISSIONS | (now.entry().group() == entry.group() ? entry.mode() : 0));
             if (allowed != now.entry().mode()) {
                 Files.setAttribute(path, "unix:mode", allowed);
             }
@@ -68,9 +69,9 @@ final class FileAttributes {
     }
 
     private static @Nullable Found unix(Path path, String name) throws IOException {
-        Map<String, Object> all = Files.readAttributes(path, WANTED, LinkOption.NOFOLLOW_LINKS);
+        Map<String, Object> all = Files.readAttributes(path, UNIX_ATTRIBUTES, LinkOption.NOFOLLOW_LINKS);
         int mode = value(all, "mode", Integer.class);
-        Entry.Kind kind = kind((mode & TYPE) == FOLDER, (mode & TYPE) == FILE, (mode & TYPE) == LINK);
+        Entry.Kind kind = kind((mode & TYPE_MASK) == FOLDER, (mode & TYPE_MASK) == FILE, (mode & TYPE_MASK) == LINK);
         if (kind == null) {
             return null;
         }
@@ -134,7 +135,7 @@ final class FileAttributes {
     /** Makes a folder writable for its owner, until the folder's attributes are {@linkplain #restore restored}. */
     static void open(Path folder) throws IOException {
         if (UNIX) {
-            Files.setAttribute(folder, "unix:mode", OWNER);
+            Files.setAttribute(folder, "unix:mode", OWNER_PERMISSIONS);
         }
     }
 

@@ -24,37 +24,37 @@ import org.jspecify.annotations.Nullable;
  */
 final class FileSavepoint {
     private static final String SUFFIX = ".reknit-backup";
-    private static final String UNDER_WAY = "attempt.tmp";
+    private static final String MARKER_FILE = "attempt.tmp";
 
-    private static final Map<Path, Shelf> OPEN = new ConcurrentHashMap<>();
+    private static final Map<Path, SharedRepository> OPEN = new ConcurrentHashMap<>();
 
     private final Path path;
-    private final Shelf shelf;
+    private final SharedRepository repository;
     private Predicate<String> excluded = any -> false;
 
     /** Null if the path did not exist. */
     private @Nullable Backup backup;
 
     /** A repository that nested attempts share. */
-    private static final class Shelf {
+    private static final class SharedRepository {
         private final Path place;
         private final DiskFolder folder;
         private final BackupRepository backups;
         private int users;
 
         /** Whether to delete the marker file when the last user has ended. */
-        private boolean clearsMark;
+        private boolean deletesMarker;
 
-        Shelf(Path place) {
+        SharedRepository(Path place) {
             this.place = place;
             this.folder = DiskFolder.open(place);
             this.backups = BackupRepository.open(folder, null).forSavepoints();
         }
     }
 
-    private FileSavepoint(Path path, Shelf shelf) {
+    private FileSavepoint(Path path, SharedRepository repository) {
         this.path = path;
-        this.shelf = shelf;
+        this.repository = repository;
     }
 
     /**
@@ -73,9 +73,9 @@ final class FileSavepoint {
                         .resolve(FileNames.path(
                                 name + "-" + UUID.nameUUIDFromBytes(FileNames.encode(FileNames.text(path))) + SUFFIX));
         return new FileSavepoint(path, OPEN.compute(place, (any, known) -> {
-            Shelf shelf = known == null ? new Shelf(place) : known;
-            shelf.users++;
-            return shelf;
+            SharedRepository repository = known == null ? new SharedRepository(place) : known;
+            repository.users++;
+            return repository;
         }));
     }
 
@@ -85,13 +85,15 @@ final class FileSavepoint {
      */
     void take(List<String> exclude, Consumer<String> onInterrupted) throws IOException {
         excluded = Exclusions.matching(Exclusions.from(path, exclude));
-        synchronized (shelf) {
-            if (shelf.users == 1 && shelf.folder.list().contains(UNDER_WAY)) {
-                shelf.backups.backups().stream()
+        synchronized (repository) {
+            // An outermost attempt can find the marker only if an earlier attempt has crashed, or failed to restore the
+            // files.
+            if (repository.users == 1 && repository.folder.list().contains(MARKER_FILE)) {
+                repository.backups.backups().stream()
                         .filter(each -> each.name().isEmpty())
                         .findFirst()
                         .ifPresent(each -> onInterrupted.accept(keep(each)));
-                shelf.folder.delete(UNDER_WAY);
+                repository.folder.delete(MARKER_FILE);
             }
             if (Files.notExists(path)) {
                 return;
@@ -99,13 +101,13 @@ final class FileSavepoint {
             BackupOptions all = new BackupOptions(BackupKind.INCREMENTAL, "", exclude, progress -> {}, problem -> {
                 throw new StoreException(problem, null);
             });
-            Backup made = shelf.backups.backUp(path, FileSavepoint::isOurs, all);
+            Backup made = repository.backups.backUp(path, FileSavepoint::isStoreOrRepository, all);
             backup = made;
-            if (shelf.users == 1) {
-                List<Backup> unused = shelf.backups.keep(Retention.NEWEST, made.source());
-                shelf.folder.create(UNDER_WAY).close();
-                shelf.clearsMark = true;
-                shelf.folder.sync();
+            if (repository.users == 1) {
+                List<Backup> unused = repository.backups.keep(Retention.NEWEST, made.source());
+                repository.folder.create(MARKER_FILE).close();
+                repository.deletesMarker = true;
+                repository.folder.sync();
             }
         }
     }
@@ -114,7 +116,7 @@ final class FileSavepoint {
      * Returns whether a path belongs to a store or a backup repository. Stores and repositories keep their own history,
      * and may be open.
      */
-    private static boolean isOurs(Path file) {
+    private static boolean isStoreOrRepository(Path file) {
         return file.toString().endsWith(SUFFIX)
                 || StoreFolders.isOne(file)
                 || (StoreLayout.isOwn("" + file.getFileName()) && StoreFolders.isOne(file.resolveSibling("")));
@@ -127,35 +129,36 @@ final class FileSavepoint {
             if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
                 FolderRestore.delete(
                         path,
-                        each -> isOurs(each) || (!each.equals(path) && excluded.test(FileNames.between(path, each))));
+                        each -> isStoreOrRepository(each) || (!each.equals(path) && excluded.test(FileNames.between(path, each))));
             }
             return;
         }
-        synchronized (shelf) {
+        synchronized (repository) {
             try {
-                shelf.backups.rollBack(before, path, FileSavepoint::isOurs);
+                repository.backups.rollBack(before, path, FileSavepoint::isStoreOrRepository);
             } catch (StoreException failure) {
-                shelf.clearsMark = false;
-                throw new StoreException(failure.getMessage() + " " + wayBack(before), failure);
+                repository.deletesMarker = false;
+                throw new StoreException(failure.getMessage() + " " + restoreAdvice(before), failure);
             }
         }
     }
 
+    /** Names a backup, so that retention keeps it, and returns the advice on restoring it. */
     private String keep(Backup needed) {
-        return wayBack(shelf.backups.name(needed, "interrupted"));
+        return restoreAdvice(repository.backups.name(needed, "interrupted"));
     }
 
-    private String wayBack(Backup to) {
-        return "To restore them: reknit restore " + shelf.place + " --backup " + to.number() + " --to " + path
+    private String restoreAdvice(Backup to) {
+        return "To restore them: reknit restore " + repository.place + " --backup " + to.number() + " --to " + path
                 + " --replace";
     }
 
     /** Releases the savepoint after the attempt. */
     void end() throws IOException {
-        if (OPEN.computeIfPresent(shelf.place, (any, known) -> --known.users == 0 ? null : known) == null) {
-            try (DiskFolder folder = shelf.folder) {
-                if (shelf.clearsMark) {
-                    folder.delete(UNDER_WAY);
+        if (OPEN.computeIfPresent(repository.place, (any, known) -> --known.users == 0 ? null : known) == null) {
+            try (DiskFolder folder = repository.folder) {
+                if (repository.deletesMarker) {
+                    folder.delete(MARKER_FILE);
                 }
             }
         }

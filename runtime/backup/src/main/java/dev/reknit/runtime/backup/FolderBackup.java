@@ -32,7 +32,7 @@ final class FolderBackup {
      * File timestamps advance in steps of a few milliseconds, so a change made less than this long before a read may
      * have the same timestamp as a later change.
      */
-    private static final long CLOCK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long TIMESTAMP_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final Path root;
     private final Predicate<Path> leftOut;
@@ -42,7 +42,7 @@ final class FolderBackup {
     private long position;
 
     /** The first path of each file that has several hard links, by device and inode number. */
-    private final Map<List<Long>, String> names = new HashMap<>();
+    private final Map<List<Long>, String> firstPaths = new HashMap<>();
 
     FolderBackup(Path root, Predicate<Path> leftOut, BackupOptions options, KnownFiles known, BackupWriter writer) {
         this.root = root;
@@ -154,7 +154,7 @@ final class FolderBackup {
 
     private void addFile(Path path, FileAttributes.Found found) throws IOException {
         if (found.names() > 1) {
-            String first = names.putIfAbsent(
+            String first = firstPaths.putIfAbsent(
                     List.of(found.device(), found.entry().file()), found.entry().path());
             if (first != null) {
                 writer.add(sameAs(first, found.entry()));
@@ -165,7 +165,7 @@ final class FolderBackup {
         if (unchanged != null) {
             writer.add(unchanged);
         } else if (!read(path, found.entry())) {
-            names.remove(List.of(found.device(), found.entry().file()));
+            firstPaths.remove(List.of(found.device(), found.entry().file()));
         }
     }
 
@@ -191,6 +191,7 @@ final class FolderBackup {
             }
             boolean isSame = after != null && after.entry().isAsIn(before);
             if (isSame || after == null || i == ATTEMPTS) {
+                // The next backup reads the file again if it changed, or if its timestamps could hide a change.
                 writer.add(before.with(stored, !isSame || isRecent(before, begun)));
                 if (!isSame) {
                     // Another program's log may be named like a segment, and must not be mistaken for a damaged store.
@@ -206,7 +207,7 @@ final class FolderBackup {
     }
 
     private static boolean isRecent(Entry entry, long begun) {
-        return Math.max(entry.modified(), entry.changed()) > begun - CLOCK_NANOS;
+        return Math.max(entry.modified(), entry.changed()) > begun - TIMESTAMP_STEP_NANOS;
     }
 
     private static InputStream open(Path path) throws ContentWriter.UnreadableException {

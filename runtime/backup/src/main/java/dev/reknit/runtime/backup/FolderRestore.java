@@ -45,23 +45,27 @@ final class FolderRestore {
     private static final String TEMPORARY = ".reknit-restore";
     private static final long PROGRESS_BYTES = 1 << 20;
 
-    private static final int OTHERS_ENTER = 0001;
+    private static final int OTHERS_EXECUTE = 0001;
     private static final int BATCH_FILES = 512;
     private static final long BATCH_BYTES = 64 << 20;
 
     private final Selection selection;
     private final Iterable<Entry> entries;
     private final ChunkReader reader;
+
+    /** The selected file or folder, from the root of the backup; empty for everything. */
     private final String wanted;
     private final Path target;
     private final Existing existing;
+
+    /** Matches the existing paths that must not be deleted, although the backup lacks them. */
     private final Predicate<Path> spared;
     private final Consumer<BackupProgress> progress;
 
     /** The folders on the current path, innermost first, each with the names that the backup has in it. */
-    private final Deque<Open> open = new ArrayDeque<>();
+    private final Deque<OpenFolder> open = new ArrayDeque<>();
 
-    private final List<Open> finished = new ArrayList<>();
+    private final List<OpenFolder> finished = new ArrayList<>();
 
     /** Files that are written and not yet fsynced. */
     private final List<Written> batch = new ArrayList<>();
@@ -82,7 +86,7 @@ final class FolderRestore {
     private long expected;
 
     /** The entries of unselected files that have a selected hard link. Null until the first is needed. */
-    private @Nullable Map<String, Entry> outside;
+    private @Nullable Map<String, Entry> unselected;
 
     /** The path at which each of these unselected files was restored. */
     private final Map<String, Path> placed = new HashMap<>();
@@ -99,7 +103,13 @@ final class FolderRestore {
         TRUSTED
     }
 
-    private record Open(Path path, Entry entry, Set<Path> names, FileAttributes.@Nullable Found created) {
+    /**
+     * A folder that is being restored.
+     *
+     * @param names the names that the backup has in it; its other files are deleted
+     * @param created its attributes if the restore has created it; otherwise null
+     */
+    private record OpenFolder(Path path, Entry entry, Set<Path> names, FileAttributes.@Nullable Found created) {
         boolean isNew() {
             return created != null;
         }
@@ -115,6 +125,13 @@ final class FolderRestore {
         }
     }
 
+    /**
+     * A file that awaits its fsync.
+     *
+     * @param file where it was written: either its place or a temporary file
+     * @param place its final path
+     * @param hasOwners whether it already has the right user and group
+     */
     private record Written(FileChannel channel, Path file, Path place, Entry entry, boolean hasOwners) {}
 
     /** Prepares the restore of a selection. */
@@ -178,6 +195,7 @@ final class FolderRestore {
             finish(open.pop());
         }
         flush();
+        // An intact store begins a new history. One with a damaged file stays marked as unfinished.
         for (Map.Entry<String, DiskFolder> each : stores.entrySet()) {
             if (damaged.stream()
                     .noneMatch(path -> selection.isStoreFile(path)
@@ -197,7 +215,7 @@ final class FolderRestore {
             FileOperations.delete(each.getValue().path().resolve(StoreLayout.LOCK));
         }
         List<Path> changed = new ArrayList<>();
-        for (Open each : finished) {
+        for (OpenFolder each : finished) {
             if (!isTrusted(each.path(), each.entry())) {
                 restoreAttributes(each);
                 changed.add(each.path());
@@ -222,7 +240,7 @@ final class FolderRestore {
         return known;
     }
 
-    private void restoreAttributes(Open folder) throws IOException {
+    private void restoreAttributes(OpenFolder folder) throws IOException {
         try {
             FileAttributes.restore(folder.path(), folder.entry());
         } catch (FileSystemException e) {
@@ -236,7 +254,7 @@ final class FolderRestore {
      */
     private void checkIsVolume(Path folder, Entry entry, FileSystemException refused) throws IOException {
         FileAttributes.Found now = FileAttributes.read(folder, "");
-        if (!folder.equals(target) || now == null || (now.entry().mode() & ~entry.mode() & OTHERS_ENTER) != 0) {
+        if (!folder.equals(target) || now == null || (now.entry().mode() & ~entry.mode() & OTHERS_EXECUTE) != 0) {
             throw new IOException(
                     "the permissions of " + folder + " cannot be set. Restore as its owner, or into a new folder",
                     refused);
@@ -257,6 +275,7 @@ final class FolderRestore {
         }
     }
 
+    /** Sets the attributes of the files in the batch, fsyncs them, and renames them to their places. */
     private void flush() throws IOException {
         Parallel.map(batch, Parallel.FSYNCS, each -> {
             try (FileChannel channel = each.channel()) {
@@ -290,6 +309,7 @@ final class FolderRestore {
         }
     }
 
+    /** Throws if the target is occupied and must not be replaced. */
     void checkIsFree() throws IOException {
         if (existing != Existing.REFUSED || !Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
             return;
@@ -350,7 +370,7 @@ final class FolderRestore {
                                 ? entry.privateIn(open.element().entry())
                                 : entry);
             case LINK -> putLink(place, entry);
-            case SAME -> putSame(place, entry);
+            case SAME -> putHardLink(place, entry);
         }
     }
 
@@ -387,11 +407,11 @@ final class FolderRestore {
                 }
             }
         }
-        open.push(new Open(place, entry, names, isNew ? FileAttributes.read(place, "") : null));
+        open.push(new OpenFolder(place, entry, names, isNew ? FileAttributes.read(place, "") : null));
     }
 
     /** Deletes the files that the backup does not have. */
-    private void finish(Open folder) throws IOException {
+    private void finish(OpenFolder folder) throws IOException {
         finished.add(folder);
         if (!folder.isNew()) {
             for (Path each : children(folder.path())) {
@@ -409,6 +429,10 @@ final class FolderRestore {
         }
     }
 
+    /**
+     * Returns whether a path may be skipped, because its attributes are {@linkplain Existing#TRUSTED trusted} and
+     * unchanged.
+     */
     private boolean isTrusted(Path place, Entry entry) throws IOException {
         if (existing != Existing.TRUSTED || !Files.exists(place, LinkOption.NOFOLLOW_LINKS)) {
             return false;
@@ -456,7 +480,7 @@ final class FolderRestore {
         if (!isNew && isTrusted(place, entry)) {
             return;
         }
-        if (!isNew && isThere(place, entry)) {
+        if (!isNew && canKeepFile(place, entry)) {
             FileAttributes.restore(place, entry);
         } else if (!isNew && isSameFile(place, entry)) {
             FileAttributes.restrict(place, entry);
@@ -542,7 +566,7 @@ final class FolderRestore {
      * Returns whether a file already has an entry's content. False for a file with other hard links, which restoring
      * its attributes would also change.
      */
-    private boolean isThere(Path place, Entry entry) throws IOException {
+    private boolean canKeepFile(Path place, Entry entry) throws IOException {
         FileAttributes.@Nullable Found found =
                 Files.exists(place, LinkOption.NOFOLLOW_LINKS) ? FileAttributes.read(place, "") : null;
         if (found == null
@@ -577,11 +601,11 @@ final class FolderRestore {
     }
 
     /** Restores a hard link. If its first name is not selected, the first selected name gets the content. */
-    private void putSame(Path place, Entry entry) throws IOException {
+    private void putHardLink(Path place, Entry entry) throws IOException {
         Path first =
                 isWanted(entry.target()) ? selection.place(entry.target()) : placed.putIfAbsent(entry.target(), place);
         if (first == null) {
-            putFile(place, outside(entry.target()));
+            putFile(place, unselected(entry.target()));
             return;
         }
         flush();
@@ -592,22 +616,22 @@ final class FolderRestore {
         FileOperations.rename(temporary, place);
     }
 
-    private Entry outside(String path) throws IOException {
-        if (outside == null) {
+    private Entry unselected(String path) throws IOException {
+        if (unselected == null) {
             Set<String> needed = new HashSet<>();
             for (Entry each : entries) {
                 if (each.kind() == Entry.Kind.SAME && isWanted(each.path())) {
                     needed.add(each.target());
                 }
             }
-            outside = new HashMap<>();
+            unselected = new HashMap<>();
             for (Entry each : entries) {
                 if (needed.contains(each.path())) {
-                    outside.put(each.path(), each);
+                    unselected.put(each.path(), each);
                 }
             }
         }
-        Entry found = outside.get(path);
+        Entry found = unselected.get(path);
         if (found == null) {
             throw new IOException("there is no " + path + " in it");
         }

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The identities behind a backup, and the figures by which a sudden loss is recognized.
+ * The repository, source and stores of a backup, with the figures by which {@link SuddenLoss} recognizes lost data.
  *
  * @param repository the random id of the repository; 0 in backups that predate ids
  * @param id the {@link #sourceId}, followed by the {@link #placeId} if that differs; empty in backups that predate ids
@@ -94,6 +94,7 @@ record Origin(
         }
     }
 
+    /** Returns the origin of a backup that predates ids. */
     static Origin legacy(Backup backup) {
         return backup.isStore()
                 ? new Origin(0, "", "", 0, true, -1, List.of(StoreMark.legacy("", 0, backup.position())))

@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
  * that order, too.
  */
 final class PackWriter implements AutoCloseable {
-    private static final int MAX_PIECES_AHEAD = 4_096;
+    private static final int MAX_QUEUED_CHUNKS = 4_096;
 
-    private static final int MAX_BYTES_AHEAD =
+    private static final int MAX_QUEUED_BYTES =
             2 * Math.min(16, Runtime.getRuntime().availableProcessors()) * Chunker.FILES.maxBytes();
-    private static final int PIECE = 1;
-    private static final int INDEX = 2;
+    private static final int CHUNK_RECORD = 1;
+    private static final int INDEX_RECORD = 2;
     private static final ChunkId NONE = new ChunkId(0, 0, 0, 0);
 
     /**
@@ -45,11 +45,11 @@ final class PackWriter implements AutoCloseable {
     private final @Nullable KeyProvider keys;
     private final int packBytes;
     private final Step afterPack;
-    private final Deque<Turn> turns = new ArrayDeque<>();
+    private final Deque<Queued> queue = new ArrayDeque<>();
     private final List<ChunkId> inPack = new ArrayList<>();
     private @Nullable BackupFileWriter pack;
-    private int ahead;
-    private boolean taking;
+    private int queuedBytes;
+    private boolean isDraining;
     private long stored;
 
     /** An action that runs in submission order. */
@@ -65,9 +65,10 @@ final class PackWriter implements AutoCloseable {
     }
 
     /** A hashed and compressed chunk. The record is null if the repository already contains the chunk. */
-    private record Made(ChunkId id, int length, @Nullable PackedRecord record) {}
+    private record Prepared(ChunkId id, int length, @Nullable PackedRecord record) {}
 
-    private record Turn(@Nullable FutureTask<Made> piece, int bytes, Taker taker) {}
+    /** A chunk that is being prepared or, if {@code piece} is null, an action that {@link #then} has queued. */
+    private record Queued(@Nullable FutureTask<Prepared> piece, int bytes, Taker taker) {}
 
     /**
      * Creates a writer.
@@ -94,30 +95,30 @@ final class PackWriter implements AutoCloseable {
 
     /** Submits a chunk with a custom compression. */
     void add(byte[] piece, Function<byte[], PackedRecord> packing, Taker taker) throws IOException {
-        FutureTask<Made> task = new FutureTask<>(() -> made(piece, packing));
+        FutureTask<Prepared> task = new FutureTask<>(() -> prepare(piece, packing));
         THREADS.execute(task);
-        turns.add(new Turn(task, piece.length, taker));
-        ahead += piece.length;
-        takeTurns(Math.min(packBytes, MAX_BYTES_AHEAD), MAX_PIECES_AHEAD);
+        queue.add(new Queued(task, piece.length, taker));
+        queuedBytes += piece.length;
+        drain(Math.min(packBytes, MAX_QUEUED_BYTES), MAX_QUEUED_CHUNKS);
     }
 
-    private Made made(byte[] piece, Function<byte[], PackedRecord> packing) {
+    private Prepared prepare(byte[] piece, Function<byte[], PackedRecord> packing) {
         ChunkId id = ChunkId.of(ByteBuffer.wrap(piece));
-        return new Made(id, piece.length, index.has(id) ? null : packing.apply(piece));
+        return new Prepared(id, piece.length, index.has(id) ? null : packing.apply(piece));
     }
 
     /** Runs an action once all previously submitted chunks are stored. */
     void then(Step step) throws IOException {
-        if (turns.isEmpty() && !taking) {
+        if (queue.isEmpty() && !isDraining) {
             step.run();
         } else {
-            turns.add(new Turn(null, 0, id -> step.run()));
+            queue.add(new Queued(null, 0, id -> step.run()));
         }
     }
 
     /** Stores all submitted chunks, and returns when they are durable. */
     void flush() throws IOException {
-        takeTurns(-1, -1);
+        drain(/* maxBytes= */ -1, /* maxChunks= */ -1);
         finishPack();
     }
 
@@ -126,44 +127,48 @@ final class PackWriter implements AutoCloseable {
         return stored;
     }
 
-    private void takeTurns(int mostAhead, int mostPieces) throws IOException {
-        if (taking) {
+    /**
+     * Stores the prepared chunks at the head of the queue, and waits for further ones while the queue exceeds a limit.
+     * Does nothing if a callback reenters it.
+     */
+    private void drain(int maxBytes, int maxChunks) throws IOException {
+        if (isDraining) {
             return;
         }
-        taking = true;
+        isDraining = true;
         try {
-            while (!turns.isEmpty() && (ahead > mostAhead || turns.size() > mostPieces || isDone(turns.element()))) {
-                Turn next = turns.remove();
-                ahead -= next.bytes();
+            while (!queue.isEmpty() && (queuedBytes > maxBytes || queue.size() > maxChunks || isDone(queue.element()))) {
+                Queued next = queue.remove();
+                queuedBytes -= next.bytes();
                 next.taker().take(next.piece() == null ? NONE : store(await(next.piece())));
             }
         } finally {
-            taking = false;
+            isDraining = false;
         }
     }
 
-    private static boolean isDone(Turn turn) {
-        return turn.piece() == null || turn.piece().isDone();
+    private static boolean isDone(Queued queued) {
+        return queued.piece() == null || queued.piece().isDone();
     }
 
-    private ChunkId store(Made made) throws IOException {
-        PackedRecord record = made.record();
-        if (record != null && !index.has(made.id())) {
+    private ChunkId store(Prepared prepared) throws IOException {
+        PackedRecord record = prepared.record();
+        if (record != null && !index.has(prepared.id())) {
             BackupFileWriter into = pack;
             if (into == null) {
                 into = BackupFileWriter.begin(folder, BackupFile.PACK, index.nextPack(), keys);
                 pack = into;
             }
-            long at = into.add(PIECE, record);
+            long at = into.add(CHUNK_RECORD, record);
             int bytes = (int) (into.end() - at);
-            index.put(made.id(), new ChunkIndex.Place(into.number(), (int) at, bytes, made.length()));
-            inPack.add(made.id());
+            index.put(prepared.id(), new ChunkIndex.Place(into.number(), (int) at, bytes, prepared.length()));
+            inPack.add(prepared.id());
             stored += bytes;
             if (into.end() > packBytes) {
                 finishPack();
             }
         }
-        return made.id();
+        return prepared.id();
     }
 
     private void finishPack() throws IOException {
@@ -177,13 +182,13 @@ final class PackWriter implements AutoCloseable {
             each.write(entries);
             entries.putInt(place.offset()).putInt(place.stored()).putInt(place.length());
         }
-        full.finish(INDEX, PackedRecord.of(entries.array()));
+        full.finish(INDEX_RECORD, PackedRecord.of(entries.array()));
         pack = null;
         inPack.clear();
         afterPack.run();
     }
 
-    private static Made await(FutureTask<Made> task) throws IOException {
+    private static Prepared await(FutureTask<Prepared> task) throws IOException {
         boolean interrupted = false;
         try {
             while (true) {
@@ -205,7 +210,7 @@ final class PackWriter implements AutoCloseable {
     /** Discards the chunks that are not in a finished pack. The index still lists the discarded chunks. */
     @Override
     public void close() throws IOException {
-        for (Turn each : turns) {
+        for (Queued each : queue) {
             if (each.piece() != null) {
                 each.piece().cancel(false);
             }

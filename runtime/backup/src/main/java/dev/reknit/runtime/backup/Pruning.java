@@ -40,42 +40,42 @@ final class Pruning {
 
     /** Returns the backups that the rules do not keep, assuming that the {@code upcoming} backups existed too. */
     List<Manifest> expired(Retention retention, String source, List<Backup> upcoming) {
-        List<Manifest> same = regular(source);
-        Map<Backup, Origin> origins = same.stream().collect(Collectors.toMap(Manifest::backup, Manifest::origin));
+        List<Manifest> ofSource = regular(source);
+        Map<Backup, Origin> origins = ofSource.stream().collect(Collectors.toMap(Manifest::backup, Manifest::origin));
         BiPredicate<Backup, Backup> isRestore = (before, after) -> {
             Origin earlier = origins.get(before);
             Origin later = origins.get(after);
             return earlier != null && later != null && later.supersedes(earlier, "");
         };
         Set<Backup> kept = retention.kept(
-                Stream.concat(same.stream().map(Manifest::backup), upcoming.stream())
+                Stream.concat(ofSource.stream().map(Manifest::backup), upcoming.stream())
                         .toList(),
                 isRestore);
-        if (same.stream().anyMatch(each -> each.origin().otherBytes() < 0)) {
+        if (ofSource.stream().anyMatch(each -> each.origin().otherBytes() < 0)) {
             // Apply the rules separately to the backups that include other files, because a scheduled backup contains
             // only the store and so cannot replace them.
             kept.addAll(retention.kept(
-                    same.stream()
+                    ofSource.stream()
                             .filter(each -> each.origin().otherBytes() > 0)
                             .map(Manifest::backup)
                             .toList(),
                     isRestore));
         }
         // Clones of one store share its id. If their log positions interleave, each clone keeps its own backups.
-        for (int i = 1; i < same.size(); i++) {
-            String place = same.get(i).origin().place();
-            if (same.get(i).backup().position() < same.get(i - 1).backup().position()
-                    && !place.equals(same.get(i - 1).origin().place())
-                    && !isRestore.test(same.get(i - 1).backup(), same.get(i).backup())) {
+        for (int i = 1; i < ofSource.size(); i++) {
+            String place = ofSource.get(i).origin().place();
+            if (ofSource.get(i).backup().position() < ofSource.get(i - 1).backup().position()
+                    && !place.equals(ofSource.get(i - 1).origin().place())
+                    && !isRestore.test(ofSource.get(i - 1).backup(), ofSource.get(i).backup())) {
                 kept.addAll(retention.kept(
-                        same.stream()
+                        ofSource.stream()
                                 .filter(each -> each.origin().place().equals(place))
                                 .map(Manifest::backup)
                                 .toList(),
                         isRestore));
             }
         }
-        return same.stream().filter(each -> !kept.contains(each.backup())).toList();
+        return ofSource.stream().filter(each -> !kept.contains(each.backup())).toList();
     }
 
     private List<Manifest> regular(String source) {
@@ -89,10 +89,10 @@ final class Pruning {
         if (expired.isEmpty()) {
             return List.of();
         }
-        List<Manifest> same = regular(source);
-        Manifest newest = same.get(same.size() - 1);
+        List<Manifest> ofSource = regular(source);
+        Manifest newest = ofSource.get(ofSource.size() - 1);
         Manifest complete =
-                same.stream().filter(each -> each.backup().missed().isEmpty()).reduce(newest, (one, later) -> later);
+                ofSource.stream().filter(each -> each.backup().missed().isEmpty()).reduce(newest, (one, later) -> later);
         for (Manifest each : new HashSet<>(List.of(newest, complete))) {
             verifySuccessor(each, expired);
         }
@@ -134,7 +134,8 @@ final class Pruning {
         throw new StoreException(refusal + " is damaged. Make a full backup: reknit backup --kind full.", null);
     }
 
-    Deletion delete(Collection<Long> numbers, double unused) throws IOException {
+    /** Deletes backups, and rewrites the packs of which at least the given fraction is then unused. */
+    Deletion delete(Collection<Long> numbers, double minUnusedFraction) throws IOException {
         storage.discardIndex();
         ChunkIndex index = storage.index();
         storage.recover();
@@ -146,7 +147,7 @@ final class Pruning {
         // The chunks of a damaged backup are unknown, so none is freed.
         if (damage.isEmpty()) {
             for (Map.Entry<String, Set<ChunkId>> each : needed.entrySet()) {
-                freed += storage.collector(each.getKey()).run(each.getValue(), unused);
+                freed += storage.collector(each.getKey()).run(each.getValue(), minUnusedFraction);
             }
         }
         storage.discardIndex();
@@ -160,6 +161,7 @@ final class Pruning {
         for (Manifest each : catalog.all()) {
             try (ChunkReader reader = storage.reader(each.key())) {
                 for (ChunkId piece : each.pieces(reader)) {
+                    // A chunk that is not under the backup's own key may be under any other, so all keys retain it.
                     boolean isOwn = reader.index().has(piece);
                     needed.forEach((key, pieces) -> {
                         if (!isOwn || key.equals(each.key())) {
@@ -222,6 +224,7 @@ final class Pruning {
                 to.add(from.bytes(each), from.packing(from.checkIsThere(each).pack()), id -> {});
             }
             to.flush();
+            // Verifies the new copies before the old ones are deleted.
             for (ChunkId each : pieces) {
                 ByteBuffer unused = back.read(each);
             }

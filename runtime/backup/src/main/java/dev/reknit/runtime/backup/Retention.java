@@ -105,6 +105,7 @@ public final class Retention {
         Set<Backup> kept = byRules(oldestFirst);
         kept.addAll(byRules(
                 oldestFirst.stream().filter(each -> each.missed().isEmpty()).toList()));
+        // Also keep the backup before the most recent loss of data.
         for (int i = oldestFirst.size() - 1; i > 0 && !rules.isEmpty(); i--) {
             if (isLoss(oldestFirst.get(i - 1), oldestFirst.get(i))
                     && !isRestore.test(oldestFirst.get(i - 1), oldestFirst.get(i))) {

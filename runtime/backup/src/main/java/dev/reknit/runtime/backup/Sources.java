@@ -26,7 +26,9 @@ import org.jspecify.annotations.Nullable;
  * two stores in one source would delete each other's backups. In case of doubt, a store therefore begins a new source.
  *
  * <p>A source is identified by its path and its owner: a label, the id of a store, or else the host. A restored copy
- * has a different owner than its original. A store that appears at another path continues its source if its {@link History} supersedes that of the newest backup. Otherwise it may be a copy of the files, so its journal must continue the newest backup, and no other copy of the store may remain at the former path.
+ * has a different owner than its original. A store that appears at another path continues its source if its
+ * {@link History} supersedes that of the newest backup. Otherwise it may be a copy of the files, so its journal must
+ * continue the newest backup, and no other copy of the store may remain at the former path.
  */
 final class Sources {
     private final Catalog catalog;
@@ -77,8 +79,8 @@ final class Sources {
         }
         if (store != null) {
             for (Manifest each : newestOfEachSource()) {
-                String former = Origin.path(each.backup().source());
-                if (each.origin().sourceId().equals(Origin.id(former, owner)) && hasMoved(store, former, each)) {
+                String formerPath = Origin.path(each.backup().source());
+                if (each.origin().sourceId().equals(Origin.id(formerPath, owner)) && hasMoved(store, formerPath, each)) {
                     return match(each, here);
                 }
             }
@@ -88,6 +90,7 @@ final class Sources {
         return new Match(isTaken(path, storeId, isCopy) ? path + "#" + here : path, here);
     }
 
+    /** Returns the text that distinguishes the sources with one path. {@code store} is null for a plain folder. */
     static String owner(String label, @Nullable Folder store) throws IOException {
         if (store == null) {
             return label.isEmpty() ? "host " + SharedFiles.thisHost() : "label " + label;
@@ -110,8 +113,9 @@ final class Sources {
         return all;
     }
 
-    private boolean hasMoved(Folder store, String former, Manifest newest) throws IOException {
-        Path there = folderAt(former);
+    /** Returns whether a store is the one that was backed up at another path, and not a copy of it. */
+    private boolean hasMoved(Folder store, String formerPath, Manifest newest) throws IOException {
+        Path there = folderAt(formerPath);
         Path here = folderAt(store.toString());
         if (there != null && here != null && Files.isSameFile(there, here)) {
             return true;

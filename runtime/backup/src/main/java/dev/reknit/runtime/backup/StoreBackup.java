@@ -31,9 +31,11 @@ import org.jspecify.annotations.Nullable;
  * new chunks are read back; {@link BackupRun} samples the others.
  */
 final class StoreBackup {
-    private static final int HEADER = 128;
+    private static final int HEADER_BYTES = 128;
 
     private final Folder store;
+
+    /** The store's files in the earlier backups, by name. Removing one has it read from the store again. */
     private final Map<String, Entry> known;
     private final BackupWriter writer;
     private final String path;
@@ -46,7 +48,9 @@ final class StoreBackup {
     private final SortedMap<String, Entry> files = new TreeMap<>();
     private long position;
     private boolean audited = true;
-    private @Nullable CopyInfo described;
+    private @Nullable CopyInfo givenInfo;
+
+    /** The entry of each file that was stored or reused. It may include files that the final copy does not need. */
     private final Map<String, Entry> taken = new HashMap<>();
 
     StoreBackup(
@@ -73,7 +77,7 @@ final class StoreBackup {
      * @param info null to read it from the store
      */
     StoreBackup ofReplaced(@Nullable CopyInfo info) {
-        described = info;
+        givenInfo = info;
         known.keySet().removeIf(StoreLayout::isSegment);
         return this;
     }
@@ -89,6 +93,8 @@ final class StoreBackup {
         try {
             flaws = flaws(copy);
         } catch (StoreException e) {
+            // The copy cannot be read back. If reused chunks are damaged, verifying them drops them from the index, so
+            // that a second copy stores them again.
             List<ChunkId> pieces = files.values().stream()
                     .flatMap(each -> each.pieces().stream())
                     .toList();
@@ -123,8 +129,8 @@ final class StoreBackup {
     }
 
     private CopyInfo info(Folder copy) throws IOException {
-        return described != null
-                ? described
+        return givenInfo != null
+                ? givenInfo
                 : new CopyInfo(
                         History.of(store),
                         StoreFiles.endsWithClose(copy) ? position - 1 : position,
@@ -138,6 +144,7 @@ final class StoreBackup {
                 .toList();
     }
 
+    /** Stores a consistent set of the store's files, and returns a view of them as the backup has them. */
     private Folder copy() throws IOException {
         files.clear();
         for (StoreFiles.Part each : StoreFiles.read(store, this::take)) {
@@ -214,7 +221,7 @@ final class StoreBackup {
      * writing.
      */
     private static long identity(DataFile file) throws IOException {
-        ByteBuffer header = ByteBuffer.allocate(HEADER);
+        ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
         int unused = file.read(0, header);
         CRC32C checksum = new CRC32C();
         checksum.update(header.flip());

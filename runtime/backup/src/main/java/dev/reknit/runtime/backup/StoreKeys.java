@@ -32,7 +32,12 @@ final class StoreKeys {
     /** The chunks of each file that was converted, by its former chunks. */
     private final Map<List<ChunkId>, List<ChunkId>> converted = new HashMap<>();
 
-    /** The key of a file; its id is empty if the file is not encrypted. */
+    /**
+     * The key of a file.
+     *
+     * @param id empty if the file is not encrypted
+     * @param isGiven whether the caller has supplied that key, or none is needed
+     */
     private record FileKey(String id, boolean isGiven) {}
 
     StoreKeys(Storage storage) {
