@@ -48,6 +48,7 @@ public final class AtomicUnit extends HeldLocks {
     /** The first participant decides, and the others prepare. */
     private final List<Participant> participants = new ArrayList<>(2);
 
+    /** The changes to make just before the commit; see {@link #defer}. */
     private List<Runnable> deferred = List.of();
     private UUID id = NO_ID;
     private String changedIdentities = "";

@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>At shutdown, {@link #end} may make a last backup, and {@link #close} stops the timer.
  * </ol>
  *
- * <p>The application may request a backup at any time. The monitor {@code turn} keeps backups from overlapping.
+ * <p>The application may request a backup at any time. The monitor {@code targetLock} keeps backups from overlapping.
  *
  * @hidden Internal; not part of the API.
  */
@@ -67,7 +67,7 @@ public final class BackupSchedule {
     private static final String AT_END = "atEnd";
     private static final String MAX_RATE = "maxRate";
     /** The names of all backup properties. */
-    private static final Set<String> WORDS = Set.of(TO, EVERY, KEEP, ON_SHUTDOWN, AT_END, MAX_RATE);
+    private static final Set<String> PROPERTY_NAMES = Set.of(TO, EVERY, KEEP, ON_SHUTDOWN, AT_END, MAX_RATE);
 
     private static final int DEFAULT_MIB_PER_SECOND = 6;
 
@@ -77,7 +77,7 @@ public final class BackupSchedule {
     private static final Duration SOON = Duration.ofSeconds(10);
 
     /** One lock for each target, so that the stores that share it take turns. */
-    private static final Map<String, Object> TURNS = new ConcurrentHashMap<>();
+    private static final Map<String, Object> TARGET_LOCKS = new ConcurrentHashMap<>();
 
     private final String name;
     private final Environment environment;
@@ -87,7 +87,7 @@ public final class BackupSchedule {
     private final boolean backsUpCopies;
 
     private final BackupTarget target;
-    private final Object turn;
+    private final Object targetLock;
     private final @Nullable KeyProvider keys;
     private final @Nullable Duration every;
     private final @Nullable Retention keep;
@@ -124,7 +124,7 @@ public final class BackupSchedule {
         this.backsUpCopies = backsUpCopies;
         this.keys = keys;
         this.target = target(settings);
-        this.turn = TURNS.computeIfAbsent(target.absolute(), any -> new Object());
+        this.targetLock = TARGET_LOCKS.computeIfAbsent(target.absolute(), any -> new Object());
         Duration period = settings.duration(EVERY, Duration.ZERO);
         this.every = period.isZero() ? null : period;
         this.keep = retention(settings);
@@ -171,12 +171,12 @@ public final class BackupSchedule {
      */
     public static @Nullable BackupSchedule ofCopies(
             String name, Environment environment, @Nullable ClassLoader loader, Supplier<Store> copy) {
-        return of(name, environment, loader, copy, true);
+        return of(name, environment, loader, copy, /* backsUpCopies= */ true);
     }
 
     /** Starts the schedule of an ordinary store. Returns null if no backups are configured. */
     public static @Nullable BackupSchedule of(String name, DurableStore store, @Nullable ClassLoader loader) {
-        return of(name, store.environment(), loader, store::storage, false);
+        return of(name, store.environment(), loader, store::storage, /* backsUpCopies= */ false);
     }
 
     private static @Nullable BackupSchedule of(
@@ -186,9 +186,9 @@ public final class BackupSchedule {
             Supplier<Store> source,
             boolean backsUpCopies) {
         Stores stores = Stores.of(environment);
-        StoreSettings settings = stores.part(name, PART, WORDS, loader);
+        StoreSettings settings = stores.part(name, PART, PROPERTY_NAMES, loader);
         if (settings.text(TO, "").isEmpty()) {
-            if (WORDS.stream().anyMatch(each -> !settings.text(each, "").isEmpty())) {
+            if (PROPERTY_NAMES.stream().anyMatch(each -> !settings.text(each, "").isEmpty())) {
                 environment.publish(
                         StoreCode.BACKUP_TARGET_MISSING.at(name, name, "reknit.store." + name + ".backup.to"));
             }
@@ -214,13 +214,13 @@ public final class BackupSchedule {
      */
     public static long releaseJournal(Folder store, StoreSettings own, @Nullable KeyProvider keys) {
         Environment environment = Environment.current();
-        StoreSettings settings = own.part(PART, WORDS);
+        StoreSettings settings = own.part(PART, PROPERTY_NAMES);
         if (settings.text(TO, "").isEmpty()
                 || settings.duration(EVERY, Duration.ZERO).isZero()) {
             return Long.MAX_VALUE;
         }
         BackupTarget target = target(settings);
-        String knownId = new KnownRepository(store, false, target).id();
+        String knownId = new KnownRepository(store, /* isTemporary= */ false, target).id();
         try (BackupRepository backups =
                 target.write(keys, environment.clock()::instant, BackupTarget.LOCK_WAIT, knownId)) {
             Backup backup = backups.backUpStore(store, BackupOptions.DEFAULTS);
@@ -240,7 +240,7 @@ public final class BackupSchedule {
     }
 
     private void run() {
-        synchronized (turn) {
+        synchronized (targetLock) {
             Duration period = every;
             if (closed || period == null) {
                 return;
@@ -270,7 +270,7 @@ public final class BackupSchedule {
 
     /** Returns the newest backup if it is younger than a period, and otherwise makes a new one. */
     private Backup backUp(BackupOptions options, Duration period) {
-        synchronized (turn) {
+        synchronized (targetLock) {
             try (Store copy = backsUpCopies ? source.get() : null) {
                 Store store = copy == null ? source.get() : copy;
                 KnownRepository known = new KnownRepository(StoreBackups.files(store), backsUpCopies, target);
@@ -289,6 +289,9 @@ public final class BackupSchedule {
         }
     }
 
+    /**
+     * Makes a backup in the open repository if one is due, lets the journal up to it be pruned, and applies retention.
+     */
     private Backup backUp(
             BackupRepository backups, Store store, KnownRepository known, BackupOptions options, Duration period) {
         List<Details> own = Archive.detailsOf(backups, backups.sourceOf(StoreBackups.files(store))).stream()
@@ -418,7 +421,7 @@ public final class BackupSchedule {
 
     /** Reads the backups, between two runs of the schedule. */
     public <T> T using(Function<BackupRepository, T> reader) {
-        synchronized (turn) {
+        synchronized (targetLock) {
             try (BackupRepository backups = BackupRepository.open(target.read(""), keys)) {
                 return reader.apply(backups);
             }
@@ -465,7 +468,7 @@ public final class BackupSchedule {
     /** Called before the store is closed. Waits for a running backup. */
     public void close() {
         end();
-        synchronized (turn) {
+        synchronized (targetLock) {
             closed = true;
             Cancellable pending = timer;
             if (pending != null) {

@@ -53,11 +53,11 @@ public final class ReplicaCheckpoints implements AutoCloseable {
         ReplicaImage image = ReplicaImage.read(state);
         StateHash.Builder hash = new StateHash.Builder(image.notes());
         image.records().forEach(hash::record);
-        StateHash whole = hash.build();
-        Map<String, Integer> classes = new HashMap<>(whole.classes());
+        StateHash ofRecords = hash.build();
+        Map<String, Integer> classes = new HashMap<>(ofRecords.classes());
         // The empty key cannot collide with a class name.
         classes.put("", Long.hashCode(hash.finalValues(image.root())));
-        return new StateHash(whole.value(), Map.copyOf(classes));
+        return new StateHash(ofRecords.value(), Map.copyOf(classes));
     }
 
     /** Writes an object as a full checkpoint into a store whose log is empty. */

@@ -90,7 +90,9 @@ public final class StoreRestore {
 
     private boolean replace;
     private boolean alone;
-    private boolean continues;
+    private boolean continuesSource;
+
+    /** The id that was passed to {@link #inHistory}, or null. */
     private @Nullable String declaredHistory;
     private List<JournalCopy> shipped = List.of();
 
@@ -100,7 +102,7 @@ public final class StoreRestore {
     /** The time up to which calls are restored, if that falls short of the requested moment; otherwise null. */
     private @Nullable Instant reached;
 
-    private boolean succeeds;
+    private boolean succeedsOriginal;
     private Safeguard safeguard = (target, next, files) -> {};
 
     /** Preserves the data that a restore is about to replace. */
@@ -149,7 +151,7 @@ public final class StoreRestore {
      * backups. The default is false.
      */
     public StoreRestore continuing(boolean does) {
-        continues = does;
+        continuesSource = does;
         return this;
     }
 
@@ -159,7 +161,7 @@ public final class StoreRestore {
      */
     @Internal
     public StoreRestore succeeding(boolean does) {
-        succeeds = does;
+        succeedsOriginal = does;
         return this;
     }
 
@@ -214,10 +216,10 @@ public final class StoreRestore {
 
     /** Restores the whole store from a backup, and returns the last position of its journal. */
     public long all(Backup backup, Folder target) {
-        return all(backup, target, backup.begun());
+        return restoreFromBackup(backup, target, backup.begun());
     }
 
-    private long all(Backup backup, Folder target, Instant asOf) {
+    private long restoreFromBackup(Backup backup, Folder target, Instant asOf) {
         BackupRepository.StoreState state = backups.findStore(source, backup::equals, backup::equals);
         History history = Archive.detailsOf(backups, source).stream()
                 .filter(each -> each.backup().equals(backup))
@@ -242,7 +244,7 @@ public final class StoreRestore {
     }
 
     private History.Cause cause(Folder target) throws IOException {
-        return continues || succeeds || UnfinishedRestore.isInPlace(target)
+        return continuesSource || succeedsOriginal || UnfinishedRestore.isInPlace(target)
                 ? History.Cause.RESTORE
                 : History.Cause.COPY;
     }
@@ -257,7 +259,7 @@ public final class StoreRestore {
     }
 
     private @Nullable String continuedCopyId() {
-        return continues ? new SourceCopies(backups, source).copyId() : null;
+        return continuesSource ? new SourceCopies(backups, source).copyId() : null;
     }
 
     private static void finish(UnfinishedRestore folder, History history, @Nullable String copyId) throws IOException {
@@ -304,7 +306,7 @@ public final class StoreRestore {
             try (Archive archive = search.until(others, declaredHistory)) {
                 // If the archive has nothing beyond one backup, that is restored as it is, without a timeline.
                 Backup only = archive.onlyBackup();
-                Timeline timeline = only == null ? archive.timeline(null, null) : null;
+                Timeline timeline = only == null ? archive.timeline(/* following= */ null, /* only= */ null) : null;
                 noteReach(archive, timeline);
                 // The journal ends before the moment. The replaced store may have the missing calls, unless its history
                 // began only after the moment.
@@ -312,8 +314,8 @@ public final class StoreRestore {
                     refuseToDiscard(former, own, archive);
                 }
                 return timeline == null
-                        ? all(Objects.requireNonNull(only), target, asOf(moment))
-                        : all(archive, timeline, target, own != null && replaced == null);
+                        ? restoreFromBackup(Objects.requireNonNull(only), target, asOf(moment))
+                        : restoreFromTimeline(archive, timeline, target, own != null && replaced == null);
             }
         } catch (IOException e) {
             throw failure(target, e);
@@ -359,22 +361,22 @@ public final class StoreRestore {
      *
      * @param isStaged whether the target's own files may be needed, so that they are replaced in one atomic step
      */
-    private long all(Archive archive, Timeline timeline, Folder target, boolean isStaged) throws IOException {
+    private long restoreFromTimeline(Archive archive, Timeline timeline, Folder target, boolean isStaged) throws IOException {
         requireComplete(archive, timeline);
         Folder files = StoreFiles.until(archive.state().history(), timeline.last(), needlessFiles(archive, timeline));
-        isExact = !archive.lacksErasedRecords(timeline, null);
+        isExact = !archive.lacksErasedRecords(timeline, /* only= */ null);
         History branched = archive.history()
                 .branch(cause(target), timeline.last(), asOf(archive.moment()), knownHistories(target));
         History history = isExact ? branched : branched.lackingErased();
         String copyId = continuedCopyId();
-        safeguard.beforeWrite(target, history, null);
+        safeguard.beforeWrite(target, history, /* files= */ null);
         if (!isStaged || !archive.isJoined()) {
             finish(write(archive, timeline, files, target), history, copyId);
             return timeline.last();
         }
         StagedFolder staged = new StagedFolder(target, target);
         try {
-            finish(write(archive, timeline, files, staged), history, null);
+            finish(write(archive, timeline, files, staged), history, /* copyId= */ null);
             Verification.of(staged, keys).flaws().stream().findFirst().ifPresent(each -> {
                 throw new StoreCorruptException(target.toString(), each);
             });
@@ -408,10 +410,10 @@ public final class StoreRestore {
         NavigableMap<Long, Long> lost = new TreeMap<>(timeline.lostRecords().headMap(timeline.last(), true));
         lost.values().removeIf(each -> each <= timeline.packedUpTo());
         Backup base = archive.state().base();
-        BackupRepository.StoreState alone =
+        BackupRepository.StoreState baseOnly =
                 lost.isEmpty() || base == null ? null : backups.findStore(source, base::equals, base::equals);
-        if (alone != null) {
-            try (Folder files = alone.files()) {
+        if (baseOnly != null) {
+            try (Folder files = baseOnly.files()) {
                 lost.keySet()
                         .removeAll(StoreView.of(files, keys)
                                 .directAccess()
@@ -559,7 +561,7 @@ public final class StoreRestore {
                         isNew || alone ? List.of(timeline.of(identity)) : timeline.withPartners(identity);
                 recipes.forEach(each -> requireCheckpoints(each, moment));
                 isExact = !archive.lacksErasedRecords(timeline, recipes);
-                safeguard.beforeWrite(target, null, null);
+                safeguard.beforeWrite(target, /* next= */ null, /* files= */ null);
                 writer.write(
                         timeline.load(recipes),
                         StoreFiles.settings(isNew ? archive.state().files() : folder, keys),

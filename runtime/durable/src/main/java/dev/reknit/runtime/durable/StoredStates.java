@@ -176,7 +176,7 @@ public final class StoredStates {
     private static StoredState decode(Identity identity, Recipe recipe, PastState past) {
         CheckpointHeader header = past.header();
         if (header == null || !recipe.isKnown()) {
-            return new StoredState(identity, null, 0, 0, 0, 0, pendingCommands(past), recipe.isKnown());
+            return new StoredState(identity, /* tree= */ null, 0, 0, 0, 0, pendingCommands(past), recipe.isKnown());
         }
         StateTree tree = new StateTree();
         readValues(past, tree::record);
@@ -200,6 +200,7 @@ public final class StoredStates {
         });
     }
 
+    /** Counts the commands after the saved state, except those that an abort record has cancelled. */
     private static long pendingCommands(PastState past) {
         Set<Long> calls = new HashSet<>();
         past.calls(JournalRecord.reader(record -> {

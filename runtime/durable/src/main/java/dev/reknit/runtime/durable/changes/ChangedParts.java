@@ -22,6 +22,7 @@ public final class ChangedParts implements ChangedObjects {
     /** The maximum size of the set. A larger set would take too much memory, so all parts count as changed instead. */
     private static final int MAX_SIZE = 1 << 18;
 
+    /** Stands for a part that has changed as a whole. Compared by identity, as is {@link #NO_MAP}. */
     private static final Set<@Nullable Object> ALL_KEYS = Set.of();
     private static final Map<Object, Set<@Nullable Object>> NO_MAP = Map.of();
 
@@ -31,6 +32,7 @@ public final class ChangedParts implements ChangedObjects {
     /** The parts and their keys; null if the set stands for all parts. */
     private @Nullable Map<Object, Set<@Nullable Object>> objects;
 
+    /** The number of whole parts and single keys, apart from those in {@link #few}. */
     private int size;
 
     /**

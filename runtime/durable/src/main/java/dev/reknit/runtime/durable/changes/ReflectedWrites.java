@@ -37,6 +37,8 @@ final class ReflectedWrites {
     private static final long MAX_FILE_WORK = 1 << 21;
 
     private static final long UNLIMITED = Long.MAX_VALUE;
+
+    /** The limit of one step of a background audit, on both its work and the bytes that it verifies first. */
     private static final long STEP = 1 << 17;
     private static final long FIRST_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long MAX_DELAY_NANOS = TimeUnit.HOURS.toNanos(1);

@@ -362,13 +362,13 @@ public final class WatchList {
         walk(new ArrayDeque<>(seen), seen, table, to);
     }
 
-    private static void walk(Deque<Object> ahead, Set<Object> seen, ObjectTable table, Consumer<Object> to) {
+    private static void walk(Deque<Object> unvisited, Set<Object> seen, ObjectTable table, Consumer<Object> to) {
         Consumer<Object> follow = inner -> {
             if (seen.add(inner)) {
-                ahead.add(inner);
+                unvisited.add(inner);
             }
         };
-        for (Object next = ahead.poll(); next != null; next = ahead.poll()) {
+        for (Object next = unvisited.poll(); next != null; next = unvisited.poll()) {
             to.accept(next);
             table.forEachCompared(next, follow);
         }

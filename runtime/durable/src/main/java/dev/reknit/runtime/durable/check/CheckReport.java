@@ -31,6 +31,8 @@ public final class CheckReport {
         private final boolean isAccepted;
         private final Set<String> texts = new LinkedHashSet<>();
         private long objects;
+
+        /** The ordinal of the last object that was counted in {@link #objects}. */
         private long lastCounted = -1;
         private boolean hasFailing;
 

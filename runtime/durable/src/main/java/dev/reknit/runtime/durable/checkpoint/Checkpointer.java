@@ -161,7 +161,7 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
 
     /** Writes a checkpoint of the changes immediately. Called from within a task of the checkpoint writer. */
     public void writeNow(Object self, CheckpointReason reason) {
-        writeNow(self, reason, false);
+        writeNow(self, reason, /* evenIfUnchanged= */ false);
     }
 
     /** As {@link #writeNow(Object, CheckpointReason)}; with {@code evenIfUnchanged}, also if nothing has changed. */

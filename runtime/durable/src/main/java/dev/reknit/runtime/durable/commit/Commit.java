@@ -33,6 +33,7 @@ final class Commit implements RecordWriter {
     /** The maximum number of attempts to encode a state whose collections another thread is changing. */
     private static final int ATTEMPTS = 5;
 
+    /** The space that is estimated for the head of the record, and for the head of each object's section. */
     private static final int SECTION_BYTES = 5 * CommitRecord.NUMBER_BYTES;
 
     private final Store store;
@@ -42,6 +43,7 @@ final class Commit implements RecordWriter {
     private byte[] arguments = NONE;
     private long position;
 
+    /** One of the objects that commit together. */
     private static final class Member {
         private final CallJournal journal;
         private final ObjectLog log;

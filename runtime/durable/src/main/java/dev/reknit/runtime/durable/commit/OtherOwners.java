@@ -36,6 +36,8 @@ final class OtherOwners {
     private static final int MAX_WAITS = 100;
 
     private final UndoLog log;
+
+    /** Waits for the records of an owner after it has committed. */
     private final Consumer<ObjectContext> await;
 
     /** The changed parts that their owners commit after the call. */

@@ -167,9 +167,8 @@ public final class UnitChanges implements ChangedObjects {
             if (each.object().saves()
                     && (locked.size() == 1 || canCommitWithOthers(each))
                     && each.forCommit()
-                            .compareAfterCall(part ->
-                                    report(each, state -> state.pending().found(part)))) {
-                report(each, any -> {});
+                            .compareAfterCall(part -> addChanged(each, state -> state.pending().found(part)))) {
+                addChanged(each, any -> {});
             }
         }
     }
@@ -181,7 +180,7 @@ public final class UnitChanges implements ChangedObjects {
     private void addAudited() {
         for (CallJournal each : locked) {
             if (each.forCommit().isAlwaysAudited() && each.object().saves() && canCommitWithOthers(each)) {
-                report(each, any -> {});
+                addChanged(each, any -> {});
             }
         }
     }
@@ -192,7 +191,7 @@ public final class UnitChanges implements ChangedObjects {
     private void addRemoved() {
         for (CallJournal each : locked) {
             if (each.object().isRemovedInUnit()) {
-                report(each, any -> {});
+                addChanged(each, any -> {});
             }
         }
     }
@@ -203,7 +202,7 @@ public final class UnitChanges implements ChangedObjects {
         for (CommitTarget target : targets) {
             CallJournal each = target.calls();
             if ((anyChanged ? each.isOnlyConstructed() : target.isNewInUnit()) && canCommitWithOthers(each)) {
-                report(each, any -> {});
+                addChanged(each, any -> {});
             }
         }
     }
@@ -287,7 +286,7 @@ public final class UnitChanges implements ChangedObjects {
                 owner = onlyOwner(object, keeper, others);
             }
             if (owner != null) {
-                report(owner, to);
+                addChanged(owner, to);
                 return;
             }
             // Notify its last owner, in case the object becomes part of that owner's state again.
@@ -295,7 +294,7 @@ public final class UnitChanges implements ChangedObjects {
         }
         for (CallJournal each : locked) {
             if (object instanceof Undo || mayHave.test(each.forCommit())) { // An Undo stands for an unknown object.
-                report(each, to);
+                addChanged(each, to);
             }
         }
     }
@@ -339,7 +338,7 @@ public final class UnitChanges implements ChangedObjects {
     }
 
     /** Counts a durable object as changed, and lets {@code to} add the changed parts, if any are known. */
-    private void report(CallJournal journal, Consumer<CommitView> to) {
+    private void addChanged(CallJournal journal, Consumer<CommitView> to) {
         if (changed.add(journal)) {
             journal.forCommit().pending().changedInUnit();
         }

@@ -317,15 +317,15 @@ public final class Compactor implements StoreExtension {
     }
 
     /**
-     * Runs one compaction, and returns whether it has written a pack. {@code isRequested} means that
+     * Runs one compaction, and returns whether it has written a pack. {@code isFull} means that
      * {@link #compactFully} has asked for it, so all packs are merged.
      */
-    private boolean compact(int maxFileOwners, boolean isRequested) {
+    private boolean compact(int maxFileOwners, boolean isFull) {
         DirectAccess direct = access;
         if (direct == null || store.isClosed() || store.storage().failure() != null) {
             return false;
         }
-        boolean mergesAll = isRequested || isWasteful();
+        boolean mergesAll = isFull || isWasteful();
         removedBytes.compacting(mergesAll);
         try {
             store.finishDeletions();

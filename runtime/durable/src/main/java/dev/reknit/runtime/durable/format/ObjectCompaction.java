@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 public final class ObjectCompaction {
     private static final long MAX_CARRIED_BYTES =
             Math.min(1 << 29, Runtime.getRuntime().maxMemory() / 8);
+
+    /** The bytes of heap that are assumed for each carried record, in addition to its data. */
     private static final int CARRIED_OVERHEAD = 96;
 
     /** The stored name of the class of outboxes, which is part of the format. */
@@ -46,6 +48,7 @@ public final class ObjectCompaction {
     /** The object's entry in the existing packs; null if it has none. */
     private final @Nullable PackedObject previous;
 
+    /** The last journal position to compact. */
     private final long until;
 
     /**

@@ -54,6 +54,7 @@ public final class StoreIndex {
     /** The files that are no part of the store any more, and have to be deleted before the log is pruned. */
     private final Queue<Snapshot> obsolete = new ConcurrentLinkedQueue<>();
 
+    /** Whether {@link #build} has passed the journal records that the packs replace. */
     private boolean isPastPacks;
 
     public StoreIndex(Store store) {

@@ -63,7 +63,7 @@ public final class ArchiveSearch {
     private final List<Details> allBackups;
 
     /** By history id, a time at which the history was in use. It corrects a start time that is too late. */
-    private final Map<Long, Instant> inUse = new HashMap<>();
+    private final Map<Long, Instant> inUseAt = new HashMap<>();
 
     /**
      * A candidate for the source of the last records to restore: either a backup or another copy.
@@ -85,7 +85,7 @@ public final class ArchiveSearch {
         this.keys = keys;
         this.allBackups = Archive.detailsOf(backups, source);
         allBackups.forEach(each ->
-                inUse.putIfAbsent(each.info().history().id(), each.backup().begun()));
+                inUseAt.putIfAbsent(each.info().history().id(), each.backup().begun()));
     }
 
     /**
@@ -132,7 +132,7 @@ public final class ArchiveSearch {
                 Map.Entry<Long, Long> branch = ids.lowerEntry(record.position());
                 // The restore of one object copies its commands with their original times.
                 if (branch != null && record.millis() != 0 && !(record instanceof JournalRecord.Call)) {
-                    inUse.merge(
+                    inUseAt.merge(
                             branch.getValue(),
                             Instant.ofEpochMilli(record.millis()),
                             BinaryOperator.minBy(Comparator.naturalOrder()));
@@ -149,7 +149,7 @@ public final class ArchiveSearch {
     }
 
     private Instant began(History history) {
-        return Collections.min(List.of(history.began(), inUse.getOrDefault(history.id(), Instant.MAX)));
+        return Collections.min(List.of(history.began(), inUseAt.getOrDefault(history.id(), Instant.MAX)));
     }
 
     private static String name(History history) {

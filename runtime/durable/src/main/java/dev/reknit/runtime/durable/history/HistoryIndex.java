@@ -149,6 +149,7 @@ final class HistoryIndex {
         }
     }
 
+    /** Notes one record of a logged checkpoint. At its last record, passes the whole checkpoint to the consumer. */
     private void notePart(JournalRecord.CheckpointPart record, Consumer<ObjectHistory.Logged> whole) {
         long position = record.position();
         LoggedPart part = record.part();
@@ -157,7 +158,7 @@ final class HistoryIndex {
             incomplete.put(
                     part.object(),
                     new ObjectHistory.Logged(
-                            position, 0, base, CheckpointStamp.of(record).isCopy(), 0));
+                            position, /* last= */ 0, base, CheckpointStamp.of(record).isCopy(), /* counts= */ 0));
         }
         ObjectHistory.Logged first = part.isLast() ? incomplete.remove(part.object()) : null;
         if (first != null) {

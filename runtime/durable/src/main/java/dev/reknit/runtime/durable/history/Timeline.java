@@ -83,7 +83,7 @@ public final class Timeline {
      * @param from the last position of that backup
      */
     public Timeline(List<Store> stores, Moment moment, Set<String> backupFiles, long from) {
-        this(stores, moment, backupFiles, from, null);
+        this(stores, moment, backupFiles, from, /* only= */ null);
     }
 
     /** As the other constructor. If {@code only} is not null, only that object is indexed, which saves memory. */
@@ -231,7 +231,7 @@ public final class Timeline {
             throw damaged;
         }
         if (packed == null) {
-            return object.fromLog(until, includesFile, logFrom, 0);
+            return object.fromLog(until, includesFile, logFrom, /* compacted= */ 0);
         }
         if (packed.number() != 0) {
             object.numbers().add(packed.number());
@@ -264,7 +264,7 @@ public final class Timeline {
      */
     public Timeline includingPartnersOf(Identity identity) {
         return partners().anyShares(of(identity).object())
-                ? new Timeline(stores, moment, backupFiles, from, null, last)
+                ? new Timeline(stores, moment, backupFiles, from, /* only= */ null, last)
                 : this;
     }
 

@@ -42,6 +42,7 @@ public final class Claims {
 
     private final ReferenceQueue<DurableObject> collected = new ReferenceQueue<>();
 
+    /** A weak reference that retains the identity, so that its map entry can be removed after the collection. */
     private final class Claim extends WeakReference<DurableObject> {
         private final Identity identity;
 

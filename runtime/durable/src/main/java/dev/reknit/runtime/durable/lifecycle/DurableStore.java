@@ -89,7 +89,7 @@ public final class DurableStore {
     private final CheckpointDirectory directory;
 
     private final FormerNameResolver resolver;
-    private final OtherStores others;
+    private final OtherStores otherStores;
 
     /** The transactions that this store shares with other stores or databases. */
     private final SharedUnits units;
@@ -110,9 +110,9 @@ public final class DurableStore {
 
     private int unprunedCheckpoints;
 
-    private DurableStore(String name, Function<DurableStore, StoreContext> creation, OtherStores others) {
+    private DurableStore(String name, Function<DurableStore, StoreContext> creation, OtherStores otherStores) {
         this.context = creation.apply(this);
-        this.others = others;
+        this.otherStores = otherStores;
         this.name = name;
         this.store = context.storage();
         this.environment = context.environment();
@@ -138,7 +138,7 @@ public final class DurableStore {
             String name,
             Store store,
             Environment environment,
-            OtherStores others,
+            OtherStores otherStores,
             Function<DurableStore, StoreExtension> packs) {
         DurableStore opened = new DurableStore(
                 name,
@@ -149,15 +149,15 @@ public final class DurableStore {
                         new CheckpointWriter(name),
                         self.monitoring(name, store, environment),
                         /* ofOneObject= */ false),
-                others);
+                otherStores);
         opened.context.extend(packs.apply(opened));
         opened.load();
         return opened;
     }
 
     /** Opens the store of {@linkplain StoreContext#isOfOneObject one object}, which has no packs. */
-    public static DurableStore openForOneObject(StoreContext context, OtherStores others) {
-        DurableStore opened = new DurableStore(context.toString(), self -> context, others);
+    public static DurableStore openForOneObject(StoreContext context, OtherStores otherStores) {
+        DurableStore opened = new DurableStore(context.toString(), self -> context, otherStores);
         opened.load();
         return opened;
     }
@@ -196,7 +196,7 @@ public final class DurableStore {
 
     private @Nullable StoreContext openDecidingStore(String name, @Nullable ClassLoader loader) {
         return Stores.of(context.environment()).openIfExists(name, loader)
-                ? others.open(name, loader).context()
+                ? otherStores.open(name, loader).context()
                 : null;
     }
 
@@ -463,7 +463,7 @@ public final class DurableStore {
     }
 
     private @Nullable StoreContext contextIfOpen(String other) {
-        DurableStore open = others.ifOpen(other);
+        DurableStore open = otherStores.ifOpen(other);
         return open == null ? null : open.context();
     }
 
