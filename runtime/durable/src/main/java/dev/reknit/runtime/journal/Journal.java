@@ -113,7 +113,7 @@ public final class Journal {
         private final Done done = new Done();
         private final long seed = ThreadLocalRandom.current().nextLong();
         private final RecordedInputs inputs = new RecordedInputs(seed);
-        private final RecordWriter writeCall = to -> arguments.writeTo(to, null, identities);
+        private final RecordWriter writeCall = to -> arguments.writeTo(to, /* secret= */ null, identities);
         private final LongConsumer noteCall = Journal.this::noteCall;
     }
 
@@ -191,19 +191,19 @@ public final class Journal {
         if (buffers != null) {
             buffers.arguments.allow(types);
         }
-        LoggedObject there = records.logged();
-        log.resume(number, there, hash);
-        if (there == null) {
+        LoggedObject logged = records.logged();
+        log.resume(number, logged, hash);
+        if (logged == null) {
             return ReplayResult.NONE;
         }
-        if (there.last() > after && store().failure() == null) {
+        if (logged.last() > after && store().failure() == null) {
             // Another object with this name may have existed earlier in this process.
-            store().awaitDurable(there.last());
+            store().awaitDurable(logged.last());
         }
-        ReplayResult result = there.last() > after
-                ? new Replay(this, self, there, after, types, objects, listener).run(records)
+        ReplayResult result = logged.last() > after
+                ? new Replay(this, self, logged, after, types, objects, listener).run(records)
                 : ReplayResult.NONE;
-        index.recovered(there);
+        index.recovered(logged);
         return result;
     }
 
@@ -221,17 +221,17 @@ public final class Journal {
             StateTypes types,
             LongFunction<@Nullable Object> objects,
             ReplayListener listener) {
-        LoggedObject there = index.find(number);
+        LoggedObject logged = index.find(number);
         RecordSource inLog = new RecordSource() {
             @Override
             public @Nullable LoggedObject logged() {
-                return there;
+                return logged;
             }
 
             @Override
             public void read(long position, RecordReader reader) {
-                if (there != null && there.last() > position) {
-                    index.read(store(), there, there.firstAfter(position), reader);
+                if (logged != null && logged.last() > position) {
+                    index.read(store(), logged, logged.firstAfter(position), reader);
                 }
             }
         };
@@ -258,7 +258,7 @@ public final class Journal {
         hash(hashThen);
         try {
             for (LoggedObject each : past.all()) {
-                records.accept(new Replay(this, self, each, 0, types, objects, listener));
+                records.accept(new Replay(this, self, each, /* checkpointPosition= */ 0, types, objects, listener));
             }
         } finally {
             hash(hashNow);
@@ -435,9 +435,9 @@ public final class Journal {
     public long append(JournaledMethod method, RecordedInputs callInputs) {
         CommandBuffers call = buffers();
         try {
-            Region asked = callInputs.regionIfAsked();
-            if (asked != null && !asked.equals(region)) {
-                region = asked;
+            Region usedRegion = callInputs.regionIfAsked();
+            if (usedRegion != null && !usedRegion.equals(region)) {
+                region = usedRegion;
                 declare();
             }
             Entry.write(

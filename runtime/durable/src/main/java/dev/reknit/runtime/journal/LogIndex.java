@@ -41,7 +41,10 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class LogIndex implements RecordReader {
+    /** The indexed objects, by number. */
     private final Map<Long, LoggedObject> objects = new ConcurrentHashMap<>();
+
+    /** The number of each object whose name and key are known. */
     private final Map<Named, Long> numbers = new ConcurrentHashMap<>();
 
     /** The position of the last record of a clean shutdown; 0 if there is none. */
@@ -189,7 +192,7 @@ public final class LogIndex implements RecordReader {
         objects.putIfAbsent(object.number(), object);
     }
 
-    /** Notes the outcome of an atomic unit. */
+    /** Notes the outcome of a transaction. */
     public void unit(long position, UnitRecord record) {
         if (record.kind().isKept()) {
             for (UnitRecord.Part each : record.parts()) {
@@ -208,7 +211,7 @@ public final class LogIndex implements RecordReader {
         units.note(position, record);
     }
 
-    /** Returns the atomic units that have other participants. */
+    /** Returns the transactions that have other participants. */
     public UnitIndex units() {
         return units;
     }

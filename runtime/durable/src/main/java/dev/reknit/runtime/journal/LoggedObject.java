@@ -33,6 +33,7 @@ public final class LoggedObject {
     private final long number;
     private final Positions positions = new Positions();
 
+    // The fields without a comment are described at their accessors.
     @GuardedBy("this")
     private LogIndex.@Nullable Named named;
 
@@ -116,10 +117,10 @@ public final class LoggedObject {
     }
 
     /** Notes the record that commits the logged checkpoint of an atomic call. */
-    synchronized void decided(long position, long checkpoint, boolean isShared) {
+    synchronized void decided(long position, long checkpoint, boolean hasOtherParticipants) {
         if (undecided != null && undecided.remove(checkpoint)) {
             lastCheckpoint = checkpoint;
-            lastUnit = isShared ? position : lastUnit;
+            lastUnit = hasOtherParticipants ? position : lastUnit;
             note(position);
         }
     }

@@ -116,6 +116,7 @@ public final class OrderedCalls {
 
     // ---- for the caller
 
+    /** Begins a call on the caller's side. Rejects it within a journaled or atomic call, or under the object's lock. */
     Sent begin(Object self, JournaledMethod method) {
         Journal enclosing = CurrentCall.ofThread().journal();
         UndoLog log = UndoLog.current();
@@ -158,6 +159,7 @@ public final class OrderedCalls {
             return arguments.begin(method);
         }
 
+        /** Sends the call, waits until it has been executed, and returns its result. */
         public @Nullable Object answer() throws Throwable {
             Head head = heads.computeIfAbsent(method, each -> new Head(head(each), each.toString()));
             return sender.send(
@@ -181,6 +183,7 @@ public final class OrderedCalls {
         }
     }
 
+    /** Returns a whole call: its head, a new random seed, the region, and the arguments with their classes. */
     private byte[] encoded(byte[] head, ClassTable classes, CallEncoding arguments) {
         int length = arguments.end(NO_KNOWN_PARTS);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(head.length + length + 64);
@@ -198,6 +201,7 @@ public final class OrderedCalls {
         }
     }
 
+    /** Writes the descriptors of the classes, followed by the encoded values. */
     private void write(ClassTable classes, byte[] values, int length, DataOutputStream to) throws IOException {
         byte[] described = classes.describe(0);
         FieldNotes notes = classes.size() == 0 ? FieldNotes.NONE : FieldNotes.of(List.of(described), types);
@@ -247,7 +251,7 @@ public final class OrderedCalls {
             given.accept(arguments);
             RecordedInputs inputs =
                     new RecordedInputs(millis, TimeUnit.MILLISECONDS.toNanos(millis), seed, secret, region);
-            return run(self, method, arguments, inputs);
+            return invoke(self, method, arguments, inputs);
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
@@ -308,7 +312,7 @@ public final class OrderedCalls {
         return decoding.arguments(values, 0, values.length, stored, today, Map.of());
     }
 
-    private Outcome run(Object self, JournaledMethod method, @Nullable Object[] arguments, RecordedInputs inputs) {
+    private Outcome invoke(Object self, JournaledMethod method, @Nullable Object[] arguments, RecordedInputs inputs) {
         CurrentCall current = CurrentCall.ofThread();
         current.enter(journal, inputs);
         // Run the call as the replay of a dummy entry, so that the gate appends nothing.

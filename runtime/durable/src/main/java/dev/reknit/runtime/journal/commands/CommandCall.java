@@ -94,8 +94,9 @@ public final class CommandCall extends JournalGate.JournaledCall {
     /** The call as it is sent to a cluster, all of whose members apply it; null for a local call. */
     private OrderedCalls.@Nullable Sent ordered;
 
+    /** Creates a call that has neither a journal nor inputs. */
     private CommandCall(Scope scope) {
-        this(scope, null, null, null, null, true);
+        this(scope, /* log= */ null, /* owner= */ null, /* newInputs= */ null, /* current= */ null, /* waits= */ true);
     }
 
     private CommandCall(
@@ -128,7 +129,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
         if (newInputs != null && current.isFollowedBy(journal)) {
             current.enter(journal, newInputs);
             // A standby replica repeats the primary's call with the same inputs, and writes no entry.
-            return new CommandCall(scope, null, null, newInputs, current, waits);
+            return new CommandCall(scope, /* log= */ null, /* owner= */ null, newInputs, current, waits);
         }
         // After a call within another scope has ended, the undo log still refers to it, so it cannot be reused.
         boolean isReused = waits && log.depth() == 1;
@@ -234,7 +235,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
             writtenHash = hash;
         }
         if (hash != null) {
-            hash.begin(newInputs == null);
+            hash.begin(/* isReplay= */ newInputs == null);
             log.beginRepeatable(hash);
         }
     }
@@ -272,6 +273,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
         }
     }
 
+    /** Ends the body: stops hashing its writes, and unbinds the time and randomness of a new call. */
     private void leave() {
         if (writtenHash != null) {
             Objects.requireNonNull(log).endRepeatable();

@@ -149,8 +149,8 @@ public final class Replay implements RecordReader {
         EntryInvoker invoker = invoker(position, entry);
         Map<Integer, Long> numbers = entry.returned() ? Identities.read(data) : Map.of();
         try {
-            Map<Integer, Object> known = Identities.find(numbers, partsByNumber, position, invoker);
-            run(position, entry, method(position, invoker), arguments(position, invoker, known, data), known.values());
+            Map<Integer, Object> parts = Identities.find(numbers, partsByNumber, position, invoker);
+            run(position, entry, method(position, invoker), arguments(position, invoker, parts, data), parts.values());
         } catch (ReplayException impossible) {
             if (!listener.isGivenUp(position)) { // Only the user may allow an entry to be discarded.
                 throw impossible;
@@ -204,6 +204,7 @@ public final class Replay implements RecordReader {
         return invokers.get(entry.method());
     }
 
+    /** Returns the method that replays an entry; throws {@link ReplayException} if the class has none that fits. */
     public static JournaledMethod method(long position, EntryInvoker invoker) {
         JournaledMethod method = invoker.method();
         if (method == null) {
@@ -228,15 +229,15 @@ public final class Replay implements RecordReader {
     }
 
     private @Nullable Object[] arguments(
-            long position, EntryInvoker invoker, Map<Integer, Object> known, ByteBuffer data) {
+            long position, EntryInvoker invoker, Map<Integer, Object> parts, ByteBuffer data) {
         int length = data.remaining();
         if (bytes.length < length) {
             bytes = new byte[length * 2];
         }
         data.get(bytes, 0, length);
         try {
-            @Nullable Object[] values = arguments.arguments(bytes, 0, length, invoker.stored(), invoker.today(), known);
-            invoker.generic().convert(values, known.values());
+            @Nullable Object[] values = arguments.arguments(bytes, 0, length, invoker.stored(), invoker.today(), parts);
+            invoker.generic().convert(values, parts.values());
             return values;
         } catch (StateReadException unreadable) {
             throw new ReplayException(
