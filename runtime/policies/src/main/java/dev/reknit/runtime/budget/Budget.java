@@ -27,24 +27,25 @@ import java.util.concurrent.atomic.LongAdder;
  * </ol>
  */
 public final class Budget {
-    private static final int PARTS = 10;
-    private static final long PART_NANOS = 1_000_000_000L;
+    private static final int BUCKETS = 10;
+    private static final long BUCKET_NANOS = 1_000_000_000L;
 
     private final String name;
     private final long origin;
     private final LongAdder calls = new LongAdder();
     private final BudgetMeters meters;
-    private final Map<String, BudgetNumbers> granted = new ConcurrentHashMap<>();
+    private final Map<String, BudgetNumbers> numbersByMethod = new ConcurrentHashMap<>();
 
-    /** The buckets of the window, indexed by the second modulo {@link #PARTS}. */
+    /** The buckets of the window, indexed by the second modulo {@link #BUCKETS}. */
     @GuardedBy("this")
-    private final double[] callsIn = new double[PARTS];
-
-    @GuardedBy("this")
-    private final long[] extraIn = new long[PARTS];
+    private final double[] callsIn = new double[BUCKETS];
 
     @GuardedBy("this")
-    private long lastLook;
+    private final long[] extraIn = new long[BUCKETS];
+
+    /** The time up to which the calls are in the buckets, in nanoseconds since {@link #origin}. */
+    @GuardedBy("this")
+    private long advancedTo;
 
     @GuardedBy("this")
     private long callsSeen;
@@ -78,7 +79,7 @@ public final class Budget {
      * @param method identifies the method and policy
      */
     public void grant(String method, BudgetNumbers numbers) {
-        granted.put(method, numbers);
+        numbersByMethod.put(method, numbers);
     }
 
     /** Counts a call, extra attempts not included. */
@@ -99,51 +100,51 @@ public final class Budget {
 
     synchronized boolean withdraw(long nowNanos) {
         advance(nowNanos);
-        double calledNow = 0;
+        double callsInWindow = 0;
         long extra = 0;
-        for (int i = 0; i < PARTS; i++) {
-            calledNow += callsIn[i];
+        for (int i = 0; i < BUCKETS; i++) {
+            callsInWindow += callsIn[i];
             extra += extraIn[i];
         }
         BudgetNumbers numbers = numbers();
-        if (extra + 1 > numbers.ratio() * calledNow + numbers.floor() * PARTS + 1e-9) {
+        if (extra + 1 > numbers.ratio() * callsInWindow + numbers.floor() * BUCKETS + 1e-9) {
             return false;
         }
-        extraIn[part(lastLook)]++;
+        extraIn[bucket(advancedTo)]++;
         return true;
     }
 
     private BudgetNumbers numbers() {
-        return granted.values().stream().reduce(BudgetNumbers::stricter).orElse(new BudgetNumbers(0, 0));
+        return numbersByMethod.values().stream().reduce(BudgetNumbers::stricter).orElse(new BudgetNumbers(0, 0));
     }
 
     /** Advances the window to a time, never backwards, and distributes the calls made meanwhile. */
     @GuardedBy("this")
     private void advance(long nowNanos) {
-        long now = Math.max(lastLook, nowNanos - origin);
+        long now = Math.max(advancedTo, nowNanos - origin);
         long total = calls.sum();
-        double fresh = total - callsSeen;
+        double newCalls = total - callsSeen;
         callsSeen = total;
-        long first = lastLook / PART_NANOS;
-        long last = now / PART_NANOS;
-        for (long part = Math.max(first + 1, last - PARTS + 1); part <= last; part++) {
-            callsIn[(int) (part % PARTS)] = 0;
-            extraIn[(int) (part % PARTS)] = 0;
+        long first = advancedTo / BUCKET_NANOS;
+        long last = now / BUCKET_NANOS;
+        for (long bucket = Math.max(first + 1, last - BUCKETS + 1); bucket <= last; bucket++) {
+            callsIn[(int) (bucket % BUCKETS)] = 0;
+            extraIn[(int) (bucket % BUCKETS)] = 0;
         }
-        if (now == lastLook) {
-            callsIn[part(now)] += fresh;
+        if (now == advancedTo) {
+            callsIn[bucket(now)] += newCalls;
         } else {
-            for (long part = Math.max(first, last - PARTS + 1); part <= last; part++) {
-                long from = Math.max(lastLook, part * PART_NANOS);
-                long to = Math.min(now, (part + 1) * PART_NANOS);
-                callsIn[(int) (part % PARTS)] += fresh * (to - from) / (now - lastLook);
+            for (long bucket = Math.max(first, last - BUCKETS + 1); bucket <= last; bucket++) {
+                long from = Math.max(advancedTo, bucket * BUCKET_NANOS);
+                long to = Math.min(now, (bucket + 1) * BUCKET_NANOS);
+                callsIn[(int) (bucket % BUCKETS)] += newCalls * (to - from) / (now - advancedTo);
             }
         }
-        lastLook = now;
+        advancedTo = now;
     }
 
-    private static int part(long nanos) {
-        return (int) (nanos / PART_NANOS % PARTS);
+    private static int bucket(long nanos) {
+        return (int) (nanos / BUCKET_NANOS % BUCKETS);
     }
 
     /** Returns the number of calls counted so far. */

@@ -13,11 +13,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Feeds finished attempts to a {@link TimeoutLimit}, a {@link GradientLimit} or both, and applies the lower of
  * their limits to the permits. Thread-safe.
+ *
+ * <p>The ticket of an attempt has the cell of its permit in the lowest bits, and its <i>start</i> in the others. The
+ * start is a time while latencies are needed, and otherwise a sequence number, which saves reading the clock.
  */
 final class AdaptiveLimit {
     /** The start of an attempt under a fixed limit. As a bit of another start, it marks a sequence number. */
     static final long UNTIMED = StripedPermits.MAX_CELLS;
 
+    /** The distance between two starts, which leaves the bits of the cell and of {@link #UNTIMED} free. */
     private static final long STEP = 2 * UNTIMED;
 
     private final Permits permits;
@@ -29,7 +33,7 @@ final class AdaptiveLimit {
     private final TimeoutLimit timeouts;
     private final @Nullable GradientLimit gradient;
     private final boolean followsTimeouts;
-    private int most;
+    private int maxLimit;
 
     /** Orders the attempts while their latency is not needed. Races do no harm, since a rough order is enough. */
     private long sequence;
@@ -37,11 +41,11 @@ final class AdaptiveLimit {
     AdaptiveLimit(Permits permits, Bulkhead settings, Clock clock) {
         this.permits = permits;
         this.clock = clock;
-        most = settings.value();
+        maxLimit = settings.value();
         followsTimeouts = settings.adaptToTimeouts();
         sequence = now() & -STEP;
         timeouts = new TimeoutLimit(sequence);
-        gradient = settings.adaptive() ? new GradientLimit(most, now()) : null;
+        gradient = settings.adaptive() ? new GradientLimit(maxLimit, now()) : null;
     }
 
     /** Returns whether this limit adapts to the same signals as the settings ask for. */
@@ -62,7 +66,7 @@ final class AdaptiveLimit {
     void upperBound(int bound) {
         lock.lock();
         try {
-            most = bound;
+            maxLimit = bound;
             if (gradient != null) {
                 gradient.upperBound(bound);
             }
@@ -188,7 +192,7 @@ final class AdaptiveLimit {
 
     private void apply() {
         assert lock.isHeldByCurrentThread();
-        permits.measured(this, Math.min(gradient == null ? most : gradient.limit(), timeouts.limit()));
+        permits.measured(this, Math.min(gradient == null ? maxLimit : gradient.limit(), timeouts.limit()));
     }
 
     private long now() {

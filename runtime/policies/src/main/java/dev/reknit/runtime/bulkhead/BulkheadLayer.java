@@ -62,10 +62,11 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
         this.policy = policy;
         this.run = run;
         this.enclosingDeadline = run.method().asynchronous() ? Deadline.current() : Deadline.NONE;
+        // The ticket is that of the first attempt. A nested attempt has taken no permit, so its ticket is QUIET.
         if (ticket == Admission.QUIET) {
             AdmittedAttempt enclosing = policy.enclosing(permits);
             if (enclosing != null) {
-                join(enclosing, false);
+                join(enclosing, /* borrowed= */ false);
             }
         } else if (ticket != Admission.NOT_ENTERED && ticket != Admission.LEFT) {
             this.ticket = ticket;
@@ -123,12 +124,12 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
             queued = call;
             if (enclosing != null) {
                 // The enclosing attempts may hold all permits, and wait for this call.
-                enclosing.offerTo(() -> !enclosing.work().hasEnded() && call.borrow(() -> share(enclosing, true)));
+                enclosing.offerTo(() -> !enclosing.work().hasEnded() && call.borrow(() -> share(enclosing, /* borrowed= */ true)));
             }
         } else {
             int granted = cell == StripedPermits.NONE ? policy.park(permits, enclosing) : cell;
             if (enclosing != null && granted == ParkedCall.BORROWED) {
-                nested = share(enclosing, true);
+                nested = share(enclosing, /* borrowed= */ true);
             } else {
                 ticket = permits.ticket(granted);
             }
@@ -143,11 +144,15 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
         return inline ? null : attempt;
     }
 
+    /**
+     * Schedules the release of the permit for the case that the stage outlives an enclosing deadline and the grace
+     * period.
+     */
     @Override
     public CompletionStage<?> started(CompletionStage<?> stage) {
         long left = nested == null ? enclosingDeadline.leftNanos() : Long.MAX_VALUE;
         if (left < Long.MAX_VALUE - policy.graceNanos() && settleTicket() != NOTHING) {
-            Release release = release(ticket, true);
+            Release release = newRelease(ticket, /* failed= */ true);
             overdue = OverduePermit.after(
                     left + policy.graceNanos(), run.environment().scheduler(), () -> {
                         permits.linger(1);
@@ -166,8 +171,8 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
     /** Releases the permit of the attempt as soon as its work has ended; returns false if the attempt has no permit. */
     boolean release() {
         AdmittedAttempt ended = attempt;
-        report(false);
-        Runnable release = handOver(run.failure() != null);
+        report(/* abandoned= */ false);
+        Runnable release = endAttempt(run.failure() != null);
         if (ended == null || release == null) {
             return false;
         }
@@ -184,8 +189,8 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
     @Override
     public @Nullable Runnable abandoned() {
         AdmittedAttempt ended = attempt;
-        report(true);
-        Runnable release = handOver(false);
+        report(/* abandoned= */ true);
+        Runnable release = endAttempt(/* failed= */ false);
         if (ended == null || release == null) {
             return null;
         }
@@ -208,6 +213,7 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
         policy.meters().accepted(waitedNanos, run.timedFor());
     }
 
+    /** Releases the permit when the work has ended, or at the latest when the grace period is over. */
     private void whenEnded(UnfinishedWork work, Runnable release) {
         if (release instanceof Release) {
             permits.linger(1);
@@ -224,7 +230,7 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
     }
 
     /** Ends the attempt, and returns the action that releases its permit; null if it has none. */
-    private @Nullable Runnable handOver(boolean failed) {
+    private @Nullable Runnable endAttempt(boolean failed) {
         long held = settleTicket();
         boolean wasOverdue = overdue != null && !overdue.cancel();
         Runnable within = nested;
@@ -243,7 +249,7 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
         if (wasOverdue) {
             return () -> {};
         }
-        return held == NOTHING ? null : release(held, failed);
+        return held == NOTHING ? null : newRelease(held, failed);
     }
 
     /** Returns the ticket of the attempt, and ends its wait in the queue. */
@@ -255,7 +261,7 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
         return ticket;
     }
 
-    private Release release(long held, boolean failed) {
+    private Release newRelease(long held, boolean failed) {
         Clock clock = run.environment().clock();
         return new Release(permits, held, failed, policy.meters(), clock, sinceNanos, run.timedFor(), released);
     }

@@ -82,6 +82,7 @@ final class BulkheadPolicy implements Policy {
         return admission;
     }
 
+    /** The fast path of a bulkhead without keys. */
     private record Unkeyed(BulkheadPolicy policy, Permits permits) implements Admission {
 
         @Override
@@ -110,7 +111,7 @@ final class BulkheadPolicy implements Policy {
         if (cell == StripedPermits.NONE && queues()) {
             throw Detour.TAKEN;
         }
-        long ticket = permits.ticket(cell == StripedPermits.NONE ? park(permits, null) : cell);
+        long ticket = permits.ticket(cell == StripedPermits.NONE ? park(permits, /* lender= */ null) : cell);
         AdmissionStack.push(AdmissionStack.ofThread(), permits.id);
         return ticket;
     }

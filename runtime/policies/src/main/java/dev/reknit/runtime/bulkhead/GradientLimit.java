@@ -66,7 +66,7 @@ final class GradientLimit {
         LIMITING
     }
 
-    private int most;
+    private int maxLimit;
     private double limit;
     private Phase phase = Phase.WATCHING;
 
@@ -86,14 +86,16 @@ final class GradientLimit {
     /** The concurrency under the load that led to the probe. */
     private double loadedRunning;
 
+    // The numbers of consecutive windows in which the limit was not needed, latency was above or below the baseline,
+    // and the attempts that ended accounted for the busy time.
     private int relaxedWindows;
     private int slowWindows;
     private int fastWindows;
     private int settledWindows;
 
     private final LatencySample window = new LatencySample();
-    private long windowNanos;
-    private int mostRunning;
+    private long windowStartNanos;
+    private int peakRunning;
     private int runningAtStart;
 
     /** The total time that all attempts have spent running in this window. */
@@ -107,12 +109,12 @@ final class GradientLimit {
     /**
      * Creates a limit that starts at the upper bound.
      *
-     * @param most the upper bound of the limit, 1 or more
+     * @param maxLimit the upper bound of the limit, 1 or more
      */
-    GradientLimit(int most, long now) {
-        this.most = most;
-        limit = most;
-        windowNanos = now;
+    GradientLimit(int maxLimit, long now) {
+        this.maxLimit = maxLimit;
+        limit = maxLimit;
+        windowStartNanos = now;
         lastEndNanos = now;
         probedNanos = now - PROBE_INTERVAL_NANOS;
     }
@@ -124,8 +126,8 @@ final class GradientLimit {
 
     /** Changes the upper bound. */
     void upperBound(int bound) {
-        most = bound;
-        limit = phase == Phase.WATCHING ? most : Math.min(limit, most);
+        maxLimit = bound;
+        limit = phase == Phase.WATCHING ? maxLimit : Math.min(limit, maxLimit);
     }
 
     /**
@@ -150,13 +152,13 @@ final class GradientLimit {
             baseline.add(took);
         } else if (watching && begun - firstNanos < 0) {
             baseline.add(took);
-        } else if (watching || begun - windowNanos >= 0) {
+        } else if (watching || begun - windowStartNanos >= 0) {
             window.add(took);
-            mostRunning = Math.max(mostRunning, running);
+            peakRunning = Math.max(peakRunning, running);
         }
         // The fast attempts of a burst end first, so a window that may start the limiting must cover two whole bursts.
-        int enough = watching ? 2 * Math.max(WINDOW_ATTEMPTS, isPilingUp(running) ? 0 : mostRunning) : WINDOW_ATTEMPTS;
-        if (window.count() < enough || now - windowNanos < WINDOW_NANOS) {
+        int enough = watching ? 2 * Math.max(WINDOW_ATTEMPTS, isPilingUp(running) ? 0 : peakRunning) : WINDOW_ATTEMPTS;
+        if (window.count() < enough || now - windowStartNanos < WINDOW_NANOS) {
             return false;
         }
         int before = limit();
@@ -184,15 +186,15 @@ final class GradientLimit {
                 phase = Phase.LIMITING;
                 // By Little's law, this many attempts have the same throughput without a queue.
                 double unqueued = loadedRunning * Math.min(1, TOLERANCE * baseline.mean() / loadedNanos);
-                limit = Math.min(most, Math.max(PROBE_LIMIT, unqueued));
+                limit = Math.min(maxLimit, Math.max(PROBE_LIMIT, unqueued));
             }
             case LIMITING -> adjust(now);
         }
         window.clear();
         busyNanos = 0;
         endedNanos = 0;
-        windowNanos = now;
-        mostRunning = 0;
+        windowStartNanos = now;
+        peakRunning = 0;
     }
 
     private void watch(long now) {
@@ -203,7 +205,7 @@ final class GradientLimit {
         settledWindows = endedNanos * TOLERANCE >= busyNanos ? Math.min(2, settledWindows + 1) : 0;
         boolean settled = settledWindows == 2;
         fastWindows = settled && baseline.slowdown(window, LIKELY) > TOLERANCE ? fastWindows + 1 : 0;
-        if ((slow && mostRunning <= PROBE_LIMIT) || fastWindows == CONSECUTIVE) {
+        if ((slow && peakRunning <= PROBE_LIMIT) || fastWindows == CONSECUTIVE) {
             // Replace the baseline: either the system is slow even without load, or it has become faster.
             baseline.replaceBy(window);
             slowWindows = 0;
@@ -211,7 +213,7 @@ final class GradientLimit {
         } else if (slowWindows == CONSECUTIVE) {
             slowWindows = 0;
             phase = Phase.LIMITING;
-            limit = Math.min(most, mostRunning);
+            limit = Math.min(maxLimit, peakRunning);
             adjust(now);
         } else if (settled && fastWindows == 0 && window.slowdown(baseline, LIKELY) <= TOLERANCE) {
             baseline.addAll(window);
@@ -221,19 +223,19 @@ final class GradientLimit {
     private void adjust(long now) {
         double slowdown = window.slowdown(baseline, LIKELY);
         double gradient = slowdown <= TOLERANCE ? 1 : Math.max(0.5, TOLERANCE / slowdown);
-        double next = Math.max(1, Math.min(most, gradient * limit + Math.sqrt(limit)));
-        boolean binds = 2 * mostRunning >= limit();
-        relaxedWindows = gradient == 1 && (!binds || next == most) ? relaxedWindows + 1 : 0;
+        double next = Math.max(1, Math.min(maxLimit, gradient * limit + Math.sqrt(limit)));
+        boolean isHalfUsed = 2 * peakRunning >= limit();
+        relaxedWindows = gradient == 1 && (!isHalfUsed || next == maxLimit) ? relaxedWindows + 1 : 0;
         if (relaxedWindows == CONSECUTIVE) {
             relaxedWindows = 0;
             phase = Phase.WATCHING;
-            limit = most;
+            limit = maxLimit;
         } else if (gradient < 1 && now - probedNanos >= PROBE_INTERVAL_NANOS) {
             phase = Phase.PROBING;
             loadedNanos = window.mean();
-            loadedRunning = Math.min(limit, mostRunning);
-            limit = Math.min(most, PROBE_LIMIT);
-        } else if (next < limit || binds) {
+            loadedRunning = Math.min(limit, peakRunning);
+            limit = Math.min(maxLimit, PROBE_LIMIT);
+        } else if (next < limit || isHalfUsed) {
             limit = next;
         }
     }

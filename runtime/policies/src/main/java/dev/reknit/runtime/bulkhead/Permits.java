@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Permits implements BulkheadState {
     /** Identifies this bulkhead in the {@link AdmissionStack}. */
-    final long id = AdmissionStack.newId(true);
+    final long id = AdmissionStack.newId(/* ofBulkhead= */ true);
 
-    private final StripedPermits slots;
+    private final StripedPermits stripes;
     private final LongAdder rejected = new LongAdder();
 
     /** The number of permits whose attempt is over, and that are held only by the attempt's unfinished work. */
@@ -60,16 +60,16 @@ public final class Permits implements BulkheadState {
     /** The number of waiters plus the number of permits to retire. While it is 0, a release needs no lock. */
     private volatile int unsettled;
 
-    /** Creates permits. {@code most} is the expected maximum, and {@code limit} the initial number. */
-    Permits(int most, int limit) {
-        slots = new StripedPermits(most);
+    /** Creates permits. {@code expectedMax} is the expected maximum, and {@code limit} the initial number. */
+    Permits(int expectedMax, int limit) {
+        stripes = new StripedPermits(expectedMax);
         fix(limit);
     }
 
     @Override
     public void adopt(Bulkhead settings, Clock clock) {
         if (settings.adaptive() || settings.adaptToTimeouts()) {
-            measure(settings, clock);
+            makeAdaptive(settings, clock);
         } else {
             fix(settings.value());
         }
@@ -80,7 +80,7 @@ public final class Permits implements BulkheadState {
      * {@link StripedPermits#NONE}, the caller must call {@link #take}, which searches all cells.
      */
     int takeQuickly() {
-        return unsettled == 0 ? slots.takeOwn() : StripedPermits.NONE;
+        return unsettled == 0 ? stripes.takeOwn() : StripedPermits.NONE;
     }
 
     /**
@@ -90,14 +90,14 @@ public final class Permits implements BulkheadState {
      *     permit or there was a waiter
      */
     int take() {
-        int cell = unsettled == 0 ? slots.take() : StripedPermits.NONE;
+        int cell = unsettled == 0 ? stripes.take() : StripedPermits.NONE;
         AdaptiveLimit measured = cell == StripedPermits.NONE ? adaptive : null;
         return measured != null && measured.exhausted() ? take() : cell;
     }
 
     /** Releases a permit, which may then be {@linkplain Waiter#granted granted} to a waiter. */
     void give(int cell) {
-        slots.give(cell);
+        stripes.give(cell);
         if (unsettled != 0) {
             settle();
         }
@@ -106,13 +106,13 @@ public final class Permits implements BulkheadState {
     /**
      * Joins the queue. If a permit has become free, it may be granted before this method returns.
      *
-     * @param most the maximum length of the queue
+     * @param maxLength the maximum length of the queue
      * @return false if the queue is full; nothing has changed then
      */
-    boolean enqueue(Waiter waiter, int most) {
+    boolean enqueue(Waiter waiter, int maxLength) {
         List<Grant> grants;
         synchronized (this) {
-            if (queue.size() >= most) {
+            if (queue.size() >= maxLength) {
                 return false;
             }
             queue.add(waiter);
@@ -147,7 +147,7 @@ public final class Permits implements BulkheadState {
     }
 
     /** Makes the limit adaptive, with an upper bound. */
-    private void measure(Bulkhead settings, Clock clock) {
+    private void makeAdaptive(Bulkhead settings, Clock clock) {
         AdaptiveLimit known;
         synchronized (this) {
             known = adaptive == null || !adaptive.matches(settings)
@@ -196,7 +196,7 @@ public final class Permits implements BulkheadState {
         if (measured != null) {
             measured.answered(ticket);
         }
-        release(ticket, false);
+        release(ticket, /* failed= */ false);
         return true;
     }
 
@@ -243,7 +243,7 @@ public final class Permits implements BulkheadState {
     /** Returns the number of held permits. Exact while none is taken or returned. */
     @Override
     public int running() {
-        return issued - slots.free();
+        return issued - stripes.free();
     }
 
     /** Returns the number of waiters. */
@@ -255,7 +255,7 @@ public final class Permits implements BulkheadState {
     /** Returns the total number of permits taken. Exact while none is taken or returned. */
     @Override
     public synchronized long acceptedTotal() {
-        return slots.releases() - resizeReleases + running();
+        return stripes.releases() - resizeReleases + running();
     }
 
     /** Returns the total number of rejected calls. */
@@ -285,8 +285,8 @@ public final class Permits implements BulkheadState {
         int surplusBefore = surplus();
         limit = permits;
         if (issued < limit) {
-            slots.add(limit - issued);
-            resizeReleases += slots.cells();
+            stripes.add(limit - issued);
+            resizeReleases += stripes.cells();
             issued = limit;
         }
         unsettled += surplus() - surplusBefore;
@@ -302,7 +302,7 @@ public final class Permits implements BulkheadState {
         List<Grant> grants = new ArrayList<>(1);
         Iterator<Waiter> first = queue.iterator();
         while (unsettled != 0) {
-            int cell = slots.take();
+            int cell = stripes.take();
             if (cell == StripedPermits.NONE) {
                 break;
             }

@@ -37,6 +37,7 @@ final class TimeoutLimit {
     /** The growth for each slow answer, and so the share of attempts that time out under steady overload. */
     private static final double MIN_GROWTH = 0.02;
 
+    /** Delays the rise of {@link #minGrowth} after a timeout; in multiples of {@link #timeoutNanos}. */
     private static final int CAUTIOUS_TIMEOUTS = 3;
 
     private volatile boolean limiting;
@@ -46,8 +47,13 @@ final class TimeoutLimit {
     /** The latest start of an attempt that was answered. */
     private long answeredStart;
 
+    /** When the limit was imposed. */
     private long sinceNanos;
+
+    /** When the latest attempt was admitted. */
     private long admittedNanos;
+
+    /** When a timeout last lowered the limit. */
     private long loweredNanos;
 
     /** When the limit was last needed. */
@@ -56,6 +62,7 @@ final class TimeoutLimit {
     /** How long an attempt takes to time out. It is measured, because the client may have a timeout of its own. */
     private long timeoutNanos;
 
+    /** The lowest latency since the limit was imposed. */
     private long fastestNanos;
 
     TimeoutLimit(long now) {
