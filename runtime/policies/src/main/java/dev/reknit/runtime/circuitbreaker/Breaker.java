@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * is therefore recorded in a discarded window, or ignored because its ticket is of an older generation. A successful
  * call on a healthy breaker reads the state and its window, and writes nothing.
  *
+ * <p>An admitted call holds a {@link Ticket}. The calls of a half-open breaker are <i>trials</i>. An <i>inner</i> call
+ * is nested in another call of the same breaker; {@link NestedCounting} decides which of the two counts.
+ *
  * <p>One race is accepted. Between recording the outcome that opens the breaker and replacing the state, other calls
  * may still pass; their outcomes are discarded with the old window.
  *
@@ -52,7 +55,7 @@ public final class Breaker implements Viewed {
     static final long REJECTED = CircuitState.REJECTED;
 
     /** Identifies this breaker in the {@link AdmissionStack}. */
-    final long id = AdmissionStack.newId(false);
+    final long id = AdmissionStack.newId(/* ofBulkhead= */ false);
 
     private final String name;
     private final BreakerListener listener;
@@ -85,15 +88,15 @@ public final class Breaker implements Viewed {
     @Override
     public List<BreakerView> views(String ignored, Clock clock) {
         long now = clock.nanoTime();
-        CircuitState at = phase;
-        BreakerSettings settings = at.settings;
+        CircuitState current = phase;
+        BreakerSettings settings = current.settings;
         return List.of(new BreakerView(
                 name,
-                at.state.name(),
+                current.state.name(),
                 untilHalfOpenNanos(now) / 1_000_000,
-                PackedCounts.total(at.failures(now)),
-                PackedCounts.marked(at.failures(now)),
-                PackedCounts.marked(at.slow(now)),
+                PackedCounts.total(current.failures(now)),
+                PackedCounts.marked(current.failures(now)),
+                PackedCounts.marked(current.slow(now)),
                 settings.windowNanos() > 0 ? settings.minimumCalls() : settings.volume(),
                 settings.failureRatio(),
                 settings.slowCallNanos() / 1_000_000,
@@ -118,8 +121,8 @@ public final class Breaker implements Viewed {
 
     /** Returns a {@linkplain Ticket#quiet quiet} ticket if the window is clean; otherwise a negative number. */
     long passQuietly() {
-        CircuitState at = phase;
-        return at.quiet.isClean() ? Ticket.quiet(at.pass) : CircuitState.ASK;
+        CircuitState current = phase;
+        return current.quiet.isClean() ? Ticket.quiet(current.pass) : CircuitState.ASK;
     }
 
     /** Returns the ticket of a call within an admitted call. A negative result means that {@link #enter} must decide. */
@@ -132,17 +135,17 @@ public final class Breaker implements Viewed {
 
     /** Returns whether a call is a running trial, or shares one. */
     boolean isOnTrial(long ticket) {
-        return phase instanceof HalfOpen at && at.holds(Ticket.trialOf(ticket));
+        return phase instanceof HalfOpen current && current.holds(Ticket.trialOf(ticket));
     }
 
     /** Returns whether an interrupt leaves a trial without an outcome. */
     boolean excusesInterrupt(long ticket) {
-        return phase instanceof HalfOpen at && at.excusesInterrupt(Ticket.trialOf(ticket));
+        return phase instanceof HalfOpen current && current.excusesInterrupt(Ticket.trialOf(ticket));
     }
 
     /** Returns whether the success of an inner call has been recorded for a running trial. */
     boolean hasInnerSuccess(long trial) {
-        return phase instanceof HalfOpen at && at.hasInnerSuccess(trial);
+        return phase instanceof HalfOpen current && current.hasInnerSuccess(trial);
     }
 
     /** Returns the object that decides which outcomes count. */
@@ -168,22 +171,22 @@ public final class Breaker implements Viewed {
     private long ask(Clock clock) {
         long now = clock.nanoTime();
         while (true) {
-            CircuitState at = phase;
-            if (at.pass != CircuitState.ASK) {
-                return at.pass;
-            } else if (at instanceof Closed closed) {
+            CircuitState current = phase;
+            if (current.pass != CircuitState.ASK) {
+                return current.pass;
+            } else if (current instanceof Closed closed) {
                 String reason = closed.slowTooOften(now);
                 if (reason == null) {
                     return closed.begin(now);
                 }
                 open(closed, reason, now);
-            } else if (at instanceof Open open) {
+            } else if (current instanceof Open open) {
                 if (open.remaining(now) > 0) {
                     return REJECTED;
                 }
                 change(open, open.halfOpened(now), "delay is over");
-            } else if (at instanceof HalfOpen halfOpen) {
-                long ticket = tryOut(halfOpen, now);
+            } else if (current instanceof HalfOpen halfOpen) {
+                long ticket = admitTrial(halfOpen, now);
                 if (ticket != CircuitState.ASK) {
                     return ticket;
                 }
@@ -192,29 +195,29 @@ public final class Breaker implements Viewed {
     }
 
     /** Returns a trial's ticket, {@link #REJECTED}, or {@link CircuitState#ASK} if the state has changed meanwhile. */
-    private long tryOut(HalfOpen at, long now) {
-        if (at.hasSlowTrials(now)) {
-            change(at, at.reopened(now), "a trial is slow");
+    private long admitTrial(HalfOpen current, long now) {
+        if (current.hasSlowTrials(now)) {
+            change(current, current.reopened(now), "a trial is slow");
             return CircuitState.ASK;
         }
         long ticket = Ticket.trial(numbers.incrementAndGet());
-        HalfOpen next = at.admit(ticket, now);
+        HalfOpen next = current.admit(ticket, now);
         if (next == null) {
             return REJECTED;
         }
-        return replace(at, next) ? ticket : CircuitState.ASK;
+        return replace(current, next) ? ticket : CircuitState.ASK;
     }
 
     /** Records the outcome of an admitted call. Each ticket of {@link #enter} must be ended once. */
     void ended(long ticket, boolean failed, Clock clock) {
-        CircuitState at = phase;
+        CircuitState current = phase;
         if (ticket == Ticket.UNWATCHED) {
-            if (failed && at.state == BreakerState.FORCED_CLOSED) {
+            if (failed && current.state == BreakerState.FORCED_CLOSED) {
                 counters.failed();
             }
         } else if (Ticket.kind(ticket) == Ticket.TRIAL) {
             trialEnded(ticket, failed, clock.nanoTime());
-        } else if (at instanceof Closed closed && closed.gave(ticket)) {
+        } else if (current instanceof Closed closed && closed.gave(ticket)) {
             boolean timed = closed.readsClock();
             long now = timed ? clock.nanoTime() : 0;
             boolean slow = closed.end(ticket, now);
@@ -225,9 +228,9 @@ public final class Breaker implements Viewed {
             String failing = closed.recordFailed(failed, now);
             String slowing = closed.recordSlow(slow, now);
             EarlyFailures known = early;
-            boolean waits =
+            boolean awaitsRunning =
                     known != null && !known.opens(failed, failing != null, PackedCounts.marked(closed.failures(now)));
-            String reason = failing == null || waits ? slowing : failing;
+            String reason = failing == null || awaitsRunning ? slowing : failing;
             if (reason != null) {
                 open(closed, reason, timed ? now : clock.nanoTime());
             }
@@ -241,19 +244,19 @@ public final class Breaker implements Viewed {
      * @param ticket that of an inner call or of the outer call
      */
     void innerEnded(long ticket, boolean failed, int calls, Clock clock) {
-        CircuitState at = phase;
-        if (at instanceof HalfOpen halfOpen && calls > 0) {
+        CircuitState current = phase;
+        if (current instanceof HalfOpen halfOpen && calls > 0) {
             long trial = Ticket.trialOf(ticket);
             if (!failed) {
                 halfOpen.noteInnerSuccess(trial);
             } else if (halfOpen.countInnerFailure(trial)) {
                 trialEnded(trial, !halfOpen.hasInnerSuccess(trial), clock.nanoTime());
             }
-        } else if (at instanceof Closed closed && (ticket == closed.nested() || closed.gave(ticket))) {
+        } else if (current instanceof Closed closed && (ticket == closed.nested() || closed.gave(ticket))) {
             long now = closed.readsClock() ? clock.nanoTime() : 0;
             String reason = null;
             for (int i = 0; i < calls && (failed || !closed.quiet.isClean()); i++) {
-                count(failed, false);
+                count(failed, /* slow= */ false);
                 reason = closed.recordFailed(failed, now);
             }
             if (reason != null) {
@@ -272,9 +275,9 @@ public final class Breaker implements Viewed {
         if (phase instanceof Closed closed && closed.gave(ticket)) {
             long now = closed.readsClock() ? clock.nanoTime() : 0;
             boolean slow = closed.end(ticket, now);
-            count(false, slow);
-            boolean fills = !failed && PackedCounts.total(closed.failures(now)) < closed.settings.minimumCalls();
-            String reason = fills ? closed.record(false, slow, now) : closed.recordSlow(slow, now);
+            count(/* failed= */ false, slow);
+            boolean fillsWindow = !failed && PackedCounts.total(closed.failures(now)) < closed.settings.minimumCalls();
+            String reason = fillsWindow ? closed.record(false, slow, now) : closed.recordSlow(slow, now);
             if (!failed) {
                 closed.endSeries();
             } else if (outermost && reason == null) {
@@ -287,18 +290,18 @@ public final class Breaker implements Viewed {
     }
 
     private void trialEnded(long ticket, boolean failed, long now) {
-        while (phase instanceof HalfOpen at && at.holds(ticket)) {
-            boolean slow = at.isSlow(ticket, now);
+        while (phase instanceof HalfOpen current && current.holds(ticket)) {
+            boolean slow = current.isSlow(ticket, now);
             CircuitState next;
-            String reason = at.reasonToOpen(failed, slow);
+            String reason = current.reasonToOpen(failed, slow);
             if (reason != null) {
-                next = at.reopened(now);
+                next = current.reopened(now);
             } else {
-                next = at.needsOnlyOne()
-                        ? Closed.empty(at.settings, numbers.incrementAndGet(), now)
-                        : at.ended(ticket, failed, slow);
+                next = current.needsOnlyOne()
+                        ? Closed.empty(current.settings, numbers.incrementAndGet(), now)
+                        : current.ended(ticket, failed, slow);
             }
-            if (change(at, next, reason != null ? reason : "trials succeeded")) {
+            if (change(current, next, reason != null ? reason : "trials succeeded")) {
                 count(failed, slow);
                 return;
             }
@@ -331,12 +334,12 @@ public final class Breaker implements Viewed {
      * because its other calls are rejected. The breaker can then learn the callee's state only by closing.
      */
     void cancelled(long ticket, Clock clock) {
-        while (phase instanceof HalfOpen at && at.holds(ticket)) {
+        while (phase instanceof HalfOpen current && current.holds(ticket)) {
             long now = clock.nanoTime();
-            CircuitState next = at.isInconclusive(now)
-                    ? Closed.empty(at.settings, numbers.incrementAndGet(), now)
-                    : at.cancelled(ticket);
-            if (change(at, next, "trials were cancelled")) {
+            CircuitState next = current.isInconclusive(now)
+                    ? Closed.empty(current.settings, numbers.incrementAndGet(), now)
+                    : current.cancelled(ticket);
+            if (change(current, next, "trials were cancelled")) {
                 return;
             }
         }
@@ -346,8 +349,8 @@ public final class Breaker implements Viewed {
     /** Ends a call without an outcome, such as one that never reached the callee. */
     void forget(long ticket, Clock clock) {
         if (Ticket.kind(ticket) == Ticket.TRIAL) {
-            while (phase instanceof HalfOpen at && at.holds(ticket)) {
-                if (replace(at, at.forgotten(ticket))) {
+            while (phase instanceof HalfOpen current && current.holds(ticket)) {
+                if (replace(current, current.forgotten(ticket))) {
                     return;
                 }
             }
@@ -367,8 +370,8 @@ public final class Breaker implements Viewed {
 
     /** Opens the breaker if it is still in the given closed state, even if the settings have changed. */
     private void open(Closed from, String reason, long now) {
-        while (phase instanceof Closed at && at.isSameAs(from)) {
-            if (change(at, new Open(at.settings, now, 0), reason)) {
+        while (phase instanceof Closed current && current.isSameAs(from)) {
+            if (change(current, new Open(current.settings, now, 0), reason)) {
                 return;
             }
         }
@@ -377,10 +380,10 @@ public final class Breaker implements Viewed {
     /** Applies new settings. Recorded outcomes are kept if they have the same meaning under the new settings. */
     void adopt(BreakerSettings settings, Clock clock) {
         while (true) {
-            CircuitState at = phase;
-            if (at.settings == settings
-                    || at.settings.equals(settings)
-                    || replace(at, at.with(settings, numbers.incrementAndGet(), clock.nanoTime()))) {
+            CircuitState current = phase;
+            if (current.settings == settings
+                    || current.settings.equals(settings)
+                    || replace(current, current.with(settings, numbers.incrementAndGet(), clock.nanoTime()))) {
                 return;
             }
         }
@@ -389,9 +392,9 @@ public final class Breaker implements Viewed {
     /** Enters a forced state, which lasts until another manual transition. */
     void force(BreakerState state, Clock clock) {
         while (true) {
-            CircuitState at = phase;
+            CircuitState current = phase;
             long now = clock.nanoTime();
-            if (at.state == state || change(at, new Forced(state, at.settings, now), "forced")) {
+            if (current.state == state || change(current, new Forced(state, current.settings, now), "forced")) {
                 return;
             }
         }
@@ -399,26 +402,26 @@ public final class Breaker implements Viewed {
 
     /** Opens from any state; the delay starts now. */
     void openNow(Clock clock) {
-        CircuitState at;
+        CircuitState current;
         do {
-            at = phase;
-        } while (!change(at, new Open(at.settings, clock.nanoTime(), 0), "opened manually"));
+            current = phase;
+        } while (!change(current, new Open(current.settings, clock.nanoTime(), 0), "opened manually"));
     }
 
     /** Becomes half-open from any state, with no trial under way. */
     void halfOpenNow(Clock clock) {
-        CircuitState at;
+        CircuitState current;
         do {
-            at = phase;
-        } while (!change(at, new HalfOpen(at.settings, clock.nanoTime(), 0), "half-opened manually"));
+            current = phase;
+        } while (!change(current, new HalfOpen(current.settings, clock.nanoTime(), 0), "half-opened manually"));
     }
 
     /** Closes the breaker with an empty window, from any state. */
     void reset(Clock clock) {
         while (true) {
-            CircuitState at = phase;
+            CircuitState current = phase;
             long now = clock.nanoTime();
-            if (change(at, Closed.empty(at.settings, numbers.incrementAndGet(), now), "reset")) {
+            if (change(current, Closed.empty(current.settings, numbers.incrementAndGet(), now), "reset")) {
                 return;
             }
         }
@@ -428,6 +431,7 @@ public final class Breaker implements Viewed {
         return PHASE.compareAndSet(this, from, to);
     }
 
+    /** Replaces the state, unless it has changed meanwhile, and then counts and reports the transition. */
     private boolean change(CircuitState from, CircuitState to, String reason) {
         if (!replace(from, to)) {
             return false;
@@ -448,12 +452,12 @@ public final class Breaker implements Viewed {
     /** Counts a rejected call, and creates its exception. */
     CircuitBreakerOpenException rejection(Clock clock) {
         counters.wasRejected();
-        CircuitState at = phase;
-        if (at instanceof Forced) {
+        CircuitState current = phase;
+        if (current instanceof Forced) {
             return new CircuitBreakerOpenException(name, BreakerState.FORCED_OPEN, Duration.ZERO);
         }
-        BreakerState state = at instanceof Open ? BreakerState.OPEN : BreakerState.HALF_OPEN;
-        Duration left = Duration.ofNanos(at instanceof Open open ? Math.max(0, open.remaining(clock.nanoTime())) : 0);
+        BreakerState state = current instanceof Open ? BreakerState.OPEN : BreakerState.HALF_OPEN;
+        Duration left = Duration.ofNanos(current instanceof Open open ? Math.max(0, open.remaining(clock.nanoTime())) : 0);
         // The message of the last failure may contain the data of another caller.
         Throwable last = lastFailure();
         return last == null
@@ -493,8 +497,8 @@ public final class Breaker implements Viewed {
 
     /** Returns the total time spent in a state, up to now. */
     Duration timeIn(BreakerState state, long now) {
-        CircuitState at = phase;
-        return Duration.ofNanos(counters.nanos(state) + (at.state == state ? now - at.since : 0));
+        CircuitState current = phase;
+        return Duration.ofNanos(counters.nanos(state) + (current.state == state ? now - current.since : 0));
     }
 
     BreakerSettings settings() {

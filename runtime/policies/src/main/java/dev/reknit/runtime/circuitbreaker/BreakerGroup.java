@@ -79,16 +79,16 @@ final class BreakerGroup implements BreakerSelector, Viewed {
         this.breakers = byInstance
                 ? builder.weakKeys().build()
                 : builder.maximumWeight(MAX_KEYS)
-                        .<Object, Breaker>weigher((key, breaker) -> isKept(breaker) ? 0 : 1)
+                        .<Object, Breaker>weigher((key, breaker) -> isPinned(breaker) ? 0 : 1)
                         .build();
     }
 
     static BreakerGroup byInstance(String name, BreakerSettings settings, BreakerListener listener, Clock clock) {
-        return new BreakerGroup(name, true, settings, listener, clock);
+        return new BreakerGroup(name, /* byInstance= */ true, settings, listener, clock);
     }
 
     static BreakerGroup byKey(String name, BreakerSettings settings, BreakerListener listener, Clock clock) {
-        return new BreakerGroup(name, false, settings, listener, clock);
+        return new BreakerGroup(name, /* byInstance= */ false, settings, listener, clock);
     }
 
     @Override
@@ -177,10 +177,11 @@ final class BreakerGroup implements BreakerSelector, Viewed {
      * the latest state.
      */
     private void weigh(Object key, Breaker breaker) {
-        var unused = breakers.asMap().compute(key, (same, found) -> isKept(breaker) ? breaker : found);
+        var unused = breakers.asMap().compute(key, (same, found) -> isPinned(breaker) ? breaker : found);
     }
 
-    private boolean isKept(Breaker breaker) {
+    /** Returns whether a breaker must not be evicted. */
+    private boolean isPinned(Breaker breaker) {
         return switch (breaker.state()) {
             case OPEN -> breaker.untilHalfOpenNanos(clock.nanoTime()) > 0;
             case FORCED_OPEN, FORCED_CLOSED, DISABLED -> true;

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Rejects calls that would most likely fail. The decisions are made by {@link Breaker}. */
 final class BreakerPolicy implements Policy {
+    /** The source of {@link #number()}. */
     private static final AtomicInteger NUMBERS = new AtomicInteger();
 
     private final int number = Math.max(1, NUMBERS.incrementAndGet() & Integer.MAX_VALUE);
@@ -42,13 +43,19 @@ final class BreakerPolicy implements Policy {
     private final Site site;
     private final Environment environment;
     private final BreakerSelector breakers;
+
+    /** This method's use of a named breaker; null if the breaker has no name. */
     private final NamedSettings.@Nullable Use ofName;
+
     private final BreakerMeters meters;
 
     /** Whether a call may belong to an enclosing attempt. MicroProfile specifies that every call counts. */
     private final boolean nests;
 
-    /** Whether calls need no frame while the window is clean. The inner calls of a stage end on any thread. */
+    /**
+     * Whether calls need no frame in the {@link AdmissionStack} while the window is clean. The inner calls of a stage
+     * end on any thread.
+     */
     private final boolean passesQuietly;
 
     /**
@@ -262,7 +269,7 @@ final class BreakerPolicy implements Policy {
         if (tally != 0 || Ticket.isNested(ticket)) {
             breaker.counting().succeeded(ticket, tally, number, clock());
         } else if (!breaker.isQuiet()) {
-            breaker.ended(ticket, false, clock());
+            breaker.ended(ticket, /* failed= */ false, clock());
         }
     }
 

@@ -65,9 +65,14 @@ abstract sealed class CircuitState {
 
     /** Admits calls and records their outcomes. */
     static final class Closed extends CircuitState {
+        /** Identifies the windows, so that a ticket that was issued for earlier ones is ignored. */
         private final long generation;
+
         private final Window failures;
+
+        /** Null unless slow calls are detected. */
         private final @Nullable Timing timing;
+
         private final AtomicReference<@Nullable FailureSeries> series = new AtomicReference<>();
 
         /** The additional state for detecting slow calls. */
@@ -246,7 +251,7 @@ abstract sealed class CircuitState {
         /** The trials that their callers have cancelled or interrupted. */
         private final int cancelled;
 
-        /** The numbers of the trials that have ended. */
+        /** How many trials have ended, and how many of them failed or were slow. */
         private record Outcomes(int all, int failed, int slow) {
             Outcomes plus(boolean hasFailed, boolean wasSlow) {
                 return new Outcomes(all + 1, hasFailed ? failed + 1 : failed, wasSlow ? slow + 1 : slow);
@@ -317,7 +322,7 @@ abstract sealed class CircuitState {
         boolean hasSlowTrials(long now) {
             Outcomes expected = outcomes;
             for (Trial each : trials) {
-                expected = settings.isSlow(now - each.began) ? expected.plus(false, true) : expected;
+                expected = settings.isSlow(now - each.began) ? expected.plus(/* hasFailed= */ false, /* wasSlow= */ true) : expected;
             }
             return expected.reasonToOpen(settings) != null;
         }

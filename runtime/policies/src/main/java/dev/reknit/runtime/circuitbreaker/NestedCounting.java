@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * since the window would otherwise see only the failures of many concurrent loops.
  *
  * <p>While the window is clean, successes change nothing, so a blocking call gets a {@linkplain Ticket#quiet quiet}
- * ticket and no frame. If the window is not clean when that call ends, every outcome that its thread has had since the
- * window was last clean is that of an inner call. These outcomes replace its tally.
+ * ticket and no frame in the {@link AdmissionStack}. If the window is not clean when that call ends, every outcome that
+ * its thread has had since the window was last clean is that of an inner call. These outcomes replace its tally.
  */
 final class NestedCounting {
     /** The outcome of an attempt. */
@@ -61,7 +61,10 @@ final class NestedCounting {
         return tallies == null || breaker.isQuiet() ? 0 : tallies.getOrDefault(Thread.currentThread(), 0L);
     }
 
-    /** Returns whether a quiet call fails by the failure that another method has just had, perhaps on the application's executor. */
+    /**
+     * Returns whether a quiet call fails by the failure that another method has just had, perhaps on the application's
+     * executor.
+     */
     boolean passesOn(Throwable failure, int method) {
         Throwable last = breaker.lastFailure();
         return !breaker.isQuiet()
@@ -80,7 +83,7 @@ final class NestedCounting {
 
     /** Records a success of a first attempt on this thread. */
     void succeeded(long ticket, long tally, int method, Clock clock) {
-        ended(ticket, tally, Ending.SUCCESS, method, null, Thread.currentThread(), clock);
+        ended(ticket, tally, Ending.SUCCESS, method, /* enclosing= */ null, Thread.currentThread(), clock);
     }
 
     /** Notes an inner attempt that may outlive the enclosing one, or end without an outcome. */
@@ -111,7 +114,7 @@ final class NestedCounting {
         if (failed) {
             lastFailed = Ticket.isNested(ticket) ? method : -method;
         } else if (innerFailed && ending == Ending.SUCCESS) {
-            breaker.innerEnded(ticket, false, InnerTally.held(tally), clock);
+            breaker.innerEnded(ticket, /* failed= */ false, InnerTally.held(tally), clock);
         }
         if (!Ticket.isNested(ticket)) {
             if (failed || innerFailed) {
@@ -120,10 +123,10 @@ final class NestedCounting {
             outermostEnded(ticket, tally, ending, clock);
         } else if (failed || innerFailed) {
             long before = report(enclosing, InnerTally.failure(method));
-            breaker.innerEnded(ticket, false, InnerTally.releasedByFailure(before, method), clock);
+            breaker.innerEnded(ticket, /* failed= */ false, InnerTally.releasedByFailure(before, method), clock);
             noteFailure(caller);
             if (!innerFailed && !InnerTally.hasEndedInFailure(before)) {
-                breaker.innerEnded(ticket, true, 1, clock);
+                breaker.innerEnded(ticket, /* failed= */ true, /* calls= */ 1, clock);
             }
         } else if (ending == Ending.SUCCESS) {
             innerSucceeded(ticket, tally, method, enclosing, clock);
@@ -140,7 +143,7 @@ final class NestedCounting {
         } else if (ending == Ending.NEUTRAL) {
             breaker.forget(ticket, clock);
         } else if (!trial && (failed ? InnerTally.hasFailure(tally) : InnerTally.replacesSuccess(tally))) {
-            breaker.outerEnded(ticket, failed, (tally & InnerTally.QUIET) == 0, clock);
+            breaker.outerEnded(ticket, failed, /* outermost= */ (tally & InnerTally.QUIET) == 0, clock);
         } else {
             breaker.ended(ticket, failed, clock);
         }
@@ -151,7 +154,7 @@ final class NestedCounting {
         boolean atOnce = countsAtOnce(ticket, method);
         long before = report(enclosing, replaced || atOnce ? InnerTally.COUNTED : InnerTally.success(method));
         if (!replaced && (atOnce || InnerTally.hasEnded(before)) && !InnerTally.hasEndedInFailure(before)) {
-            breaker.innerEnded(ticket, false, 1, clock);
+            breaker.innerEnded(ticket, /* failed= */ false, /* calls= */ 1, clock);
         }
     }
 
