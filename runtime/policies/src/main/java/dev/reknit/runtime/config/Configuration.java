@@ -47,10 +47,11 @@ public final class Configuration {
     /** Held during a change and its notification, so that the listener receives changes in order. */
     private final Object changing = new Object();
 
+    /** The thread that is in {@link #withdraw}; null if there is none. */
     private volatile @Nullable Thread withdrawing;
 
     /** The class names from keys that have been checked, each combined with its class loader. */
-    private final Set<String> lookedFor = ConcurrentHashMap.newKeySet();
+    private final Set<String> checkedClasses = ConcurrentHashMap.newKeySet();
 
     /** The classes for whose methods settings were requested. */
     private final Set<Class<?>> inspected = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
@@ -186,7 +187,7 @@ public final class Configuration {
 
     /** Reports a setting that loses against a more specific one from a source of lower priority. */
     void shadowed(Setting setting, Setting by, Class<?> bean, Target target) {
-        unmatched(
+        reportUnmatched(
                 bean.getClassLoader(),
                 setting.key(),
                 setting + ": has no effect on " + bean.getName() + "." + target.method() + ", because " + by
@@ -198,24 +199,24 @@ public final class Configuration {
      * property are reported.
      *
      * @param prefix the key up to the last dot, such as {@code reknit.store.default.}
-     * @param words the known properties
+     * @param properties the known properties
      * @param loader the loader whose class path is read too; null for none
      * @hidden Internal; not part of the API.
      */
-    public Map<String, Setting> named(String prefix, Collection<String> words, @Nullable ClassLoader loader) {
+    public Map<String, Setting> named(String prefix, Collection<String> properties, @Nullable ClassLoader loader) {
         Settings settings = sources.of(loader);
         reportUnreadable();
         Map<String, Setting> found = new HashMap<>();
-        for (String each : words) {
+        for (String each : properties) {
             Setting setting = settings.find(List.of(prefix + each));
             if (setting != null) {
                 found.put(each, setting);
             }
         }
         for (Setting each : settings.all()) {
-            String word = each.key().startsWith(prefix) ? each.key().substring(prefix.length()) : ".";
-            if (word.indexOf('.') < 0 && !words.contains(word) && !found.containsValue(each)) {
-                unmatched(loader, each.key(), each + ": there is no " + word + Key.meantOr("; allowed: ", word, words));
+            String property = each.key().startsWith(prefix) ? each.key().substring(prefix.length()) : ".";
+            if (property.indexOf('.') < 0 && !properties.contains(property) && !found.containsValue(each)) {
+                reportUnmatched(loader, each.key(), each + ": there is no " + property + Key.meantOr("; allowed: ", property, properties));
             }
         }
         return found;
@@ -307,7 +308,7 @@ public final class Configuration {
      * @hidden Internal; not part of the API.
      */
     public void supply(List<Setting> settings, @Nullable ClassLoader loader, UnaryOperator<String> canonical) {
-        supply(settings, loader, canonical, true);
+        supply(settings, loader, canonical, /* announced= */ true);
     }
 
     /**
@@ -407,13 +408,13 @@ public final class Configuration {
         try {
             return setting == null ? Validity.DEFAULT_POLL_NANOS : Validity.pollNanos(setting);
         } catch (SettingException refused) {
-            unmatched(null, Key.POLL, String.valueOf(refused.getMessage()));
+            reportUnmatched(null, Key.POLL, String.valueOf(refused.getMessage()));
             return Validity.DEFAULT_POLL_NANOS;
         }
     }
 
     private void change(Runnable edit) {
-        change(edit, true);
+        change(edit, /* announced= */ true);
     }
 
     private void change(Runnable edit, boolean announced) {
@@ -455,8 +456,8 @@ public final class Configuration {
                     checkClass(key, type.getClassLoader());
                 }
             } catch (IllegalArgumentException withoutEffect) {
-                unmatched(type.getClassLoader(), each.key(), each + ": " + withoutEffect.getMessage());
-            } catch (LinkageError cannotBeLookedAt) {
+                reportUnmatched(type.getClassLoader(), each.key(), each + ": " + withoutEffect.getMessage());
+            } catch (LinkageError unloadable) {
                 // The class refers to a missing class. That error is reported when the plan of its method is built.
                 continue;
             }
@@ -468,24 +469,24 @@ public final class Configuration {
         String name = key.type();
         if (!name.isEmpty()
                 && loader != null
-                && lookedFor.add(name + "@" + System.identityHashCode(loader))
-                && !isThere(name, loader)) {
-            throw new IllegalArgumentException("there is no class " + name + near(name, loader));
+                && checkedClasses.add(name + "@" + System.identityHashCode(loader))
+                && !classExists(name, loader)) {
+            throw new IllegalArgumentException("there is no class " + name + suggestClass(name, loader));
         }
     }
 
-    private boolean isThere(String name, ClassLoader loader) {
+    private boolean classExists(String name, ClassLoader loader) {
         return loader.getResource(name.replace('.', '/') + ".class") != null
                 || List.copyOf(inspected).stream()
                         .anyMatch(each -> each.getName().equals(name));
     }
 
     /** Suggests a class name: that of a nested class written with dots, or the nearest spelling. */
-    private String near(String name, ClassLoader loader) {
+    private String suggestClass(String name, ClassLoader loader) {
         String nested = name;
         for (int dot = name.lastIndexOf('.'); dot > 0; dot = name.lastIndexOf('.', dot - 1)) {
             nested = nested.substring(0, dot) + '$' + nested.substring(dot + 1);
-            if (isThere(nested, loader)) {
+            if (classExists(nested, loader)) {
                 return "; was " + nested + " meant?";
             }
         }
@@ -494,7 +495,7 @@ public final class Configuration {
                 .orElse("");
     }
 
-    private void unmatched(@Nullable ClassLoader loader, String key, String reason) {
+    private void reportUnmatched(@Nullable ClassLoader loader, String key, String reason) {
         if (reports.putIfAbsent(reason, Set.of(key)) == null) {
             events.accept(new ConfigurationEvent.Unmatched(loader, reason));
         }

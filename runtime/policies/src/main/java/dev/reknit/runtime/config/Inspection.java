@@ -47,7 +47,7 @@ final class Inspection {
             }
         } catch (ClassNotFoundException missing) {
             throw new IllegalArgumentException("there is no class " + key.type(), missing);
-        } catch (LinkageError cannotBeLookedAt) {
+        } catch (LinkageError unloadable) {
             // The error is reported when the plan of the method is built.
         }
     }
@@ -101,29 +101,29 @@ final class Inspection {
                     .forEach(methods::add);
         }
         List<Method> named = new ArrayList<>();
-        List<Method> meant = new ArrayList<>();
+        List<Method> matching = new ArrayList<>();
         for (Method each : methods) {
             if (key.method().isEmpty() || key.method().equals(each.getName())) {
                 named.add(each);
                 if (key.parameters().isEmpty() || key.parameters().equals(Target.parameters(each))) {
-                    meant.add(each);
+                    matching.add(each);
                 }
             }
         }
         if (named.isEmpty()) {
             throw new IllegalArgumentException(
-                    type.getName() + " has no method " + key.method() + meant(key, methods, policies));
+                    type.getName() + " has no method " + key.method() + suggestion(key, methods, policies));
         }
-        if (meant.isEmpty()) {
+        if (matching.isEmpty()) {
             throw new IllegalArgumentException(type.getName() + " has no method " + key.method() + key.parameters()
                     + "; it has: " + overloads(named));
         }
         if (!key.policy().isEmpty() && !Policies.isQualifier(key.policy())) {
-            checkPolicy(key, type, meant, policies);
+            checkPolicy(key, type, matching, policies);
         }
     }
 
-    private static String meant(Key key, List<Method> methods, Policies policies) {
+    private static String suggestion(Key key, List<Method> methods, Policies policies) {
         Set<String> known = new TreeSet<>(policies.names());
         methods.stream()
                 .map(Method::getName)
@@ -146,15 +146,16 @@ final class Inspection {
         for (Class<?> each = type; each != null; each = each.getSuperclass()) {
             onClass |= each.getDeclaredAnnotation(annotation) != null;
         }
-        List<Method> bearers = new ArrayList<>();
+        List<Method> annotated = new ArrayList<>();
         for (Method each : methods) {
             onClass |= policies.isOn(Policies.On.CLASS, each, annotation);
             if (policies.isOn(Policies.On.METHOD, each, annotation)) {
-                bearers.add(each);
+                annotated.add(each);
             }
         }
+        // A key without a method sets attributes only of the class's annotation, but may switch those of its methods.
         boolean attributeOfClass = key.method().isEmpty() && !key.attribute().equals(Key.ENABLED);
-        if (onClass || (!attributeOfClass && !bearers.isEmpty())) {
+        if (onClass || (!attributeOfClass && !annotated.isEmpty())) {
             return;
         }
         String name = "@" + annotation.getSimpleName();
@@ -162,9 +163,9 @@ final class Inspection {
             throw new IllegalArgumentException(type.getName() + "." + key.method() + " has no " + name);
         }
         throw new IllegalArgumentException(type.getName() + " has no " + name
-                + (bearers.isEmpty()
+                + (annotated.isEmpty()
                         ? ""
                         : " at class level; configure each method instead: " + type.getName() + "/"
-                                + bearers.get(0).getName() + "/" + key.policy() + "/" + key.attribute()));
+                                + annotated.get(0).getName() + "/" + key.policy() + "/" + key.attribute()));
     }
 }

@@ -47,8 +47,11 @@ public record Key(String type, String method, String parameters, String policy, 
     private static final String DEFAULTS_SYNTAX =
             Defaults.PREFIX + "Policy/attribute, " + Defaults.CONFIGS + "<name>/Policy/attribute";
 
-    private static final List<String> WHOLE = List.of(ENABLED, ORDER, CONFIGURATION);
-    private static final List<String> OWN =
+    /** The attributes that a key may name without a policy, as in {@code com.acme.Foo/order}. */
+    private static final List<String> WITHOUT_POLICY = List.of(ENABLED, ORDER, CONFIGURATION);
+
+    /** The fixed keys that apply to the whole application. */
+    private static final List<String> GLOBAL =
             List.of(PROGRAM + "/" + ENABLED, PROGRAM + "/" + ORDER, POLL, NON_FALLBACK, Compatibility.KEY);
 
     /** The keys that are read before any configuration, and so work only as system properties. */
@@ -67,8 +70,8 @@ public record Key(String type, String method, String parameters, String policy, 
      * @throws IllegalArgumentException if it can have no effect; the message says why, and suggests a spelling
      */
     public static Key parse(String text, Policies policies) {
-        if (OWN.contains(text)) {
-            return new Key("", "", "", "", WHOLE.contains(last(text)) ? last(text) : text);
+        if (GLOBAL.contains(text)) {
+            return new Key("", "", "", "", WITHOUT_POLICY.contains(last(text)) ? last(text) : text);
         }
         if (text.startsWith(STORE)) {
             return ofStore(text);
@@ -81,6 +84,7 @@ public record Key(String type, String method, String parameters, String policy, 
         }
         String[] parts = MaxAttempts.asRetries(text).split("/", -1);
         boolean named = text.startsWith(Defaults.CONFIGS) || text.startsWith(Compatibility.IMPORTED);
+        // An imported setting may name an option of a policy, which is not an attribute of its annotation.
         if (text.startsWith(Compatibility.IMPORTED)
                 && parts.length == 5
                 && PolicyOptions.of(parts[3]).stream()
@@ -92,26 +96,26 @@ public record Key(String type, String method, String parameters, String policy, 
         }
         if (parts[0].equals(PROGRAM)) {
             List<String> known =
-                    Stream.concat(OWN.stream(), OF_PROCESS.stream()).toList();
+                    Stream.concat(GLOBAL.stream(), OF_PROCESS.stream()).toList();
             throw new IllegalArgumentException(
-                    "not a key" + meant(text, known) + "; allowed: " + String.join(", ", OWN) + ", " + DEFAULTS_SYNTAX);
+                    "not a key" + meant(text, known) + "; allowed: " + String.join(", ", GLOBAL) + ", " + DEFAULTS_SYNTAX);
         }
         if (parts.length < 2 || parts.length > 4 || hasBlank(parts)) {
             throw new IllegalArgumentException(
-                    "not a key" + meant(text, OWN)
+                    "not a key" + meant(text, GLOBAL)
                             + "; allowed: Policy/attribute, com.acme.Foo/Policy/attribute, com.acme.Foo/method/Policy/attribute");
         }
         String attribute = parts[parts.length - 1];
         String before = parts[parts.length - 2];
         String type = parts.length > 2 ? parts[0] : "";
-        if (!policies.has(before) && WHOLE.contains(attribute) && parts.length < 4 && isPlace(before, type, policies)) {
+        if (!policies.has(before) && WITHOUT_POLICY.contains(attribute) && parts.length < 4 && isPlace(before, type, policies)) {
             return type.isEmpty() ? new Key(before, "", "", "", attribute) : of(type, before, "", attribute);
         }
         return of(
                 type,
                 parts.length == 4 ? parts[1] : "",
-                checked(before, policies),
-                checked(before, attribute, policies));
+                checkedPolicy(before, policies),
+                checkedAttribute(before, attribute, policies));
     }
 
     /** Parses a default or a key of a named configuration. Either may concern any method. */
@@ -120,7 +124,7 @@ public record Key(String type, String method, String parameters, String policy, 
         String before = parts[parts.length - 2];
         if (!hasBlank(parts)) {
             if (parts.length == (named ? 5 : 4)) {
-                return of("", "", checked(before, policies), checked(before, attribute, policies));
+                return of("", "", checkedPolicy(before, policies), checkedAttribute(before, attribute, policies));
             }
             if (named && parts.length == 4 && (attribute.equals(ENABLED) || attribute.equals(ORDER))) {
                 return of("", "", "", attribute);
@@ -155,8 +159,8 @@ public record Key(String type, String method, String parameters, String policy, 
     }
 
     /**
-     * Returns whether the name that precedes one of the {@link #WHOLE} attributes is a class or method, rather than a
-     * misspelled policy.
+     * Returns whether the name that precedes one of the {@link #WITHOUT_POLICY} attributes is a class or method, rather
+     * than a misspelled policy.
      */
     private static boolean isPlace(String name, String type, Policies policies) {
         return !type.isEmpty()
@@ -164,7 +168,7 @@ public record Key(String type, String method, String parameters, String policy, 
                 || Spelling.nearest(name, policies.names().stream()).isEmpty();
     }
 
-    private static String checked(String policy, Policies policies) {
+    private static String checkedPolicy(String policy, Policies policies) {
         if (policies.has(policy)) {
             return policy;
         }
@@ -172,7 +176,7 @@ public record Key(String type, String method, String parameters, String policy, 
                 "there is no policy " + policy + meantOr("; policies: ", policy, policies.names()));
     }
 
-    private static String checked(String policy, String attribute, Policies policies) {
+    private static String checkedAttribute(String policy, String attribute, Policies policies) {
         Class<? extends Annotation> annotation = policies.named(policy).orElseThrow();
         if (attribute.equals(ENABLED)
                 || Policies.attribute(annotation, attribute).isPresent()) {
@@ -219,7 +223,7 @@ public record Key(String type, String method, String parameters, String policy, 
                 || SourceProbe.isStorageKey(text)
                 || parts.length > 1 && parts.length < 5 && policies.has(parts[parts.length - 2])
                 || (parts.length == 2 || parts.length == 3)
-                        && WHOLE.contains(parts[parts.length - 1])
+                        && WITHOUT_POLICY.contains(parts[parts.length - 1])
                         && isLikeClass(parts[0]);
     }
 

@@ -35,6 +35,10 @@ import org.jspecify.annotations.Nullable;
  * A snapshot of the settings for one method. All policies of a plan use the same instance, so that they see one state
  * of the configuration. Not thread-safe.
  *
+ * <p>An <i>override</i> replaces an attribute even if it is written in the code. A <i>default</i> applies only to an
+ * attribute that is neither written nor overridden. <i>Imported</i> settings are those of another <i>library</i>
+ * ({@link Compatibility}), and act as defaults.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class Overrides {
@@ -162,7 +166,7 @@ public final class Overrides {
             return null;
         }
         Applied overriding = new Applied(written, explicit);
-        Map<String, Object> changes = overriding.override(!onMethod, false);
+        Map<String, Object> changes = overriding.override(/* onClass= */ !onMethod, /* onlyNamed= */ false);
         applied.add(overriding);
         A overridden = changes.isEmpty() ? written : SyntheticAnnotation.of(written, changes);
         boolean mayHaveDefaults = settings.hasPrefix(Defaults.PREFIX) || !selected.isEmpty();
@@ -197,12 +201,12 @@ public final class Overrides {
         String selected = configuration.isEmpty() ? instance : configuration;
         Map<String, Object> values = new HashMap<>();
         for (Option each : PolicyOptions.of(policy)) {
-            Setting found = each.kind() == Kind.FLAG ? own(policy, each.name(), onMethod, selected) : null;
+            Setting found = each.kind() == Kind.FLAG ? ownSetting(policy, each.name(), onMethod, selected) : null;
             if (found == null
                     && library != null
                     && !explicit.get().contains(ResilientParts.MARKER)
                     && !explicit.get().contains(each.attribute())
-                    && own(policy, each.attribute(), onMethod, selected) == null) {
+                    && ownSetting(policy, each.attribute(), onMethod, selected) == null) {
                 found = imported(library, policy, instance).apply(policy + "/" + each.name());
             }
             if (found != null) {
@@ -219,7 +223,7 @@ public final class Overrides {
     }
 
     /** Returns the setting of an attribute or option among Reknit's own keys; null if there is none. */
-    private @Nullable Setting own(String policy, String name, boolean onMethod, String selected) {
+    private @Nullable Setting ownSetting(String policy, String name, boolean onMethod, String selected) {
         List<String> keys = new ArrayList<>(target.keys(policy, name, !onMethod));
         if (!selected.isEmpty()) {
             keys.add(Defaults.CONFIGS + selected + "/" + policy + "/" + name);
@@ -284,6 +288,7 @@ public final class Overrides {
         return name.isEmpty() ? configuration : name;
     }
 
+    /** Returns a lookup of a policy's imported settings, which falls back on the defaults of the library. */
     private Function<String, @Nullable Setting> imported(Compatibility library, String policy, String name) {
         String instance = importedNames.getOrDefault(policy, name);
         // The settings of an instance include those that it inherits.
@@ -302,7 +307,7 @@ public final class Overrides {
         return !settings.isEmpty()
                 && Arrays.stream(type.getDeclaredMethods())
                         .map(each -> target.keys(type.getSimpleName(), each.getName(), true))
-                        .anyMatch(keys -> settings.find(named(keys)) != null);
+                        .anyMatch(keys -> settings.find(withoutGlobalKey(keys)) != null);
     }
 
     /** Applies only the keys that name this method or its class; returns null if one of them disables the annotation. */
@@ -311,16 +316,16 @@ public final class Overrides {
             return annotation;
         }
         String policy = annotation.annotationType().getSimpleName();
-        Setting enabled = find(named(target.keys(policy, Key.ENABLED, true)));
+        Setting enabled = find(withoutGlobalKey(target.keys(policy, Key.ENABLED, true)));
         if (enabled != null && !Values.flag(enabled)) {
             return null;
         }
-        Map<String, Object> changes = new Applied(annotation, Set::of).override(true, true);
+        Map<String, Object> changes = new Applied(annotation, Set::of).override(/* onClass= */ true, /* onlyNamed= */ true);
         return changes.isEmpty() ? annotation : SyntheticAnnotation.of(annotation, changes);
     }
 
     /** Drops the last of the keys of an attribute, which applies to the whole application. */
-    private static List<String> named(List<String> keys) {
+    private static List<String> withoutGlobalKey(List<String> keys) {
         return keys.subList(0, keys.size() - 1);
     }
 
@@ -333,7 +338,7 @@ public final class Overrides {
             return null;
         }
         A defaults = SyntheticAnnotation.of(type, Map.of());
-        A configured = apply(defaults, false, Set::of);
+        A configured = apply(defaults, /* onMethod= */ false, Set::of);
         return configured == defaults ? null : configured;
     }
 
@@ -351,6 +356,7 @@ public final class Overrides {
                 annotation, withArrays(type, defaults.values(attributes, attributes, attributes)));
     }
 
+    /** Replaces each list among the values by the array that its attribute needs. */
     private Map<String, Object> withArrays(Class<? extends Annotation> type, Map<String, Object> values) {
         for (Map.Entry<String, Object> each : values.entrySet()) {
             if (each.getValue() instanceof List<?> elements) {
@@ -414,7 +420,7 @@ public final class Overrides {
             Map<String, Setting> found = new LinkedHashMap<>();
             for (Method each : type.getDeclaredMethods()) {
                 List<String> keys = target.keys(policy, each.getName(), onClass);
-                Setting setting = find(onlyNamed ? named(keys) : keys);
+                Setting setting = find(onlyNamed ? withoutGlobalKey(keys) : keys);
                 if (setting != null) {
                     found.put(each.getName(), setting);
                 }
@@ -591,13 +597,14 @@ public final class Overrides {
         return used;
     }
 
+    /** Returns the setting of the first key that has one, records its use, and reports a setting that it shadows. */
     private @Nullable Setting find(List<String> keys) {
         Setting found = settings.find(keys);
         if (found != null) {
             used.add(found);
-            Setting inVain = settings.beaten(keys, found);
-            if (inVain != null && reporter != null) {
-                reporter.shadowed(inVain, found, bean, target);
+            Setting shadowed = settings.beaten(keys, found);
+            if (shadowed != null && reporter != null) {
+                reporter.shadowed(shadowed, found, bean, target);
             }
         }
         return found;

@@ -63,20 +63,20 @@ public final class PropertiesFile {
     }
 
     private void logicalLine() throws IOException {
-        int first = line;
+        int firstLine = line;
         StringBuilder logical = new StringBuilder();
-        boolean goesOn = true;
-        while (goesOn) {
+        boolean continues = true;
+        while (continues) {
             skipBlanks();
             if (logical.isEmpty()) {
-                first = line;
+                firstLine = line;
                 skipComment();
             }
-            goesOn = naturalLine(logical);
+            continues = naturalLine(logical);
             newLine();
         }
         if (!Texts.trimmed(logical.toString()).isEmpty()) {
-            Setting setting = setting(logical, first);
+            Setting setting = setting(logical, firstLine);
             settings.add(setting);
             if (decoded.isDoubtful(logical.toString())) {
                 doubts.add(setting.toString());
@@ -140,7 +140,7 @@ public final class PropertiesFile {
         return letter == '=' || letter == ':';
     }
 
-    private Setting setting(CharSequence logical, int first) throws IOException {
+    private Setting setting(CharSequence logical, int firstLine) throws IOException {
         int length = logical.length();
         int end = 0;
         while (end < length && !isBlank(logical.charAt(end)) && !isSeparator(logical.charAt(end))) {
@@ -150,10 +150,10 @@ public final class PropertiesFile {
         if (value < length && isSeparator(logical.charAt(value))) {
             value = afterBlanks(logical, value + 1);
         }
-        String key = unescaped(logical.subSequence(0, end), first);
+        String key = unescaped(logical.subSequence(0, end), firstLine);
         String escaped = logical.subSequence(value, length).toString();
         boolean hasEscapedPath = escaped.indexOf('\\') >= 0 && LocationKeys.hasPath(Texts.trimmed(key));
-        return new Setting(key, unescaped(hasEscapedPath ? marked(escaped) : escaped, first), name + ":" + first);
+        return new Setting(key, unescaped(hasEscapedPath ? marked(escaped) : escaped, firstLine), name + ":" + firstLine);
     }
 
     /**

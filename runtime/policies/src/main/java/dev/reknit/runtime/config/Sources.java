@@ -22,8 +22,11 @@ final class Sources {
     private final ClassPathFiles classPath;
     private final WorkingFile file;
     private final Queue<Event> events;
+
+    /** The values that the application has set. */
     private final Map<String, Setting> ofProgram = new LinkedHashMap<>();
 
+    /** Whether {@link #fix} has replaced all sources. */
     private volatile boolean fixed;
 
     /** The settings that a framework has supplied. */

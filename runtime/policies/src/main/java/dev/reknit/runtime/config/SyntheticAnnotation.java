@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 public final class SyntheticAnnotation implements InvocationHandler {
     private final Class<? extends Annotation> type;
     private final Map<String, Object> values;
+
+    /** The attributes whose values were passed to this class; see {@link #explicit}. */
     private final Set<String> given;
 
     private SyntheticAnnotation(Class<? extends Annotation> type, Map<String, Object> values, Set<String> given) {
