@@ -47,10 +47,18 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
     private final @Nullable Election election;
 
     private final Queue<Step> steps = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger undone = new AtomicInteger();
+
+    /** The number of steps that have not finished. The thread that raises it from 0 runs them. */
+    private final AtomicInteger pendingSteps = new AtomicInteger();
+
+    /** The attempts that a decision has scheduled, and that start after it. */
     private final Queue<Attempt> waiting = new ConcurrentLinkedQueue<>();
-    private final AtomicReference<@Nullable Runnable> ending = new AtomicReference<>();
-    private final Queue<Thread> beginners = new ConcurrentLinkedQueue<>();
+
+    /** Completes the caller's future after the decision that has set it. */
+    private final AtomicReference<@Nullable Runnable> completion = new AtomicReference<>();
+
+    /** The threads that are in {@link #beginWaiting}. */
+    private final Queue<Thread> startingThreads = new ConcurrentLinkedQueue<>();
 
     /**
      * The running attempts. This field and {@code over}, which is set once the call has its outcome, are accessed only
@@ -113,14 +121,17 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         return isCancelled();
     }
 
+    /**
+     * Runs a step as a decision, or leaves it to the thread that is deciding. Then does the work that decisions defer.
+     */
     private void decide(Step step) {
         steps.add(step);
-        if (undone.getAndIncrement() == 0) {
+        if (pendingSteps.getAndIncrement() == 0) {
             do {
                 decideNext();
-            } while (undone.decrementAndGet() > 0);
+            } while (pendingSteps.decrementAndGet() > 0);
         }
-        Runnable end = ending.getAndSet(null);
+        Runnable end = completion.getAndSet(null);
         if (end != null) {
             end.run();
         }
@@ -147,16 +158,16 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
      */
     private void beginWaiting() {
         Thread current = Thread.currentThread();
-        if (waiting.isEmpty() || beginners.contains(current)) {
+        if (waiting.isEmpty() || startingThreads.contains(current)) {
             return;
         }
-        beginners.add(current);
+        startingThreads.add(current);
         try {
             for (Attempt next = waiting.poll(); next != null; next = waiting.poll()) {
                 next.begin();
             }
         } finally {
-            beginners.remove(current);
+            startingThreads.remove(current);
         }
     }
 
@@ -236,19 +247,19 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
     /** Completes the call with a result. */
     void succeed(@Nullable Object value) {
         over = true;
-        ending.set(() -> complete(value));
+        completion.set(() -> complete(value));
     }
 
     /** Completes the call with an exception that the instances agree on. */
     void throwAnswer(Throwable failure) {
         over = true;
-        ending.set(() -> completeExceptionally(failure));
+        completion.set(() -> completeExceptionally(failure));
     }
 
     /** Fails the call, and cancels all running attempts. */
     void fail(Throwable failure) {
         if (!over) {
-            ending.set(() -> completeExceptionally(failure));
+            completion.set(() -> completeExceptionally(failure));
         }
         leaveAll();
     }
@@ -272,6 +283,10 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         }
     }
 
+    /**
+     * Acts on the outcome of an attempt: counts its vote, ends the call, or fails over. {@code failed} is null for a
+     * success.
+     */
     private void judge(Attempt attempt, @Nullable Object value, @Nullable FailedAttempt failed) throws Throwable {
         if (election != null) {
             election.ended(attempt.choice, value, failed);
@@ -396,20 +411,20 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
             if (election == null && failover.target().asynchronous()) {
                 keep(failover.watchDeadline(choice));
             }
-            CompletionStage<?> own;
+            CompletionStage<?> outcome;
             try {
-                own = call();
+                outcome = call();
             } catch (RuntimeException noThread) {
                 begun = false;
                 choice.ended();
                 decide(() -> notStarted(this, noThread));
                 return;
             }
-            stage = own;
+            stage = outcome;
             if (left) {
-                callOff(own);
+                cancelStage(outcome);
             }
-            own.whenComplete((value, failure) -> {
+            outcome.whenComplete((value, failure) -> {
                 choice.endAfter(run.rest(value));
                 decide(() -> ended(this, value, failure == null ? null : Stages.unwrapped(failure)));
             });
@@ -423,7 +438,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
             }
             try {
                 Object result = carried.run(() -> start(choice));
-                return result instanceof CompletionStage<?> own ? own : completedFuture(result);
+                return result instanceof CompletionStage<?> outcome ? outcome : completedFuture(result);
             } catch (Throwable thrown) {
                 return failedFuture(thrown);
             }
@@ -465,14 +480,14 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
                 return false;
             }
             left = true;
-            CompletionStage<?> own = stage;
-            if (own != null) {
-                callOff(own);
+            CompletionStage<?> outcome = stage;
+            if (outcome != null) {
+                cancelStage(outcome);
             }
             return true;
         }
 
-        private void callOff(CompletionStage<?> stage) {
+        private void cancelStage(CompletionStage<?> stage) {
             if (stage instanceof DetachedAttempt attempt) {
                 threads(choice).abandon(attempt, true);
             } else {

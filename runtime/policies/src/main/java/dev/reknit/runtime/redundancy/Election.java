@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Election {
     /** The time limit for a state transfer, if the instances have no timeout. */
-    private static final long LONGEST_TRANSFER = TimeUnit.SECONDS.toNanos(10);
+    private static final long MAX_TRANSFER_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Failover failover;
     private final FieldPlan plan;
@@ -44,7 +44,7 @@ final class Election {
     private final BitSet agreeing = new BitSet();
 
     /** The instances that were called, and have not thrown an exception. */
-    private final BitSet made = new BitSet();
+    private final BitSet mayHaveExecuted = new BitSet();
 
     Election(Failover failover, ConcurrentCall call) {
         this.failover = failover;
@@ -80,7 +80,7 @@ final class Election {
             if (failover.lockstep().isDisputed() || !canDecide(voters)) {
                 voters.addAll(failover.nextAll());
             }
-            align(voters.iterator(), voters, transfer);
+            synchronize(voters.iterator(), voters, transfer);
         });
     }
 
@@ -88,7 +88,7 @@ final class Election {
      * Synchronizes the voters one after another, and then calls those that are up to date. An instance that is still
      * busy with an earlier call cannot be synchronized.
      */
-    private void align(Iterator<Choice> rest, List<Choice> voters, StateTransfer transfer) {
+    private void synchronize(Iterator<Choice> rest, List<Choice> voters, StateTransfer transfer) {
         MemberRecord donor = failover.lockstep().donor(failover.roster());
         while (rest.hasNext()) {
             Choice next = rest.next();
@@ -97,12 +97,12 @@ final class Election {
             if ((copies || (!record.behind && !record.missed.isEmpty())) && record.running.get() == 0) {
                 call.prepare(
                         next,
-                        plan.timeoutNanos() > 0 ? plan.timeoutNanos() : LONGEST_TRANSFER,
+                        plan.timeoutNanos() > 0 ? plan.timeoutNanos() : MAX_TRANSFER_NANOS,
                         () -> {
                             if (copies) {
                                 copy(Objects.requireNonNull(donor), record, transfer);
                             } else {
-                                makeUp(record);
+                                runMissedCalls(record);
                             }
                             return null;
                         },
@@ -113,7 +113,7 @@ final class Election {
                                 failover.note(
                                         next, failure instanceof TimeoutException ? Fault.HUNG : Fault.THREW, failure);
                             }
-                            align(rest, voters, transfer);
+                            synchronize(rest, voters, transfer);
                         });
                 return;
             }
@@ -142,7 +142,7 @@ final class Election {
                 plan.site(), to.name(), from.name(), environment.clock().nanoTime() - began));
     }
 
-    private static void makeUp(MemberRecord record) throws Throwable {
+    private static void runMissedCalls(MemberRecord record) throws Throwable {
         for (CapturedContext.Task each : record.missed) {
             each.run();
             record.missed.remove(each);
@@ -156,7 +156,7 @@ final class Election {
             return;
         }
         if (agreeing.isEmpty()) {
-            failover.lockstep().disagreed(failover, call, made);
+            failover.lockstep().disagreed(failover, call, mayHaveExecuted);
         } else {
             failover.lockstep().agreed(failover.roster(), agreeing);
         }
@@ -168,7 +168,7 @@ final class Election {
             throw failover.exhausted();
         }
         ballot = new Ballot(plan.agreement(), failover.owner(), failover.totalWeight());
-        voters.forEach(each -> made.set(each.index()));
+        voters.forEach(each -> mayHaveExecuted.set(each.index()));
         voters.forEach(call::begin);
     }
 
@@ -183,12 +183,12 @@ final class Election {
             Vote vote =
                     new Vote(choice, failover.weight(choice.index()), value, failed == null ? null : failed.failure());
             if (winner != null) {
-                judge(votes, vote, winner);
+                compareWithMajority(votes, vote, winner);
                 return;
             }
             votes.add(vote);
         } else {
-            made.set(choice.index(), failed.fault() != Fault.THREW);
+            mayHaveExecuted.set(choice.index(), failed.fault() != Fault.THREW);
             if (winner == null) {
                 failover.record(choice, failed);
             } else {
@@ -200,6 +200,7 @@ final class Election {
         }
     }
 
+    /** Ends the call if there is a majority. If none can be reached, calls the ejected instances, or gives up. */
     private void decide(Ballot votes) throws Throwable {
         Vote best = votes.majority();
         if (best != null) {
@@ -211,15 +212,15 @@ final class Election {
             }
             call.leaveLater(plan.delayNanos());
             for (Vote each : votes.votes()) {
-                judge(votes, each, best);
+                compareWithMajority(votes, each, best);
             }
             return;
         }
-        double toCome = 0;
+        double pendingWeight = 0;
         for (Attempt each : call.running()) {
-            toCome += failover.weight(each.choice().index());
+            pendingWeight += failover.weight(each.choice().index());
         }
-        if (votes.isOpen(toCome)) {
+        if (votes.isOpen(pendingWeight)) {
             return;
         }
         List<Choice> ejected = done == null ? failover.nextAll() : List.of();
@@ -236,7 +237,7 @@ final class Election {
         }
     }
 
-    private void judge(Ballot votes, Vote vote, Vote majority) throws Throwable {
+    private void compareWithMajority(Ballot votes, Vote vote, Vote majority) throws Throwable {
         Choice choice = vote.choice();
         if (votes.agree(vote, majority)) {
             agreeing.set(choice.index());
