@@ -69,15 +69,17 @@ final class AttemptRunner {
     Invoker next() {
         MarkedAttempt plain = new MarkedAttempt(alternate);
         Invoker attempt = run.layers().within(plain);
+        // The woven method can run the body only if no layer wraps it, and its target and arguments are unchanged.
         if (attempt != plain || alternate != null || (inputs != null && inputs.isReplaced())) {
             return attempt;
         }
         try {
             marked = plain.begin();
             return null;
-        } catch (RefusedCallException rival) {
+        } catch (RefusedCallException rejection) {
+            // Another attempt has started a non-idempotent call. The rejection becomes the outcome of this one.
             return (target, given) -> {
-                throw rival;
+                throw rejection;
             };
         }
     }
@@ -100,7 +102,7 @@ final class AttemptRunner {
 
     private @Nullable Object makeAttempt() throws Throwable {
         Invoker plain = alternate == null ? this::invokeBody : alternate;
-        try (AttemptMark.Binding ignored = new MarkedAttempt(null).begin()) {
+        try (AttemptMark.Binding ignored = new MarkedAttempt(/* target= */ null).begin()) {
             return run.staged(run.layers().within(plain).invoke(run.self(), run.arguments()));
         }
     }
@@ -175,7 +177,7 @@ final class AttemptRunner {
             if (admitted.length == 0) {
                 return mark;
             }
-            long before = AdmissionStack.bind(admitted, false);
+            long before = AdmissionStack.bind(admitted, /* hides= */ false);
             return new AttemptMark.Binding() {
                 @Override
                 public void close() {

@@ -58,7 +58,9 @@ public final class Classification {
     /** Excludes the {@link Retry#answers}; null if there are none. */
     private final @Nullable FailureMatcher answers;
 
+    /** Whether exception lists are matched against the whole cause chain; see {@link Classify#causes}. */
     private final boolean causes;
+
     private final boolean closesDiscarded;
     private final boolean inspectsResults;
     private final Duration maxDelay;
@@ -67,7 +69,9 @@ public final class Classification {
     /** The declared idempotency; null if it is not declared. */
     private final @Nullable Boolean idempotent;
 
+    /** Whether one of the classifiers is for HTTP. */
     private final boolean readsHttp;
+
     private final boolean connectsOnce;
     private final Effect effect;
 
@@ -91,7 +95,7 @@ public final class Classification {
     }
 
     private Classification(
-            Guarded method, Classify classify, @Nullable Idempotent declared, @Nullable Retry answering) {
+            Guarded method, Classify classify, @Nullable Idempotent declared, @Nullable Retry retryWithAnswers) {
         site = method.site();
         if (classify.maxRetryAfter() < 0) {
             throw new IllegalArgumentException(
@@ -101,7 +105,7 @@ public final class Classification {
                 Arrays.stream(classify.value()).map(Classification::create).toArray(Classifier[]::new);
         failIf = OutcomePredicate.of(method, "failIf", classify.failIf());
         retryIf = OutcomePredicate.of(method, "retryIf", classify.retryIf());
-        answers = answering == null ? null : new FailureMatcher(answering.retryOn(), answering.answers());
+        answers = retryWithAnswers == null ? null : new FailureMatcher(retryWithAnswers.retryOn(), retryWithAnswers.answers());
         causes = classify.causes();
         closesDiscarded = classify.closeDiscarded();
         maxDelay = Duration.ofNanos(Nanos.of(classify.maxRetryAfter(), classify.maxRetryAfterUnit()));
@@ -134,15 +138,15 @@ public final class Classification {
 
     /** Resolves the settings of a method, given its retry if that lists {@link Retry#answers}. */
     static Classification of(
-            Guarded method, @Nullable Classify classify, @Nullable Idempotent idempotent, @Nullable Retry answering) {
-        if (classify == null && idempotent == null && answering == null) {
+            Guarded method, @Nullable Classify classify, @Nullable Idempotent idempotent, @Nullable Retry retryWithAnswers) {
+        if (classify == null && idempotent == null && retryWithAnswers == null) {
             return DEFAULT;
         }
         return new Classification(
                 method,
                 classify != null ? classify : SyntheticAnnotation.of(Classify.class, Map.of()),
                 idempotent,
-                answering);
+                retryWithAnswers);
     }
 
     private static Classifier create(Class<? extends Classifier> type) {
@@ -185,9 +189,9 @@ public final class Classification {
     /** Classifies the failure if there is one, and otherwise the result. */
     public Verdict verdict(@Nullable Object self, @Nullable Object result, @Nullable Throwable failure) {
         if (failure != null) {
-            return answers != null && excludes(answers, failure) ? Verdict.ANSWER : ofFailure(self, failure, true);
+            return answers != null && excludes(answers, failure) ? Verdict.ANSWER : ofFailure(self, failure, /* withSuppressed= */ true);
         }
-        Verdict verdict = inspectsResults && result != null ? recognize(self, result, false) : null;
+        Verdict verdict = inspectsResults && result != null ? recognize(self, result, /* thrown= */ false) : null;
         return verdict == null ? Verdict.ANSWER : verdict;
     }
 
@@ -279,9 +283,14 @@ public final class Classification {
 
     /** Returns whether a classifier or predicate recognizes a failure. */
     public boolean recognizes(@Nullable Object self, Throwable failure) {
-        return Causes.of(failure).stream().anyMatch(each -> recognize(self, each, true) != null);
+        return Causes.of(failure).stream().anyMatch(each -> recognize(self, each, /* thrown= */ true) != null);
     }
 
+    /**
+     * Classifies a failure with its causes. The outermost cause that is recognized decides; without one, the failure is
+     * transient. The whole chain may then lengthen the delay, and change the condition for a repetition: an executed
+     * non-idempotent call tightens it, and a request that was never sent relaxes it.
+     */
     private Verdict ofFailure(@Nullable Object self, Throwable failure, boolean withSuppressed) {
         Verdict verdict = null;
         Duration hint = Duration.ZERO;
@@ -312,7 +321,7 @@ public final class Classification {
     private boolean endsUnsentRetries(@Nullable Object self, Throwable failure) {
         List<Throwable> retried = Causes.retriedBefore(failure);
         return !retried.isEmpty()
-                && retried.stream().allMatch(each -> ofFailure(self, each, true).repeat() == Repeat.ALWAYS);
+                && retried.stream().allMatch(each -> ofFailure(self, each, /* withSuppressed= */ true).repeat() == Repeat.ALWAYS);
     }
 
     /** Returns whether an earlier request may have been sent, judging by the suppressed exceptions in a cause chain. */
@@ -322,21 +331,22 @@ public final class Classification {
                 .filter(each -> each instanceof TimeoutException
                         || FailureMatcher.isCausedBy(each, IOException.class)
                         || recognizes(self, each))
-                .anyMatch(each -> ofFailure(self, each, false).repeat() != Repeat.ALWAYS);
+                .anyMatch(each -> ofFailure(self, each, /* withSuppressed= */ false).repeat() != Repeat.ALWAYS);
     }
 
+    /** Classifies one exception of a cause chain; null if it is not recognized. */
     private @Nullable Verdict ofSingle(@Nullable Object self, Throwable failure) {
         if (Causes.isExhaustedPool(failure)) {
             return Causes.members(failure).stream()
-                    .map(each -> ofFailure(self, each, false))
+                    .map(each -> ofFailure(self, each, /* withSuppressed= */ false))
                     .reduce(Classification::combine)
                     .orElse(Verdict.NOT_EXECUTED);
         }
         if (failure instanceof ResultRejectedException rejected && rejected.result() != null) {
-            Verdict verdict = recognize(self, rejected.result(), false);
+            Verdict verdict = recognize(self, rejected.result(), /* thrown= */ false);
             return verdict == null || verdict.isAnswer() ? null : verdict;
         }
-        return recognize(self, failure, true);
+        return recognize(self, failure, /* thrown= */ true);
     }
 
     /**
@@ -350,6 +360,10 @@ public final class Classification {
                 one.delay().compareTo(other.delay()) < 0 ? one.delay() : other.delay());
     }
 
+    /**
+     * Asks the classifiers, and then the predicates, which override them. Returns null if none recognizes the outcome,
+     * or one of them throws.
+     */
     private @Nullable Verdict recognize(@Nullable Object self, Object outcome, boolean thrown) {
         try {
             Verdict verdict = null;
@@ -379,6 +393,7 @@ public final class Classification {
         }
     }
 
+    /** Applies the results of {@code failIf} and {@code retryIf} to a verdict; null stands for no result. */
     private static Verdict override(Verdict base, @Nullable Boolean fails, @Nullable Boolean retries) {
         boolean failure = fails == null ? base.failure() : fails;
         if (retries == null ? !failure : !retries) {
@@ -416,7 +431,7 @@ public final class Classification {
      */
     Idempotency idempotency(
             Method method, @Nullable Object[] arguments, Supplier<Idempotency> code, @Nullable Object outcome) {
-        if (idempotent != null ? !idempotent : !seemsIdempotent(method, arguments)) {
+        if (idempotent != null ? !idempotent : !noClassifierDeniesIdempotency(method, arguments)) {
             return Idempotency.NOT_IDEMPOTENT;
         }
         if (idempotent != null || !readsHttp) {
@@ -495,7 +510,7 @@ public final class Classification {
         }
     }
 
-    private boolean seemsIdempotent(Method method, @Nullable Object[] arguments) {
+    private boolean noClassifierDeniesIdempotency(Method method, @Nullable Object[] arguments) {
         try {
             for (Classifier each : classifiers) {
                 if (!each.isIdempotent(method, Collections.unmodifiableList(Arrays.asList(arguments)))) {
@@ -519,6 +534,7 @@ public final class Classification {
         DoubtfulFailures.add(failure, recognizes(self, failure), CallMarks.begin(String.valueOf(site)));
     }
 
+    /** Returns whether a failure comes from a nested call that may have been executed and is not safe to repeat. */
     private boolean isInDoubt(@Nullable Object self, Throwable failure) {
         return !DoubtfulFailures.isEmpty()
                 && Causes.reachable(failure).stream()
@@ -527,7 +543,7 @@ public final class Classification {
 
     private boolean showsNotExecuted(@Nullable Object self, Throwable failure) {
         for (Throwable each : Causes.of(failure)) {
-            Verdict verdict = recognize(self, each, true);
+            Verdict verdict = recognize(self, each, /* thrown= */ true);
             if (verdict != null) {
                 return verdict.repeat() == Repeat.ALWAYS;
             }

@@ -34,7 +34,9 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class Declared {
+    /** The package of Reknit's annotations. */
     static final String OURS = Key.class.getPackageName();
+
     private static final String PRESETS = OURS.concat(".preset");
 
     /** The annotations that qualify the policies of a method. */
@@ -72,12 +74,12 @@ public final class Declared {
 
     /** Returns the annotations of a method as a member of its declaring type, or of an interface that inherits it. */
     public static Declared of(Method method, Class<?> owner) {
-        Method code = method.isAnnotationPresent(Guards.class) ? method : code(method);
+        Method code = method.isAnnotationPresent(Guards.class) ? method : wovenBody(method);
         Guards guards = code == null ? null : code.getAnnotation(Guards.class);
         return new Declared(method, owner, code, guards);
     }
 
-    private static @Nullable Method code(Method method) {
+    private static @Nullable Method wovenBody(Method method) {
         try {
             return method.getDeclaringClass()
                     .getDeclaredMethod(GuardedMethod.BODY_PREFIX + method.getName(), method.getParameterTypes());
@@ -135,7 +137,7 @@ public final class Declared {
         Set<String> names = mentioned;
         if (names == null) {
             List<AnnotatedElement> places = new ArrayList<>(List.of(method, owner, code == null ? method : code));
-            if (isMeantByClass()) {
+            if (inheritsFromClass()) {
                 places.addAll(classPlaces());
                 places.addAll(interfacePlaces());
             }
@@ -158,15 +160,16 @@ public final class Declared {
     public <A extends Annotation> @Nullable A annotation(Class<A> type) {
         if (addsNoPolicy(type)) {
             // An annotation that adds no policy is inherited from the class even by private and static methods.
-            A found = code != null && code.isAnnotationPresent(type) ? code.getAnnotation(type) : sought(type);
+            A found = code != null && code.isAnnotationPresent(type) ? code.getAnnotation(type) : search(type);
             return found != null ? found : MetaAnnotations.by(owner, type);
         }
         A own = method.getAnnotation(type);
         if (own == null && code != null) {
             own = code.getAnnotation(type);
         }
-        boolean known = guards != null && isOurs(type) && !isAboutState(type);
-        return own != null || known ? own : code == null ? sought(type) : ofClass(type);
+        // With a record of the weaver, the method or its body has every call policy that applies.
+        boolean isRecorded = guards != null && isOurs(type) && !isAboutState(type);
+        return own != null || isRecorded ? own : code == null ? search(type) : ofClass(type);
     }
 
     private static boolean addsNoPolicy(Class<?> type) {
@@ -229,7 +232,7 @@ public final class Declared {
 
     /** Returns the class's annotation, as releases without {@link Guards} applied it. */
     private <A extends Annotation> @Nullable A ofClass(Class<A> type) {
-        return isMeantByClass() && !ownName(type).equals("Redundant")
+        return inheritsFromClass() && !ownName(type).equals("Redundant")
                 ? method.getDeclaringClass().getAnnotation(type)
                 : null;
     }
@@ -242,7 +245,7 @@ public final class Declared {
         return STATE_POLICIES.contains(ownName(type));
     }
 
-    private <A extends Annotation> @Nullable A sought(Class<A> type) {
+    private <A extends Annotation> @Nullable A search(Class<A> type) {
         AnnotatedElement place = place(type);
         return place == null ? null : MetaAnnotations.by(place, type);
     }
@@ -252,7 +255,7 @@ public final class Declared {
         if (MetaAnnotations.by(method, type) != null) {
             return method;
         }
-        if (!isMeantByClass()) {
+        if (!inheritsFromClass()) {
             return null;
         }
         AnnotatedElement found = firstWith(type, classPlaces());
@@ -319,7 +322,7 @@ public final class Declared {
     }
 
     /** Returns whether an annotation on the class applies to this method. */
-    private boolean isMeantByClass() {
+    private boolean inheritsFromClass() {
         int modifiers = method.getModifiers();
         return !Modifier.isStatic(modifiers) && !Modifier.isPrivate(modifiers) && !method.isSynthetic();
     }

@@ -41,12 +41,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Environment {
     private static final Environment SYSTEM =
-            new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null, null, true);
+            new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, /* random= */ null, /* brokenListeners= */ null, /* isSystem= */ true);
 
     /** The number of bindings in all threads. While it is 0, {@link #current} skips the thread local. */
     private static final AtomicInteger BOUND = new AtomicInteger();
 
-    private static final ThreadLocal<@Nullable Environment> OWN = new InheritableThreadLocal<>();
+    private static final ThreadLocal<@Nullable Environment> OF_THREAD = new InheritableThreadLocal<>();
 
     /** The environment of threads without a binding; null for the system environment. */
     private static final AtomicReference<@Nullable Environment> STAND_IN = new AtomicReference<>();
@@ -62,7 +62,10 @@ public final class Environment {
     private final AtomicInteger strayAttempts = new AtomicInteger();
     private final States states;
     private final Map<Class<?>, Object> sharedParts = new ConcurrentHashMap<>();
+
+    /** The runtime components by type; see {@link #part}. */
     private volatile Map<Class<?>, Object> parts = new ConcurrentHashMap<>();
+
     private final LazyConfiguration configuration = new LazyConfiguration(this);
     private final Callbacks callbacks = new Callbacks();
     private final Metrics metrics = new Metrics(callbacks, callbacks);
@@ -77,6 +80,8 @@ public final class Environment {
     private final List<Runnable> stateListeners = new CopyOnWriteArrayList<>();
 
     private final EventDelivery events;
+
+    /** Whether a listener or tracer needs the start and end of each attempt. */
     private volatile boolean followed;
 
     /** The registrations of {@link #trace}, oldest first. Guarded by this. */
@@ -97,7 +102,7 @@ public final class Environment {
      * @param random where jitter comes from; null for each thread's own generator
      */
     public Environment(Clock clock, Scheduler scheduler, @Nullable RandomGenerator random) {
-        this(clock, scheduler, random, null, false);
+        this(clock, scheduler, random, /* brokenListeners= */ null, /* isSystem= */ false);
     }
 
     /**
@@ -112,7 +117,7 @@ public final class Environment {
             Scheduler scheduler,
             @Nullable RandomGenerator random,
             BiConsumer<Object, Throwable> brokenListeners) {
-        this(clock, scheduler, random, brokenListeners, false);
+        this(clock, scheduler, random, brokenListeners, /* isSystem= */ false);
     }
 
     private Environment(
@@ -172,7 +177,7 @@ public final class Environment {
         if (BOUND.get() == 0) {
             return SYSTEM;
         }
-        Environment own = OWN.get();
+        Environment own = OF_THREAD.get();
         // Check for bindings, because a pooled thread keeps its inherited environment long after the environment was
         // unbound.
         if (own != null && own.bindings.get() > 0) {
@@ -194,13 +199,13 @@ public final class Environment {
      * the same thread.
      */
     public Binding bind() {
-        Environment before = OWN.get();
-        OWN.set(this);
+        Environment before = OF_THREAD.get();
+        OF_THREAD.set(this);
         bindings.incrementAndGet();
         BOUND.incrementAndGet();
         FastPaths.close();
         return () -> {
-            OWN.set(before);
+            OF_THREAD.set(before);
             FastPaths.reopen();
             BOUND.decrementAndGet();
             bindings.decrementAndGet();
@@ -351,6 +356,7 @@ public final class Environment {
     public void unload(ClassLoader application) {
         FastPaths.unregister(application);
         Set<String> names = states.discard(application);
+        // A subject is either such a name, or a class name followed by a dot and a member.
         metrics.hide(subject -> names.contains(subject) || names.contains(subject.replaceFirst("\\.[^.]*$", "")));
         replan();
         statesChanged();
@@ -428,6 +434,7 @@ public final class Environment {
         return tracing;
     }
 
+    /** Reports that a listener has thrown an exception. */
     void broken(Object listener, Throwable failure) {
         (brokenListeners != null ? brokenListeners : BrokenListeners.REPORT).accept(listener, failure);
     }
@@ -514,6 +521,7 @@ public final class Environment {
                                 && plan.method().site().equals(site)));
     }
 
+    /** Rebuilds the plans of the selected targets, and notifies the state that plans share before and afterwards. */
     void replan(Predicate<Target> concerned) {
         GuardedField.configurationChanged();
         List<States.Entry<ReplanAware>> shared = states.all(ReplanAware.class);
@@ -599,7 +607,7 @@ public final class Environment {
 
     /** Notifies the listeners. A listener's exception affects neither the caller nor the other listeners. */
     public void publish(Event event) {
-        publish(event, null, null);
+        publish(event, /* failure= */ null, /* run= */ null);
     }
 
     /**
@@ -608,7 +616,7 @@ public final class Environment {
      * @param failure the exception of the current attempt, which identifies the call; null if it does not fail
      */
     public void publish(Event event, @Nullable Throwable failure) {
-        publish(event, failure, null);
+        publish(event, failure, /* run= */ null);
     }
 
     /**

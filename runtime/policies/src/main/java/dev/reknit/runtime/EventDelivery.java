@@ -30,7 +30,7 @@ final class EventDelivery {
     private final ReentrantLock logStart = new ReentrantLock();
 
     /** Whether the stderr listener was removed, possibly before it was added as a default listener. Guarded by this. */
-    private boolean withoutErrorStream;
+    private boolean isStderrRemoved;
 
     EventDelivery(Environment environment, boolean hasDefaultListeners) {
         this.environment = environment;
@@ -44,7 +44,7 @@ final class EventDelivery {
     }
 
     synchronized void remove(Listener listener) {
-        withoutErrorStream |= listener == ErrorStream.INSTANCE;
+        isStderrRemoved |= listener == ErrorStream.INSTANCE;
         List<Listener> fewer = new ArrayList<>(listeners);
         fewer.remove(listener);
         listeners = List.copyOf(fewer);
@@ -65,7 +65,7 @@ final class EventDelivery {
             try {
                 StackReserve.require();
                 addDefaultListeners();
-            } catch (VirtualMachineError noRoom) {
+            } catch (VirtualMachineError exhausted) {
                 // The next event tries again to add the default listeners. The free stack space is checked first,
                 // because a logging library whose initialization overflows the stack stays broken.
             }
@@ -82,7 +82,7 @@ final class EventDelivery {
         synchronized (this) {
             if (lacksDefaultListeners) {
                 List<Listener> all = new ArrayList<>();
-                if (log != null || !withoutErrorStream) {
+                if (log != null || !isStderrRemoved) {
                     all.add(log != null ? log : ErrorStream.INSTANCE);
                 }
                 all.add(new JfrListener());
@@ -166,7 +166,7 @@ final class EventDelivery {
         return enabled;
     }
 
-    /** Notifies the given listeners. */
+    /** Notifies the given listeners, except those that have caused the event; see {@link ListenerFrame}. */
     void deliver(List<Listener> all, Event event, @Nullable Throwable failure, @Nullable Run run) {
         ListenerFrame current = ListenerFrame.current();
         ListenerFrame cause = current != null || run == null ? current : run.causedBy();

@@ -37,7 +37,7 @@ public final class FutureInterface implements DeferredResult<Object> {
      * Holds the methods that the proxy can implement. This class is initialized only if a guarded method returns a
      * library's future interface.
      */
-    private static final class Answered {
+    private static final class Supported {
         static final Set<String> METHODS = Stream.concat(
                         Stream.of(LISTENER),
                         Arrays.stream(CompletableFuture.class.getMethods())
@@ -54,7 +54,7 @@ public final class FutureInterface implements DeferredResult<Object> {
 
     /** Returns whether the proxy can implement a method, given as its name followed by its descriptor. */
     public static boolean isAnswered(String method) {
-        return Answered.METHODS.contains(method);
+        return Supported.METHODS.contains(method);
     }
 
     /** Returns whether a type of future is an interface whose abstract methods the proxy can all implement. */
@@ -83,21 +83,22 @@ public final class FutureInterface implements DeferredResult<Object> {
             last.set(new Watched(future, stage));
             return stage;
         });
-        Answers answers = new Answers(outcome, last);
-        Object unchanged = answers.unchanged();
-        return unchanged != null
-                ? unchanged
-                : Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, answers);
+        Handler handler = new Handler(outcome, last);
+        Object original = handler.original();
+        return original != null
+                ? original
+                : Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler);
     }
 
     private static CompletionStage<?> watched(Object future) {
         return (CompletionStage<?>) Objects.requireNonNull(FutureStage.of(future, Environment.current()));
     }
 
+    /** The future that an attempt has returned, and the stage that follows it. */
     private record Watched(Object future, CompletionStage<?> stage) {}
 
     /** The handler of the proxy. */
-    private record Answers(CompletableFuture<?> outcome, AtomicReference<@Nullable Watched> last)
+    private record Handler(CompletableFuture<?> outcome, AtomicReference<@Nullable Watched> last)
             implements InvocationHandler {
         @Override
         public @Nullable Object invoke(Object proxy, Method method, @Nullable Object @Nullable [] arguments)
@@ -131,9 +132,9 @@ public final class FutureInterface implements DeferredResult<Object> {
         /** Lets the library's future throw its own exception for a failed {@code get}, if it is in the same state. */
         private @Nullable Object translate(Method get, Exception failure) throws Throwable {
             Object[] noWait = get.getParameterCount() == 0 ? new Object[0] : new Object[] {0L, TimeUnit.NANOSECONDS};
-            Object unchanged = failure instanceof ExecutionException ? unchanged() : null;
-            if (unchanged != null) {
-                return call(unchanged, Future.class.getMethod("get", get.getParameterTypes()), noWait);
+            Object original = failure instanceof ExecutionException ? original() : null;
+            if (original != null) {
+                return call(original, Future.class.getMethod("get", get.getParameterTypes()), noWait);
             }
             if (Stream.of(get.getExceptionTypes()).anyMatch(each -> each.isInstance(failure))) {
                 throw failure;
@@ -159,7 +160,7 @@ public final class FutureInterface implements DeferredResult<Object> {
 
         /** Returns the future of the last attempt if the call has ended with its outcome, otherwise null. */
         @Nullable
-        Object unchanged() {
+        Object original() {
             Watched attempt = last.get();
             return attempt != null && attempt.stage instanceof FutureStage stage && stage.hasOutcomeOf(outcome)
                     ? attempt.future

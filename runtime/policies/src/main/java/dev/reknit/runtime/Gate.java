@@ -53,8 +53,13 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * Each call site of an admission has its own JIT profile, so the policies can be inlined. Classes that were woven before
- * successes could be counted call {@link #enter} instead of {@link #begin}, and take the detour while counting is on.
+ * A <i>slot</i> is the position of an admission, and its <i>ticket</i> is what {@code enter} returns for {@code leave}.
+ * A call that needs a run before its first attempt takes the <i>detour</i>: a {@link Detour} is thrown into the
+ * wrapper's catch block, which passes it to {@link #failed}.
+ *
+ * <p>Each call site of an admission has its own JIT profile, so the policies can be inlined. Classes that were woven
+ * before successes could be counted call {@link #enter} instead of {@link #begin}, and take the detour while counting
+ * is on.
  *
  * <p>The plan is built when it is first needed. If that fails, an error is logged and the method runs unguarded until a
  * later call builds it; if a class of the runtime is missing, the call fails instead. Thread-safe.
@@ -64,6 +69,8 @@ import org.jspecify.annotations.Nullable;
 public final class Gate {
     private final GuardTarget target;
     private final int slots;
+
+    /** Whether the weaver found that no policy needs to see a first attempt that succeeds. */
     private final boolean declaredQuiet;
 
     /**
@@ -168,11 +175,11 @@ public final class Gate {
         if (known.detours()) {
             throw Detour.TAKEN;
         }
-        FirstAttempts marked = known.firstAttempts();
-        if (marked != null && !marked.enter()) {
+        FirstAttempts firstAttempts = known.firstAttempts();
+        if (firstAttempts != null && !firstAttempts.enter()) {
             throw Detour.TAKEN;
         }
-        return marked != null || known.counts() ? known : null;
+        return firstAttempts != null || known.counts() ? known : null;
     }
 
     /**
@@ -218,18 +225,18 @@ public final class Gate {
 
     private Way wayOf(@Nullable Object self) {
         SystemTime.resume();
-        Bypass marked = bypassOf(self);
-        if (marked != null) {
-            return marked.way();
+        Bypass bypassing = bypassOf(self);
+        if (bypassing != null) {
+            return bypassing.way();
         }
         Environment environment = Environment.current();
-        WayCache taken = ways(environment);
-        Way found = taken.of(self == null ? null : self.getClass()).asWanted();
+        WayCache cache = ways(environment);
+        Way found = cache.of(self == null ? null : self.getClass()).asWanted();
         if (environment == Environment.system()
                 && bypass == null
                 && !WayCache.isFailed(found)
                 && isWorthKeeping(found)) {
-            FastPaths.keep(this, taken, found);
+            FastPaths.keep(this, cache, found);
         }
         return found;
     }
@@ -339,7 +346,7 @@ public final class Gate {
             return null;
         }
         Way found = wayOf(self);
-        Run run = hasDetour(found) ? begin(found, null, Detour.TAKEN, self, arguments, null) : null;
+        Run run = hasDetour(found) ? begin(found, /* tickets= */ null, Detour.TAKEN, self, arguments, /* body= */ null) : null;
         return run == null ? null : CallDriver.failed(run, Detour.TAKEN);
     }
 
@@ -364,11 +371,11 @@ public final class Gate {
             run.fail(failure);
             return CallDriver.ended(run);
         }
-        Bypass marked = failure instanceof Detour ? bypassOf(self) : null;
-        if (marked != null) {
-            return marked.runBody(self, arguments);
+        Bypass bypassing = failure instanceof Detour ? bypassOf(self) : null;
+        if (bypassing != null) {
+            return bypassing.runBody(self, arguments);
         }
-        Run begun = begin(taken, tickets, failure, self, arguments, null);
+        Run begun = begin(taken, tickets, failure, self, arguments, /* body= */ null);
         if (begun == null) {
             throw failure;
         }
@@ -388,7 +395,7 @@ public final class Gate {
             run.succeed(result);
             return CallDriver.ended(run);
         }
-        Run begun = new Run(taken == null ? wayOf(self) : taken, self, arguments, tickets, null, 0);
+        Run begun = new Run(taken == null ? wayOf(self) : taken, self, arguments, tickets, /* body= */ null, /* timedFor= */ 0);
         return CallDriver.returned(begun, result);
     }
 
@@ -429,7 +436,7 @@ public final class Gate {
         if (stage == null && tickets == null || way.plan().isEmpty()) {
             return stage;
         }
-        return new StageDriver(new Run(way, self, arguments, tickets, null, 0)).follow(stage);
+        return new StageDriver(new Run(way, self, arguments, tickets, /* body= */ null, /* timedFor= */ 0)).follow(stage);
     }
 
     /** Handles a first attempt of an asynchronous method that threw or was rejected; see {@link #staged}. */
@@ -439,11 +446,11 @@ public final class Gate {
             Throwable failure,
             @Nullable Object self,
             @Nullable Object[] arguments) {
-        Bypass marked = failure instanceof Detour ? bypassOf(self) : null;
-        if (marked != null) {
-            return marked.runBody(self, arguments).value();
+        Bypass bypassing = failure instanceof Detour ? bypassOf(self) : null;
+        if (bypassing != null) {
+            return bypassing.runBody(self, arguments).value();
         }
-        Run run = begin(taken, tickets, failure, self, arguments, null);
+        Run run = begin(taken, tickets, failure, self, arguments, /* body= */ null);
         if (run == null) {
             throw undeclared(failure);
         }

@@ -38,8 +38,12 @@ import org.jspecify.annotations.Nullable;
 public final class Guard {
     static final Method MAKE = Attempt.class.getMethods()[0];
 
+    /** The gate of blocking calls. */
     private final Gate calls;
+
+    /** The gate of asynchronous calls. */
     private final Gate stages;
+
     private final Site site;
 
     private Guard(Site site, GuardedLambda blocking, GuardedLambda asynchronous) {
@@ -116,12 +120,12 @@ public final class Guard {
 
     /** Creates a guard that belongs to the given class; see {@link #of(String, PolicySettings...)}. */
     public static Guard of(Class<?> owner, String name, PolicySettings<?>... policies) {
-        return of(new Site(owner, name), List.of(policies), false);
+        return of(new Site(owner, name), List.of(policies), /* ordered= */ false);
     }
 
     /** Creates a guard like {@link #of}, with its policies in the given order, outermost first. */
     public static Guard inOrder(String name, PolicySettings<?>... outermostFirst) {
-        return of(new Site(caller(), name), List.of(outermostFirst), true);
+        return of(new Site(caller(), name), List.of(outermostFirst), /* ordered= */ true);
     }
 
     /**
@@ -154,8 +158,8 @@ public final class Guard {
     private static Guard of(Site site, List<PolicySettings<?>> policies, boolean ordered) {
         try {
             check(policies);
-            GuardedLambda blocking = new GuardedLambda(site, false, policies, ordered);
-            GuardedLambda asynchronous = new GuardedLambda(site, true, policies, ordered);
+            GuardedLambda blocking = new GuardedLambda(site, /* asynchronous= */ false, policies, ordered);
+            GuardedLambda asynchronous = new GuardedLambda(site, /* asynchronous= */ true, policies, ordered);
             // Validates the policies as written. The configuration is applied at the first call, as for a method.
 
             PlanBuilder.link(blocking, null, Environment.current(), null);
@@ -204,7 +208,7 @@ public final class Guard {
     @SuppressWarnings({"unchecked", "NullAway"}) // The result comes from the body or from its fallback.
     public <T extends @Nullable Object, X extends Exception> T call(@Nullable Object key, Body<T, X> body) throws X {
         try {
-            Object result = SharedPath.call(calls, calls.ownWay(null), false, null, key, body);
+            Object result = SharedPath.call(calls, calls.ownWay(null), /* staged= */ false, /* self= */ null, key, body);
             calls.look(null, result);
             return (T) result;
         } catch (Throwable outcome) {
@@ -249,7 +253,7 @@ public final class Guard {
     public <T extends @Nullable Object> CompletionStage<T> stage(
             @Nullable Object key, Body<? extends CompletionStage<T>, ?> body) {
         try {
-            return (CompletionStage<T>) SharedPath.call(stages, stages.ownWay(null), true, null, key, body);
+            return (CompletionStage<T>) SharedPath.call(stages, stages.ownWay(null), /* staged= */ true, /* self= */ null, key, body);
         } catch (Throwable unguarded) {
             // Like a woven method without a plan, the guard passes the exception on.
             throw Gate.undeclared(unguarded);

@@ -21,7 +21,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Redundant} field under one state of the configuration. Linked by one thread, and thread-safe afterwards.
+ * Resolves the annotations of a {@link Redundant} field under one state of the configuration, and <i>links</i> the
+ * methods of its interface: creates a {@link PooledMethod} for each. Linked by one thread, and thread-safe afterwards.
  *
  * @hidden Internal; not part of the API.
  */
@@ -74,10 +75,10 @@ public final class GuardedField {
 
     /** Returns the annotation as configured. Call it before {@link #method}. */
     public Redundant settings(Redundant written) {
-        Configured own = MetaAnnotations.by(field, Configured.class);
-        Configured named = own != null ? own : MetaAnnotations.by(site.owner(), Configured.class);
+        Configured onField = MetaAnnotations.by(field, Configured.class);
+        Configured named = onField != null ? onField : MetaAnnotations.by(site.owner(), Configured.class);
         overrides
-                .select(named == null ? "" : named.value(), own != null)
+                .select(named == null ? "" : named.value(), onField != null)
                 .ifPresent(problem -> environment
                         .configuration()
                         .withoutEffect(site, overrides, new UnreachedDurations.Found("Configured", "value", problem)));
@@ -97,7 +98,7 @@ public final class GuardedField {
 
     /** Returns the context for state that all methods of the pool share. */
     public PlanContext context() {
-        return new PlanContext(new GuardedLambda(site, false, List.of(), false), site.owner(), environment);
+        return new PlanContext(new GuardedLambda(site, /* asynchronous= */ false, List.of(), /* ordered= */ false), site.owner(), environment);
     }
 
     /**
@@ -126,14 +127,17 @@ public final class GuardedField {
         return site;
     }
 
-    /** Finds a qualifier on the interface's method, the field, the interface or the field's class, in that order. */
+    /**
+     * Finds {@code @Classify} or {@code @Idempotent} on the interface's method, the field, the interface or the field's
+     * class, in that order, and applies the configuration.
+     */
     <A extends Annotation> @Nullable A qualifier(Class<A> type, Method method) {
         Declared declared = Declared.of(method, field.getType());
         A found = declared.annotation(type);
         if (found == null || !declared.isOfMethod(type)) {
-            A own = MetaAnnotations.by(field, type);
-            A written = own != null ? own : found != null ? found : MetaAnnotations.by(site.owner(), type);
-            found = written == null ? overrides.unwritten(type) : overrides.apply(written, own != null);
+            A onField = MetaAnnotations.by(field, type);
+            A written = onField != null ? onField : found != null ? found : MetaAnnotations.by(site.owner(), type);
+            found = written == null ? overrides.unwritten(type) : overrides.apply(written, onField != null);
         }
         Overrides ofMethod = overrides(Target.of(method, field.getType()), method);
         if (!ofMethod.isNamedFor(type)) {

@@ -131,10 +131,10 @@ final class GuardedLambda implements Guarded, GuardTarget {
 
     /** Returns the attributes of one of the annotations that the application has set. */
     Set<String> explicit(Annotation policy) {
-        PolicySettings<?> whole = settings.containsKey(policy.annotationType()) ? null : settings.get(Resilient.class);
-        return whole == null
+        PolicySettings<?> resilient = settings.containsKey(policy.annotationType()) ? null : settings.get(Resilient.class);
+        return resilient == null
                 ? SyntheticAnnotation.explicit(policy)
-                : ResilientPolicies.explicit(SyntheticAnnotation.explicit(whole.annotation()), policy.annotationType());
+                : ResilientPolicies.explicit(SyntheticAnnotation.explicit(resilient.annotation()), policy.annotationType());
     }
 
     /** Returns the name that {@link PolicySettings#importedAs} has given to a policy; null for none. */
@@ -203,6 +203,10 @@ final class GuardedLambda implements Guarded, GuardTarget {
                 "test(" + reference(attribute) + ", Type.class, outcome -> ...)");
     }
 
+    /**
+     * Returns the lambda that replaces a method name in an attribute such as {@code Retry.on}. If there is none, the
+     * exception suggests the call {@code allowed}.
+     */
     private <L> L lambda(Class<L> kind, String attribute, String name, String allowed) {
         String policy = attribute.substring(0, attribute.indexOf('.'));
         for (PolicySettings<?> each : settings.values()) {

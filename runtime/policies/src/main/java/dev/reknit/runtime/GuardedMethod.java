@@ -58,7 +58,10 @@ public final class GuardedMethod implements Guarded {
     private final int keyParameter;
     private final Declared declared;
     private final boolean readsOnce;
+
+    /** Whether the method is guarded as blocking code although it returns a future; see {@link #blocking()}. */
     private final boolean blocking;
+
     private final boolean returnsLater;
     private final @Nullable DeferredResult<?> deferred;
 
@@ -116,7 +119,7 @@ public final class GuardedMethod implements Guarded {
         if (found == null) {
             throw new IllegalStateException(owner.getName() + " has no method " + name + descriptor);
         }
-        return new GuardedMethod(lookup, found, DeferredResults.of(found), false);
+        return new GuardedMethod(lookup, found, DeferredResults.of(found), /* blocking= */ false);
     }
 
     private static @Nullable Method among(Method[] methods, String name, String descriptor) {
@@ -195,7 +198,7 @@ public final class GuardedMethod implements Guarded {
      * attempt.
      */
     GuardedMethod blocking() {
-        return deferred == null && returnsLater() ? new GuardedMethod(lookup, method, null, true) : this;
+        return deferred == null && returnsLater() ? new GuardedMethod(lookup, method, /* deferred= */ null, /* blocking= */ true) : this;
     }
 
     /** Returns whether callers receive a future or publisher, even if the attempts are guarded as blocking. */
@@ -214,7 +217,10 @@ public final class GuardedMethod implements Guarded {
         return -1;
     }
 
-    /** Returns whether a type is one of the JDK's three types of future, without loading the largest for any other. */
+    /**
+     * Returns whether a type is one of the JDK's three types of future. Does not load {@link CompletableFuture} for a
+     * type that is no future.
+     */
     static boolean isStandardFuture(Class<?> type) {
         return type == CompletionStage.class
                 || (Future.class.isAssignableFrom(type) && (type == Future.class || type == CompletableFuture.class));
@@ -227,7 +233,7 @@ public final class GuardedMethod implements Guarded {
 
     @Override
     public Guarded atOnce() {
-        return deferred == null ? this : new GuardedMethod(lookup, method, null, blocking);
+        return deferred == null ? this : new GuardedMethod(lookup, method, /* deferred= */ null, blocking);
     }
 
     /**
@@ -432,7 +438,7 @@ public final class GuardedMethod implements Guarded {
                 .filter(this::callable)
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(attribute + " = \"" + name + "\" on " + site
-                        + ": no " + required() + method.getReturnType().getSimpleName() + " "
+                        + ": no " + requiredKind() + method.getReturnType().getSimpleName() + " "
                         + describe(method).replaceFirst("^[^(]*", Matcher.quoteReplacement(name)) + " in "
                         + site.owner().getName()));
         if (found.equals(method)) {
@@ -451,15 +457,15 @@ public final class GuardedMethod implements Guarded {
      * object's lock on another thread or machine, or one that is a transaction.
      */
     private Invoker inScope(Method alternate, Invoker plain) {
-        Declared own = Declared.of(alternate);
-        Timeout timeout = own.annotation(Timeout.class);
+        Declared ofAlternate = Declared.of(alternate);
+        Timeout timeout = ofAlternate.annotation(Timeout.class);
         if (asynchronous()
-                || own.annotation(Hedge.class) != null
+                || ofAlternate.annotation(Hedge.class) != null
                 || (timeout != null && timeout.mode() != TimeoutMode.INTERRUPT)
                 || lookup.lookupClass().isAnnotationPresent(Replicated.class)) {
             return plain;
         }
-        if (own.annotation(Atomic.class) != null) {
+        if (ofAlternate.annotation(Atomic.class) != null) {
             return annotation(Checkpointed.class) == null
                     ? plain
                     : (self, arguments) -> {
@@ -470,7 +476,7 @@ public final class GuardedMethod implements Guarded {
         }
         boolean atomic = annotation(Atomic.class) != null;
         if ((atomic || annotation(Journaled.class) != null)
-                && own.annotation(Journaled.class) == null
+                && ofAlternate.annotation(Journaled.class) == null
                 && MetaAnnotations.by(alternate, Checkpointed.class) == null) {
             return declared.needsLocks(alternate)
                     ? durableScope().around(lookup, method, plain)
@@ -502,7 +508,7 @@ public final class GuardedMethod implements Guarded {
         return FallbackMethods.answers(attribute, name, this);
     }
 
-    private String required() {
+    private String requiredKind() {
         return Modifier.isStatic(method.getModifiers()) ? "static method " : "method ";
     }
 
@@ -514,7 +520,7 @@ public final class GuardedMethod implements Guarded {
                 .filter(this::callable)
                 .toList();
         if (tests.isEmpty()) {
-            throw new IllegalArgumentException(attribute + " = \"" + name + "\" on " + site + ": no " + required()
+            throw new IllegalArgumentException(attribute + " = \"" + name + "\" on " + site + ": no " + requiredKind()
                     + "boolean " + name + "(result) in " + site.owner().getName());
         }
         Class<?> result = valueType();

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class GuardedStage extends DependentStage<Object> {
     private final Runnable onAbandoned;
     private final CapturedContext carried;
+    // The current step of the call: a delay, an attempt, or the wait for an admission. Guarded by this.
     private @Nullable Cancellable waiting;
     private @Nullable CompletionStage<?> running;
     private @Nullable CompletionStage<?> admission;
@@ -64,13 +65,13 @@ public final class GuardedStage extends DependentStage<Object> {
      */
     public boolean follow(
             CompletionStage<?> stage, BiConsumer<@Nullable Object, @Nullable Throwable> outcome, Runnable next) {
-        running(stage, null);
+        running(stage, /* admitting= */ null);
         return handOver(stage, outcome, next);
     }
 
     /** Like {@link #follow}, for the stage of an admission. */
     boolean await(CompletionStage<?> stage, BiConsumer<@Nullable Object, @Nullable Throwable> outcome, Runnable next) {
-        running(null, stage);
+        running(/* attempt= */ null, stage);
         return handOver(stage, outcome, next);
     }
 
@@ -79,11 +80,11 @@ public final class GuardedStage extends DependentStage<Object> {
         Handover handover = new Handover();
         stage.whenComplete((value, failure) -> {
             outcome.accept(value, failure == null ? null : Stages.unwrapped(failure));
-            if (handover.second()) {
+            if (handover.arrivesSecond()) {
                 resume(next);
             }
         });
-        return handover.second();
+        return handover.arrivesSecond();
     }
 
     /** Continues the call after a delay, on a thread of the scheduler. */
@@ -196,7 +197,7 @@ public final class GuardedStage extends DependentStage<Object> {
     /**
      * Ends the current attempt or delay. No lock is held meanwhile, because ending it may run the application's code.
      */
-    private void endCurrentStep(Consumer<@Nullable CompletionStage<?>> attemptsEnd) {
+    private void endCurrentStep(Consumer<@Nullable CompletionStage<?>> endAttempt) {
         Cancellable wait;
         CompletionStage<?> attempt;
         CompletionStage<?> admitting;
@@ -209,7 +210,7 @@ public final class GuardedStage extends DependentStage<Object> {
             wait.cancel();
         }
         Stages.cancel(admitting, true);
-        attemptsEnd.accept(attempt);
+        endAttempt.accept(attempt);
     }
 
     private void resume(Runnable next) {
@@ -232,7 +233,7 @@ public final class GuardedStage extends DependentStage<Object> {
     private static final class Handover extends AtomicBoolean {
         private static final long serialVersionUID = 1;
 
-        boolean second() {
+        boolean arrivesSecond() {
             return getAndSet(true);
         }
     }

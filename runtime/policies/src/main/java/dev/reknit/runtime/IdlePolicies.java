@@ -35,8 +35,8 @@ final class IdlePolicies {
         if (method.isIntercepted()) {
             return; // The exception lists of an intercepted method differ from those that the checks below expect.
         }
-        boolean built = method instanceof GuardedMethod;
-        if (built && method.keyParameter() >= 0 && method.annotation(Workflow.class) == null && ignoresKey(inForce)) {
+        boolean isCheckedByWeaver = method instanceof GuardedMethod;
+        if (isCheckedByWeaver && method.keyParameter() >= 0 && method.annotation(Workflow.class) == null && ignoresKey(inForce)) {
             environment
                     .configuration()
                     .withoutEffect(
@@ -47,11 +47,12 @@ final class IdlePolicies {
                                     "parameter",
                                     "is used by no policy, so calls with different keys share their limits and locks; set scope = KEY, or remove @Key"));
         }
-        if (built && !configured.isUsed()) {
+        if (isCheckedByWeaver && !configured.isUsed()) {
             return;
         }
         List<Found> found = among(inForce);
-        if (built && !found.isEmpty()) {
+        if (isCheckedByWeaver && !found.isEmpty()) {
+            // The weaver has already reported the problems of the annotations as written.
             found.removeAll(among(written(method, inForce)));
         }
         if (configured.changesLists()) {
@@ -87,7 +88,10 @@ final class IdlePolicies {
         return written;
     }
 
-    /** Selects by name, because a type test would load the annotations of policies that are not in use. */
+    /**
+     * Returns the reasons why policies can never act. Selects them by name, because a type test would load the
+     * annotations of policies that are not in use.
+     */
     private static List<Found> among(List<Annotation> policies) {
         List<Found> found = new ArrayList<>();
         for (Annotation each : policies) {

@@ -65,7 +65,7 @@ public final class InterceptedMethod implements Guarded {
     /** Runs a call through the policies, and returns its result or stage. */
     public @Nullable Object call(Call call) {
         try {
-            return SharedPath.call(gate, gate.ownWay(null), asynchronous, null, null, call);
+            return SharedPath.call(gate, gate.ownWay(null), asynchronous, /* self= */ null, /* key= */ null, call);
         } catch (Throwable outcome) {
             throw Gate.undeclared(outcome);
         }

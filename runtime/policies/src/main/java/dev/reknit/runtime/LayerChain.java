@@ -24,10 +24,10 @@ final class LayerChain {
     private final Layer[] layers;
 
     /** The outermost layer that the first attempt has not passed; the number of layers if it passed all. */
-    private final int stopped;
+    private final int firstNotEntered;
 
     /** The outermost layer that the first attempt has already left; the number of layers if it left none. */
-    private final int left;
+    private final int firstLeft;
 
     /** The index of the current layer. Attempts are made inside the last layer. */
     private int at;
@@ -45,6 +45,8 @@ final class LayerChain {
     private @Nullable CompletionStage<?> admission;
 
     private long waitNanos;
+
+    /** Set by {@link #skipAttempt}, during {@link Layer#before}. */
     private boolean skipsAttempt;
 
     /**
@@ -79,14 +81,15 @@ final class LayerChain {
         this.run = run;
         this.plan = way.plan();
         this.layers = plan.around(run, way, tickets);
-        this.stopped = first(Admission.NOT_ENTERED, way, tickets);
-        this.left = first(Admission.LEFT, way, tickets);
+        this.firstNotEntered = first(Admission.NOT_ENTERED, way, tickets);
+        this.firstLeft = first(Admission.LEFT, way, tickets);
         this.at = layers.length - 1;
-        this.entered = Math.min(stopped, left) - 1;
+        this.entered = Math.min(firstNotEntered, firstLeft) - 1;
         this.ofCallersTransaction =
                 ContainerTransactions.OPEN.isEmpty() || !plan.callsAgain() ? null : joined(run, body);
     }
 
+    /** Returns the value of {@link #ofCallersTransaction}, combined from the transactions of all containers. */
     private static @Nullable Predicate<Throwable> joined(Run run, @Nullable Attempt body) {
         Predicate<Throwable> any = null;
         for (ContainerTransactions each : ContainerTransactions.OPEN) {
@@ -98,6 +101,7 @@ final class LayerChain {
         return any;
     }
 
+    /** Returns the outermost layer whose admission has the given ticket; the number of layers if none has. */
     private int first(long ticket, Way way, long @Nullable [] tickets) {
         int layer = 0;
         while (layer < layers.length && way.ticket(layer, tickets) != ticket) {
@@ -133,7 +137,7 @@ final class LayerChain {
      * Returns whether the first attempt has already left some policies, so that only the outer policies are consulted.
      */
     boolean areLeft() {
-        return left < layers.length;
+        return firstLeft < layers.length;
     }
 
     /** Passes the stage of an attempt through {@link Layer#started}, and returns the stage to follow. */
@@ -147,12 +151,12 @@ final class LayerChain {
     }
 
     /** See {@link Run#abandon}. */
-    void abandon(Layer by, CompletionStage<?> going) {
+    void abandon(Layer by, CompletionStage<?> running) {
         int inner = layers.length - 1;
         while (inner >= 0 && layers[inner] != by) {
             Runnable end = layers[inner].abandoned();
             if (end != null) {
-                going.whenComplete((ignored, also) -> end.run());
+                running.whenComplete((ignored, also) -> end.run());
             }
             inner--;
         }
@@ -175,24 +179,24 @@ final class LayerChain {
     Step firstFailed(Throwable outcome) {
         if (outcome instanceof Detour) {
             run.attempts().prepare();
-            return admit(stopped);
+            return admit(firstNotEntered);
         }
-        if (stopped < layers.length) {
+        if (firstNotEntered < layers.length) {
             run.reject(outcome);
             rejected = true;
         } else {
             run.fail(outcome);
         }
-        at = Math.min(stopped, left) - 1;
+        at = Math.min(firstNotEntered, firstLeft) - 1;
         return settle();
     }
 
     /** Handles a first attempt that returned. */
     Step firstReturned(@Nullable Object result) {
         run.succeed(result);
-        at = Math.min(stopped, left) - 1;
+        at = Math.min(firstNotEntered, firstLeft) - 1;
         if (areLeft()) {
-            plan.successes(left).forEach(Counter::increment);
+            plan.successes(firstLeft).forEach(Counter::increment);
         }
         return settle();
     }
@@ -218,11 +222,14 @@ final class LayerChain {
                 leave(layers[at--]);
                 continue;
             }
+            // The work that continues after the value, such as the rest of a stream. It keeps the permits, and is
+            // cancelled if a layer does not pass the value on.
             CompletableFuture<?> rest = run.rest(run.value());
-            long decision = rest != null && layers[at].holdsPermit() ? keep(layers[at], rest) : decide(layers[at]);
+            long decision = rest != null && layers[at].holdsPermit() ? holdPermitUntil(layers[at], rest) : decide(layers[at]);
             if (rest != null && (decision != Layer.PASS || run.failure() != null)) {
                 rest.cancel(true);
             }
+            // The layer asks for another attempt after this many nanoseconds.
             if (decision >= 0) {
                 entered = at;
                 waitNanos = decision;
@@ -241,6 +248,7 @@ final class LayerChain {
         return Step.DONE;
     }
 
+    /** Passes a failure, and each exception reachable from it, to the layers that grant admissions. */
     private void notifyAdmissions(Throwable failure) {
         for (Layer each : layers) {
             if (each instanceof AdmittedAttempt.Source source) {
@@ -272,7 +280,7 @@ final class LayerChain {
         return settle();
     }
 
-    private static long keep(Layer layer, CompletableFuture<?> until) {
+    private static long holdPermitUntil(Layer layer, CompletableFuture<?> until) {
         Runnable end = layer.abandoned();
         if (end != null) {
             var unused = until.whenComplete((ignored, also) -> end.run());
@@ -280,6 +288,7 @@ final class LayerChain {
         return Layer.PASS;
     }
 
+    /** Returns the decision of {@link Layer#after}. An exception of the layer becomes the outcome. */
     private long decide(Layer layer) {
         Throwable before = run.failure();
         try {
@@ -327,6 +336,7 @@ final class LayerChain {
         return Step.ATTEMPT;
     }
 
+    /** Passes a pending admission through {@link Layer#waiting} of the outer layers. */
     private CompletionStage<?> waiting(CompletionStage<?> entrance) {
         CompletionStage<?> followed = entrance;
         for (int i = at - 1; i >= 0; i--) {

@@ -41,10 +41,10 @@ final class MetaAnnotations {
             return own;
         }
         if (bearer(element, type) != null) {
-            return by(element.getDeclaredAnnotations(), type, new HashSet<>());
+            return carriedBy(element.getDeclaredAnnotations(), type, new HashSet<>());
         }
-        Annotation whole = isPart(element, type) ? by(element, Resilient.class) : null;
-        return whole == null ? null : ResilientPolicies.part(whole, type);
+        Annotation resilient = isPart(element, type) ? by(element, Resilient.class) : null;
+        return resilient == null ? null : ResilientPolicies.part(resilient, type);
     }
 
     /** Returns whether an element has an annotation only as a part of {@link Resilient}. */
@@ -54,20 +54,20 @@ final class MetaAnnotations {
                 && bearer(element, type) == null;
     }
 
-    private static <A extends Annotation> @Nullable A by(Annotation[] borne, Class<A> type, Set<Class<?>> seen) {
-        for (Annotation each : borne) {
+    private static <A extends Annotation> @Nullable A carriedBy(Annotation[] candidates, Class<A> type, Set<Class<?>> seen) {
+        for (Annotation each : candidates) {
             Class<? extends Annotation> carrier = each.annotationType();
             if (!mayCarry(carrier) || !seen.add(carrier)) {
                 continue;
             }
             Annotation[] carried = carrier.getDeclaredAnnotations();
             for (int i = 0; i < carried.length; i++) {
-                carried[i] = as(each, carried[i], carried);
+                carried[i] = withCarrierValues(each, carried[i], carried);
                 if (type.isInstance(carried[i])) {
                     return type.cast(carried[i]);
                 }
             }
-            A deeper = by(carried, type, seen);
+            A deeper = carriedBy(carried, type, seen);
             if (deeper != null) {
                 return deeper;
             }
@@ -127,14 +127,14 @@ final class MetaAnnotations {
     }
 
     /** Returns a carried annotation with the values that its carrier sets. */
-    private static Annotation as(Annotation carrier, Annotation carried, Annotation[] all) {
+    private static Annotation withCarrierValues(Annotation carrier, Annotation carried, Annotation[] siblings) {
         if (carried.annotationType().getName().startsWith("java.")) {
             return carried;
         }
         Map<String, Object> changes = new HashMap<>();
         OpenPackages.share(carrier.annotationType());
         for (Method each : carrier.annotationType().getDeclaredMethods()) {
-            String attribute = each.getParameterCount() == 0 ? meant(each, carried.annotationType(), all) : null;
+            String attribute = each.getParameterCount() == 0 ? targetAttribute(each, carried.annotationType(), siblings) : null;
             if (attribute != null && each.trySetAccessible()) {
                 changes.put(attribute, SyntheticAnnotation.read(each, carrier));
             }
@@ -143,7 +143,7 @@ final class MetaAnnotations {
     }
 
     /** Returns the attribute of a carried annotation that an attribute of its carrier sets; null for none. */
-    private static @Nullable String meant(Method attribute, Class<? extends Annotation> carried, Annotation[] all) {
+    private static @Nullable String targetAttribute(Method attribute, Class<? extends Annotation> carried, Annotation[] siblings) {
         for (Annotation each : attribute.getDeclaredAnnotations()) {
             if (each.annotationType().getSimpleName().equals(ALIAS)) {
                 return alias(each, attribute.getName(), carried);
@@ -159,19 +159,20 @@ final class MetaAnnotations {
                 return own;
             }
         }
-        List<Class<?>> having = new ArrayList<>();
-        for (Annotation each : all) {
+        List<Class<?>> matching = new ArrayList<>();
+        for (Annotation each : siblings) {
             if (has(each.annotationType(), name, attribute.getReturnType())
                     && !CarriedAttributes.needsPrefix(each.annotationType().getName(), name)) {
-                having.add(each.annotationType());
+                matching.add(each.annotationType());
             }
         }
-        if (having.size() > 1) {
-            having.removeIf(each -> CarriedAttributes.yields(each.getName(), name));
+        if (matching.size() > 1) {
+            matching.removeIf(each -> CarriedAttributes.yields(each.getName(), name));
         }
-        return having.equals(List.of(carried)) ? name : null;
+        return matching.equals(List.of(carried)) ? name : null;
     }
 
+    /** Returns the attribute that an {@code @AliasFor} names; null if it refers to another annotation. */
     private static @Nullable String alias(Annotation alias, String name, Class<? extends Annotation> carried) {
         Map<String, Object> values = new HashMap<>();
         for (Method each : alias.annotationType().getDeclaredMethods()) {

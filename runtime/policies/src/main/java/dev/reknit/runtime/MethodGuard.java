@@ -27,19 +27,19 @@ import org.jspecify.annotations.Nullable;
 public final class MethodGuard {
     private final Class<?> owner;
     private final Gate gate;
-    private final boolean staged;
+    private final boolean returnsStage;
 
     /** Whether the declared result type is so general that each result has to be checked for deferred work. */
-    private final boolean open;
+    private final boolean returnsObject;
 
     /** The bypass of the woven policies; null unless the method is woven. */
     private @Nullable Bypass bypass;
 
-    private MethodGuard(Class<?> owner, Gate gate, boolean staged, boolean open) {
+    private MethodGuard(Class<?> owner, Gate gate, boolean returnsStage, boolean returnsObject) {
         this.owner = owner;
         this.gate = gate;
-        this.staged = staged;
-        this.open = open;
+        this.returnsStage = returnsStage;
+        this.returnsObject = returnsObject;
     }
 
     /** One call of the method, whose attempts run the method's own body. */
@@ -65,11 +65,11 @@ public final class MethodGuard {
      */
     public static MethodGuard of(MethodHandles.Lookup lookup, String name, MethodType type) {
         Class<?> result = type.returnType();
-        boolean staged = result == CompletionStage.class || result == CompletableFuture.class || result == Future.class;
+        boolean returnsStage = result == CompletionStage.class || result == CompletableFuture.class || result == Future.class;
         return new MethodGuard(
                 lookup.lookupClass(),
                 CallSites.sharedGate(lookup, name, type.toMethodDescriptorString()),
-                staged,
+                returnsStage,
                 result == Object.class);
     }
 
@@ -100,7 +100,7 @@ public final class MethodGuard {
 
     /** Returns a guard that serves only to {@link #plan} a method. It shares the state of the method's own guard. */
     public static MethodGuard forPlanning(GuardedMethod method) {
-        return new MethodGuard(method.site().owner(), Gate.of(new GuardTarget.Found(method), Way.SLOTS), false, false);
+        return new MethodGuard(method.site().owner(), Gate.of(new GuardTarget.Found(method), Way.SLOTS), /* returnsStage= */ false, /* returnsObject= */ false);
     }
 
     /**
@@ -136,7 +136,7 @@ public final class MethodGuard {
     public @Nullable Object call(Call call) throws Throwable {
         Object self = call.self();
         Object result = guarded(call, self);
-        if (open) {
+        if (returnsObject) {
             gate.look(self, result);
         }
         return result;
@@ -145,15 +145,15 @@ public final class MethodGuard {
     private @Nullable Object guarded(Call call, @Nullable Object self) throws Throwable {
         Way way = self != null && self.getClass() == owner ? gate.ownWay(self) : gate.way(self);
         if (!way.isQuiet()) {
-            return SharedPath.call(gate, way, staged, self, key(way, call), call);
+            return SharedPath.call(gate, way, returnsStage, self, key(way, call), call);
         }
         Object result;
         try {
             result = call.make();
         } catch (Throwable failure) {
-            return SharedPath.failed(gate, way, staged, null, failure, self, null, call);
+            return SharedPath.failed(gate, way, returnsStage, null, failure, self, null, call);
         }
-        return staged && !Gate.succeededAlready(result)
+        return returnsStage && !Gate.succeededAlready(result)
                 ? SharedPath.returned(way, true, null, result, self, null, call)
                 : result;
     }

@@ -113,6 +113,7 @@ final class PlanBuilder {
         if (!method.isWoven() && method.mentions(MetaAnnotations.RESILIENT)) {
             reportReplacedAttributes();
         }
+        // The remaining steps add internal policies, which are not created by a factory.
         if (policies.isEmpty() && declaresIdempotency()) {
             policies.add(new IdempotencyCheck());
         }
@@ -132,9 +133,9 @@ final class PlanBuilder {
 
     /** Reports the attributes of {@link Resilient} that another retry drops. For woven code, the weaver does that. */
     private void reportReplacedAttributes() {
-        Resilient whole = method.annotation(Resilient.class);
+        Resilient resilient = method.annotation(Resilient.class);
         Retry retry = method.annotation(Retry.class);
-        for (String each : whole == null || retry == null ? List.<String>of() : dropped(whole, retry)) {
+        for (String each : resilient == null || retry == null ? List.<String>of() : dropped(resilient, retry)) {
             environment
                     .configuration()
                     .withoutEffect(
@@ -147,9 +148,10 @@ final class PlanBuilder {
         }
     }
 
-    private List<String> dropped(Resilient whole, Retry retry) {
+    /** Returns the attributes for the whole call that {@link Resilient} sets, and the retry does not. */
+    private List<String> dropped(Resilient resilient, Retry retry) {
         List<String> dropped = new ArrayList<>(ResilientParts.OF_WHOLE_CALL);
-        dropped.retainAll(SyntheticAnnotation.explicit(whole));
+        dropped.retainAll(SyntheticAnnotation.explicit(resilient));
         dropped.removeAll(new Explicit(method, retry).get());
         return dropped;
     }
@@ -240,6 +242,7 @@ final class PlanBuilder {
         return policies;
     }
 
+    /** Creates a policy; null if the method lacks its annotation, or the configuration disables it. */
     private <A extends Annotation> @Nullable Policy create(PolicyFactory<A> factory) {
         A written = method.annotation(factory.annotation());
         if (written == null) {
@@ -292,12 +295,12 @@ final class PlanBuilder {
     }
 
     private Classification classification() {
-        Retry answering = effective.get("Retry") instanceof Retry retry && retry.answers().length > 0 ? retry : null;
-        if (answering == null && !mayHave("Classify") && !mayHave("Idempotent")) {
+        Retry retryWithAnswers = effective.get("Retry") instanceof Retry retry && retry.answers().length > 0 ? retry : null;
+        if (retryWithAnswers == null && !mayHave("Classify") && !mayHave("Idempotent")) {
             return Classification.DEFAULT;
         }
         Classify classify = qualifier(Classify.class);
-        Classification classification = Classification.of(method, classify, qualifier(Idempotent.class), answering);
+        Classification classification = Classification.of(method, classify, qualifier(Idempotent.class), retryWithAnswers);
         if (classify != null) {
             effective.put("Classify", classify);
         }
@@ -314,6 +317,9 @@ final class PlanBuilder {
         return method.mentions(qualifier) || (configured != null && configured.mayMention(qualifier));
     }
 
+    /**
+     * Returns {@link Classify} or {@link Idempotent} as configured; settings alone may supply it. Null if it is absent.
+     */
     private <A extends Annotation> @Nullable A qualifier(Class<A> annotation) {
         A written = method.annotation(annotation);
         if (written != null) {

@@ -196,7 +196,7 @@ public final class PolicySettings<A extends Annotation> {
     }
 
     /** Returns the name of the attribute that a method reference calls. */
-    private String name(Asking<A> attribute) {
+    private String name(AttributeReference<A> attribute) {
         String[] asked = new String[1];
         Object recorder =
                 Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
@@ -220,7 +220,7 @@ public final class PolicySettings<A extends Annotation> {
         }
     }
 
-    private interface Asking<A> {
+    private interface AttributeReference<A> {
         @Nullable
         Object ask(A recorder);
     }

@@ -105,7 +105,7 @@ public final class PooledMethod implements Guarded {
      * @param failure of the member's attempt; null if that is still running
      */
     public static boolean permits(Run run, Repeat condition, Object member, @Nullable Throwable failure) {
-        return permits(run, condition, member, "", failure);
+        return permits(run, condition, member, /* id= */ "", failure);
     }
 
     /** Like {@link #permits(Run, Repeat, Object, Throwable)}, with the member's id for the log. */
@@ -165,13 +165,13 @@ public final class PooledMethod implements Guarded {
     /** Makes a call whose layer must act before the first attempt. */
     public @Nullable Object start(Call call) throws Throwable {
         return SharedPath.failed(
-                new Run(way, call.self(), call.arguments(), null, call, 0), asynchronous(), Detour.TAKEN, call);
+                new Run(way, call.self(), call.arguments(), /* tickets= */ null, call, /* timedFor= */ 0), asynchronous(), Detour.TAKEN, call);
     }
 
     /** Continues a call whose first attempt threw. */
     public @Nullable Object failed(Call call, Throwable failure) throws Throwable {
         return SharedPath.failed(
-                new Run(way, call.self(), call.arguments(), ENTERED, call, 0), asynchronous(), failure, call);
+                new Run(way, call.self(), call.arguments(), ENTERED, call, /* timedFor= */ 0), asynchronous(), failure, call);
     }
 
     /** Continues a call whose first attempt returned a pending stage or a failed result. */

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Decides whether one call may be executed again, by a retry, a hedge, an alternate or another member of a pool. Two
  * conditions must hold: the call was not executed or is idempotent, and no non-idempotent call within it may have been
  * executed. Thread-safe.
+ *
+ * <p>For the second condition, a non-idempotent call <i>marks</i> the attempts that enclose it ({@link CallMarks}). It
+ * does so before it runs, and retracts the mark if it turns out to be safe to repeat.
  */
 final class Repeats {
     private static final String DECLARE = "declare @Idempotent if executing the call twice is safe";
@@ -39,8 +42,12 @@ final class Repeats {
      */
     private volatile boolean examined;
 
+    /**
+     * Whether an attempt was rejected, because another attempt of an enclosing call had started a non-idempotent call.
+     */
     private volatile boolean refused;
 
+    /** A reason not to repeat the call, and how the user can remove it. */
     private record Objection(String reason, String fix) {}
 
     /**
@@ -145,9 +152,10 @@ final class Repeats {
         return outcome == null ? "none" : "the result " + classification.describeFailed(outcome);
     }
 
+    /** Checks the first condition, which concerns this call itself; returns null if it holds. */
     private @Nullable Objection ownObjection(Repeat condition, @Nullable Object callee, @Nullable Object outcome) {
         boolean byDefault = classification == Classification.DEFAULT && condition != Repeat.IF_DECLARED_IDEMPOTENT;
-        if ((byDefault || classification.isDeclaredIdempotent()) && !forbids(callee)) {
+        if ((byDefault || classification.isDeclaredIdempotent()) && !isNonIdempotentMember(callee)) {
             return null;
         }
         if (condition == Repeat.ALWAYS) {
@@ -162,12 +170,12 @@ final class Repeats {
                             "turn off the client's redirects and retries, and set Classify.connectsOnce")
                     : null;
         }
-        Idempotency shown = idempotency(callee, outcome);
-        if (shown == Idempotency.IDEMPOTENT && condition == Repeat.IF_IDEMPOTENT) {
+        Idempotency idempotency = idempotency(callee, outcome);
+        if (idempotency == Idempotency.IDEMPOTENT && condition == Repeat.IF_IDEMPOTENT) {
             return null;
         }
         return new Objection(
-                switch (shown) {
+                switch (idempotency) {
                     case NOT_IDEMPOTENT -> "the call is not idempotent";
                     case IDEMPOTENT -> "the outcome shows a request that may not be idempotent";
                     case UNKNOWN, NO_REQUEST -> "the HTTP method is not visible";
@@ -175,6 +183,7 @@ final class Repeats {
                 DECLARE);
     }
 
+    /** Checks the second condition, which concerns the calls within this one; returns null if it holds. */
     private @Nullable Objection innerObjection(Repeat condition, @Nullable Object outcome) {
         if (!encloses) {
             return null;
@@ -224,7 +233,7 @@ final class Repeats {
     }
 
     private Idempotency idempotency(@Nullable Object callee, @Nullable Object outcome) {
-        return forbids(callee)
+        return isNonIdempotentMember(callee)
                 ? Idempotency.NOT_IDEMPOTENT
                 : classification.idempotency(
                         run.method().method(),
@@ -233,7 +242,7 @@ final class Repeats {
                         outcome);
     }
 
-    private boolean forbids(@Nullable Object callee) {
+    private boolean isNonIdempotentMember(@Nullable Object callee) {
         return callee != null
                 && run.method() instanceof PooledMethod pooled
                 && pooled.isNonIdempotentIn(callee.getClass());
@@ -246,7 +255,7 @@ final class Repeats {
     void end() {
         marks.end();
         Throwable failure = run.failure();
-        boolean mayBeUnsafe = classification != Classification.DEFAULT || forbids(member);
+        boolean mayBeUnsafe = classification != Classification.DEFAULT || isNonIdempotentMember(member);
         if (refused
                 || !mayBeUnsafe
                 || (failure == null && !examined && run.verdict().isAnswer())) {

@@ -121,7 +121,7 @@ public final class Run {
         this.trace = way.plan().isEmpty() || method.isPooled() || environment.tracing() == null
                 ? null
                 : CallTrace.begin(environment, method.site());
-        this.repeats = new Repeats(this, way, !way.detours() && (tickets != null || !method.isPooled()));
+        this.repeats = new Repeats(this, way, /* entered= */ !way.detours() && (tickets != null || !method.isPooled()));
         this.layers = new LayerChain(this, way, tickets, body);
         this.memory = new CallMemory(self, method.method());
     }
@@ -216,7 +216,7 @@ public final class Run {
      * does not.
      */
     public boolean permits(Repeat condition) {
-        return repeats.permits(condition, null, "", failure != null ? failure : value);
+        return repeats.permits(condition, /* callee= */ null, /* instance= */ "", failure != null ? failure : value);
     }
 
     /**

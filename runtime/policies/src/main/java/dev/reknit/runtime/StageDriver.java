@@ -25,22 +25,23 @@ final class StageDriver {
 
     /** Waits for the stage of the first attempt, and returns the caller's stage. */
     CompletableFuture<Object> follow(@Nullable Object stage) {
+        // The woven method leaves admissions only after the stage has completed normally, so this does not block.
         if (layers.areLeft() && stage instanceof CompletableFuture<?> complete) {
-            go(layers.firstReturned(complete.join()));
+            drive(layers.firstReturned(complete.join()));
             return result;
         }
         Object started = run.staged(stage);
         if (started instanceof CompletionStage<?>) {
-            go(await(layers.started(started), true));
+            drive(await(layers.started(started), /* attempt= */ true));
         } else {
-            go(layers.firstReturned(started));
+            drive(layers.firstReturned(started));
         }
         return result;
     }
 
     /** Continues after a first attempt that threw or was not made. */
     CompletableFuture<Object> failed(Throwable failure) {
-        go(layers.firstFailed(failure));
+        drive(layers.firstFailed(failure));
         if (Interrupts.isReportedBy(failure)) {
             // Restores the interrupt status, since the caller gets a stage and cannot catch the exception.
             Thread.currentThread().interrupt();
@@ -49,7 +50,7 @@ final class StageDriver {
     }
 
     /** Runs steps until one has to wait. A null step means that a callback will continue. */
-    private void go(@Nullable Step first) {
+    private void drive(@Nullable Step first) {
         Step step = first;
         while (step != null) {
             if (result.isDone()) {
@@ -58,7 +59,7 @@ final class StageDriver {
             }
             step = switch (step) {
                 case DONE -> done();
-                case WAIT -> later();
+                case WAIT -> proceedAfterDelay();
                 case ADMISSION -> admission();
                 case ATTEMPT -> attempt();
                 case AWAIT -> answer();
@@ -71,6 +72,7 @@ final class StageDriver {
         run.preempted(received());
     }
 
+    /** Returns the value of the caller's stage, which the caller may have completed itself; null if it has none. */
     private @Nullable Object received() {
         return result.isCompletedExceptionally() ? null : result.getNow(null);
     }
@@ -89,20 +91,20 @@ final class StageDriver {
         return null;
     }
 
-    private @Nullable Step later() {
+    private @Nullable Step proceedAfterDelay() {
         long nanos = layers.waitNanos();
         if (nanos == 0) {
             return layers.proceed();
         }
-        result.after((delay, task) -> Pause.schedule(run, delay, task), nanos, () -> go(layers.proceed()));
+        result.after((delay, task) -> Pause.schedule(run, delay, task), nanos, () -> drive(layers.proceed()));
         return null;
     }
 
     private @Nullable Step admission() {
         AtomicReference<@Nullable Throwable> rejection = new AtomicReference<>();
-        boolean there = result.await(
-                layers.admission(), (ignored, failure) -> rejection.set(failure), () -> go(admitted(rejection.get())));
-        return there ? admitted(rejection.get()) : null;
+        boolean wasComplete = result.await(
+                layers.admission(), (ignored, failure) -> rejection.set(failure), () -> drive(admitted(rejection.get())));
+        return wasComplete ? admitted(rejection.get()) : null;
     }
 
     private Step admitted(@Nullable Throwable rejection) {
@@ -119,9 +121,10 @@ final class StageDriver {
             run.attempts().ended();
             return layers.ended();
         }
-        return await(stage, true);
+        return await(stage, /* attempt= */ true);
     }
 
+    /** Waits for the stage that a layer, such as a fallback, has supplied as the outcome. */
     private @Nullable Step answer() {
         Object stage;
         try {
@@ -130,7 +133,7 @@ final class StageDriver {
             run.fail(failure);
             return layers.answered();
         }
-        return await(stage, false);
+        return await(stage, /* attempt= */ false);
     }
 
     /**
@@ -143,7 +146,7 @@ final class StageDriver {
             run.succeed(candidate);
             return settle(attempt);
         }
-        boolean there = result.follow(
+        boolean wasComplete = result.follow(
                 stage,
                 (value, failure) -> {
                     if (failure == null) {
@@ -152,8 +155,8 @@ final class StageDriver {
                         run.fail(failure);
                     }
                 },
-                () -> go(settle(attempt)));
-        return there ? settle(attempt) : null;
+                () -> drive(settle(attempt)));
+        return wasComplete ? settle(attempt) : null;
     }
 
     private Step settle(boolean attempt) {

@@ -30,9 +30,12 @@ public final class States {
     /** The states of fields and stores, which last as long as their objects. */
     private final Table lasting;
 
+    /** The states of policies, which {@link #switchTo} replaces. */
     private volatile Table ofPolicies;
+
     private final PerClass<Map<String, MethodStatus>> methods;
 
+    /** The classes that have state, since a {@link PerClass} cannot list them. */
     private final List<WeakReference<Class<?>>> classes = new CopyOnWriteArrayList<>();
 
     /**
@@ -131,9 +134,9 @@ public final class States {
         if (known.isEmpty()) {
             remember(bean);
         }
-        MethodStatus there = known.get(method.site().member());
-        if (there != null) {
-            return there;
+        MethodStatus existing = known.get(method.site().member());
+        if (existing != null) {
+            return existing;
         }
         MethodStatus created = new MethodStatus(bean, method, environment);
         MethodStatus made =

@@ -15,6 +15,10 @@ import org.jspecify.annotations.Nullable;
  * code reads. Immutable. A change of the configuration creates new ways, but a running call keeps the way that it
  * started with.
  *
+ * <p>{@link #asWanted} selects a <i>variant</i> of a way, with the same plan: a <i>counted</i> one counts the calls
+ * that succeed at once, a <i>followed</i> one publishes every attempt, and a <i>marked</i> one tracks non-idempotent
+ * calls during first attempts ({@link FirstAttempts}).
+ *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class Way {
@@ -102,17 +106,17 @@ public final class Way {
      * @param slots how many slots the woven code has
      */
     Way(@Nullable Class<?> type, @Nullable Guarded method, Environment environment, Plan plan, int slots) {
-        this(type, method, environment, plan, slots, invocations(type, method, environment, plan), null, false, null);
+        this(type, method, environment, plan, slots, invocations(type, method, environment, plan), /* successes= */ null, /* followed= */ false, /* firstAttempts= */ null);
     }
 
     /** Returns the way of a pool's method. The pool has meters of its own. */
     static Way ofPool(PooledMethod method, Environment environment, Plan plan) {
-        return new Way(null, method, environment, plan, 1, null, null, false, null);
+        return new Way(null, method, environment, plan, /* slots= */ 1, /* invocations= */ null, /* successes= */ null, /* followed= */ false, /* firstAttempts= */ null);
     }
 
     /** Returns a way without policies that sends every call on the detour. */
     static Way ofBypass(Guarded method) {
-        return new Way(null, method, Environment.system(), Plan.EMPTY, 0, null, null, true, null);
+        return new Way(null, method, Environment.system(), Plan.EMPTY, /* slots= */ 0, /* invocations= */ null, /* successes= */ null, /* followed= */ true, /* firstAttempts= */ null);
     }
 
     private static @Nullable InvocationMeters invocations(
@@ -150,26 +154,26 @@ public final class Way {
                 && method.asynchronous()
                 && plan.classification().closesDiscarded()
                 && AutoCloseable.class.isAssignableFrom(method.valueType());
-        List<Admission> passed = plan.admissions();
+        List<Admission> admissions = plan.admissions();
         deferred = method == null || plan.isEmpty() ? null : method.deferred();
         unguarded = deferred == null ? null : new Way(type, method, environment, Plan.EMPTY, slots);
         detours = followed
                 || deferred != null
-                || passed.size() > slots
+                || admissions.size() > slots
                 || (method != null && method.readsOnce() && plan.callsAgain());
-        quiet = !detours && passed.isEmpty() && successes == null && firstAttempts == null;
-        slot0 = detours ? Admission.DETOUR : marked(counted(slot(0, passed)));
-        slot1 = slot(1, passed);
-        slot2 = slot(2, passed);
-        slot3 = slot(3, passed);
-        slot4 = slot(4, passed);
-        slot5 = slot(5, passed);
-        slot6 = slot(6, passed);
-        slot7 = slot(7, passed);
+        quiet = !detours && admissions.isEmpty() && successes == null && firstAttempts == null;
+        slot0 = detours ? Admission.DETOUR : marked(counted(slot(0, admissions)));
+        slot1 = slot(1, admissions);
+        slot2 = slot(2, admissions);
+        slot3 = slot(3, admissions);
+        slot4 = slot(4, admissions);
+        slot5 = slot(5, admissions);
+        slot6 = slot(6, admissions);
+        slot7 = slot(7, admissions);
     }
 
-    private Admission slot(int number, List<Admission> passed) {
-        return detours || number >= passed.size() ? Admission.NONE : passed.get(number);
+    private Admission slot(int number, List<Admission> admissions) {
+        return detours || number >= admissions.size() ? Admission.NONE : admissions.get(number);
     }
 
     private Admission marked(Admission outermost) {
@@ -197,7 +201,7 @@ public final class Way {
             Way known = ofFollowed;
             ofFollowed = known != null
                     ? known
-                    : new Way(type, method, environment, plan, slots, invocations, null, true, firstAttempts);
+                    : new Way(type, method, environment, plan, slots, invocations, /* successes= */ null, /* followed= */ true, firstAttempts);
             return ofFollowed;
         }
         return environment.metrics().countsSuccesses() ? counted(method, invocations) : this;
@@ -216,7 +220,7 @@ public final class Way {
             FastPaths.useMarks();
             FirstAttempts attempts = new FirstAttempts(
                     Repeats.nameOf(method), plan.classification().effect());
-            known = new Way(type, method, environment, plan, slots, invocations, null, false, attempts);
+            known = new Way(type, method, environment, plan, slots, invocations, /* successes= */ null, /* followed= */ false, attempts);
             marked = known;
         }
         return known;
@@ -233,7 +237,7 @@ public final class Way {
             List<Counter> counters = plan.successes(0);
             counters.add(invocations.returned());
             SuccessCount all = meters(type, method, environment).successes(counters);
-            known = new Way(type, method, environment, plan, slots, invocations, all, false, firstAttempts);
+            known = new Way(type, method, environment, plan, slots, invocations, all, /* followed= */ false, firstAttempts);
             counted = known;
         }
         return known;
@@ -346,13 +350,13 @@ public final class Way {
 
     /** Releases the tickets of a call that cannot get a run, because the stack or the heap is exhausted. */
     void leave(long[] tickets, @Nullable Object self, @Nullable Object[] arguments) {
-        List<Admission> passed = plan.admissions();
+        List<Admission> admissions = plan.admissions();
         int parameter = method == null ? -1 : method.keyParameter();
         Object key = parameter < 0 ? null : arguments[parameter];
-        for (int i = Math.min(tickets.length, passed.size()) - 1; i >= 0; i--) {
+        for (int i = Math.min(tickets.length, admissions.size()) - 1; i >= 0; i--) {
             long ticket = ownTicket(tickets[i]);
             if (ticket != Admission.NOT_ENTERED && ticket != Admission.LEFT && ticket != Admission.QUIET) {
-                boolean ignored = passed.get(i).leave(ticket, self, key);
+                boolean ignored = admissions.get(i).leave(ticket, self, key);
             }
         }
     }

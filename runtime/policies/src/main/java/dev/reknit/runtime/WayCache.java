@@ -17,7 +17,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The ways of one method in one environment, by receiver class. Each is built on first use. Thread-safe. */
+/**
+ * The resolved policy chains ({@link Way}s) of one method in one environment, by receiver class. Each is built on first
+ * use. If that fails, a placeholder lets the method run unguarded until the set-up is retried. Thread-safe.
+ */
 final class WayCache {
     /** The plan of a way whose set-up failed and will be retried. */
     private static final Plan FAILED = new Plan(List.of(), Classification.DEFAULT);
@@ -203,6 +206,7 @@ final class WayCache {
         return type == null ? WayCache.class : type;
     }
 
+    /** Returns the receiver classes that have a way; null stands for a static method. */
     private List<@Nullable Class<?>> known() {
         List<@Nullable Class<?>> known = new ArrayList<>();
         for (WeakReference<Class<?>> each : classes) {

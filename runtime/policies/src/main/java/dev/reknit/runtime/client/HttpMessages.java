@@ -57,6 +57,7 @@ public final class HttpMessages {
         }
     };
 
+    /** The value of {@link #FORMAT} for one of the {@link #WRAPPERS}. */
     private static final int WRAPPED = -2;
 
     /**

@@ -142,6 +142,7 @@ public enum RuntimeCode implements Condition {
             "ImmutableEnumChecker") // The warning is suppressed because the list in the definition is unmodifiable.
     private final Definition definition;
 
+    /** Creates a code. {@code fields} has the names of its values, separated by spaces; {@code fix} may be empty. */
     RuntimeCode(String topic, Severity severity, String message, String fields, String fix) {
         definition = new Definition(topic, severity, message, fields, fix);
     }

@@ -209,6 +209,7 @@ public enum StoreCode implements Condition {
             "ImmutableEnumChecker") // The warning is suppressed because the list in the definition is unmodifiable.
     private final Definition definition;
 
+    /** Creates a code. {@code fields} has the names of its values, separated by spaces; {@code fix} may be empty. */
     StoreCode(Severity severity, String message, String fields, String fix) {
         definition = new Definition("store", severity, message, fields, fix);
     }

@@ -24,7 +24,7 @@ public final class Inputs {
     private final @Nullable Object[] given;
     private final @Nullable Input[] inputs;
     private boolean replaced;
-    private boolean left;
+    private boolean abandoned;
 
     private Inputs(@Nullable Object[] arguments) {
         this.given = arguments.clone();
@@ -116,7 +116,7 @@ public final class Inputs {
 
     /** Notes that an abandoned attempt is still running, and may consume the inputs. */
     public void leave() {
-        left = true;
+        abandoned = true;
     }
 
     /**
@@ -127,9 +127,9 @@ public final class Inputs {
     public @Nullable String rewind() {
         for (int i = 0; i < inputs.length; i++) {
             Input input = inputs[i];
-            if (input != null && (left || !input.rewind())) {
+            if (input != null && (abandoned || !input.rewind())) {
                 return "argument " + (i + 1) + " can be read once only, and "
-                        + (input instanceof UnknownInput || left ? "may have been read" : "was read");
+                        + (input instanceof UnknownInput || abandoned ? "may have been read" : "was read");
             }
         }
         return null;

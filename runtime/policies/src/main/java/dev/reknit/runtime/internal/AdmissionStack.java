@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * breaker or bulkhead here is nested in the admitted attempt.
  *
  * <p>A frame has the id of a breaker or bulkhead, and for a breaker also the attempt's ticket and the tally of its inner
- * calls. A first attempt therefore allocates nothing.
- * A frame gets an {@link AdmittedAttempt} only when it must be visible to other threads or after the
- * method has returned. Both thread locals hold arrays of the JDK's types, so that idle threads do not retain the class
- * loader of the runtime.
+ * calls. The stack is a {@code long[]}: two header words, followed by three words for each frame. A first attempt
+ * therefore allocates nothing. A frame becomes <i>shared</i>, which gives it an {@link AdmittedAttempt}, only when it
+ * must be visible to other threads or after the method has returned. Both thread locals hold arrays of the JDK's types,
+ * so that idle threads do not retain the class loader of the runtime.
  *
  * <p>Each call looks its stack up twice, so a small table by thread id caches the thread local. An instance is an entry
  * of that table. A thread takes its slot when it creates its stack, unless another living thread has the slot.
@@ -80,6 +80,7 @@ public final class AdmissionStack extends WeakReference<Thread> {
 
     /** Returns the stack of this thread, for {@link #contains} and {@link #push}. */
     public static long[] ofThread() {
+        // In an empty stack, both header words point to the end of the header. It has space for two frames.
         long[] stack = existing();
         return stack != null ? stack : replace(new long[] {FLOOR, FLOOR, 0, 0, 0, 0, 0, 0});
     }
@@ -171,11 +172,11 @@ public final class AdmissionStack extends WeakReference<Thread> {
     /** Enters a breaker's first attempt. Either {@link #popTally} or {@link #take} must follow on this thread. */
     public static void push(long[] stack, long id, long ticket) {
         int top = (int) stack[TOP] + WORDS;
-        long[] roomy = top < stack.length ? stack : replace(Arrays.copyOf(stack, 2 * top));
-        roomy[top] = id;
-        roomy[top + TICKET] = ticket;
-        roomy[top + TALLY] = 0;
-        roomy[TOP] = top;
+        long[] target = top < stack.length ? stack : replace(Arrays.copyOf(stack, 2 * top));
+        target[top] = id;
+        target[top + TICKET] = ticket;
+        target[top + TALLY] = 0;
+        target[TOP] = top;
     }
 
     /**

@@ -68,6 +68,7 @@ public final class ClassCode {
      */
     public record Use(Kind kind, String owner, String name, String descriptor, String factory) {}
 
+    /** An entry of the constant pool, whose tag determines the meaning of its two operands (JVMS 4.4). */
     private record Constant(int tag, int first, int second) {}
 
     private final DataInputStream in;
@@ -90,7 +91,7 @@ public final class ClassCode {
      * @throws IOException if the class has no readable class file
      */
     public static Map<String, List<Use>> of(Class<?> type) throws IOException {
-        return read(type).uses(false);
+        return read(type).uses(/* onlyHandled= */ false);
     }
 
     /**
@@ -98,7 +99,7 @@ public final class ClassCode {
      * {@link Error} or {@link Throwable}.
      */
     public static Map<String, List<Use>> underHandlers(Class<?> type) throws IOException {
-        return read(type).uses(true);
+        return read(type).uses(/* onlyHandled= */ true);
     }
 
     /** Returns the binary names of the classes that a class creates, catches, declares as thrown or otherwise uses. */
@@ -135,11 +136,11 @@ public final class ClassCode {
         in.skipNBytes(8); // magic, version
         readConstants();
         in.skipNBytes(6); // flags, class, superclass
-        in.skipNBytes(2L * next()); // interfaces
+        in.skipNBytes(2L * readU2()); // interfaces
         for (int table = 0; table < 2; table++) { // fields, methods
-            for (int left = next(); left > 0; left--) {
-                boolean isSynchronized = Modifier.isSynchronized(next());
-                String member = string(next()) + string(next());
+            for (int left = readU2(); left > 0; left--) {
+                boolean isSynchronized = Modifier.isSynchronized(readU2());
+                String member = string(readU2()) + string(readU2());
                 readAttributes(member);
                 if (isSynchronized && code.containsKey(member)) {
                     Objects.requireNonNull(handled.get(member)).set(0, code.get(member).length);
@@ -164,14 +165,15 @@ public final class ClassCode {
     }
 
     private void readConstants() throws IOException {
-        int count = next();
+        int count = readU2();
         for (int i = 1; i < count; i++) {
             int tag = in.readUnsignedByte();
             switch (tag) {
+                // 1 is Utf8. The other tags are grouped by the sizes of their operands.
                 case 1 -> strings.put(i, in.readUTF());
-                case CLASS, 8, 16, 19, 20 -> constants.put(i, new Constant(tag, next(), 0));
-                case METHOD_HANDLE -> constants.put(i, new Constant(tag, in.readUnsignedByte(), next()));
-                case 3, 4, 9, 10, 11, 12, 17, 18 -> constants.put(i, new Constant(tag, next(), next()));
+                case CLASS, 8, 16, 19, 20 -> constants.put(i, new Constant(tag, readU2(), 0));
+                case METHOD_HANDLE -> constants.put(i, new Constant(tag, in.readUnsignedByte(), readU2()));
+                case 3, 4, 9, 10, 11, 12, 17, 18 -> constants.put(i, new Constant(tag, readU2(), readU2()));
                 case 5, 6 -> constants.put(i++, new Constant(tag, in.readInt(), in.readInt())); // two entries
                 default -> throw new IOException("unknown constant pool tag " + tag);
             }
@@ -179,19 +181,19 @@ public final class ClassCode {
     }
 
     private void readAttributes(String member) throws IOException {
-        for (int left = next(); left > 0; left--) {
-            String name = string(next());
+        for (int left = readU2(); left > 0; left--) {
+            String name = string(readU2());
             int length = in.readInt();
             if (name.equals("Code")) {
                 in.skipNBytes(4); // stack, locals
                 byte[] instructions = in.readNBytes(in.readInt());
                 code.put(member, instructions);
-                int handlers = next();
+                int handlers = readU2();
                 handled.put(member, readHandlers(handlers));
                 in.skipNBytes(length - 10L - instructions.length - 8L * handlers);
             } else if (name.equals("RuntimeVisibleAnnotations")) {
-                for (int count = next(); count > 0; count--) {
-                    annotations.put(member + string(next()), pairs());
+                for (int count = readU2(); count > 0; count--) {
+                    annotations.put(member + string(readU2()), readAttributeNames());
                 }
             } else if (name.equals("BootstrapMethods")) {
                 readBootstrapMethods();
@@ -204,10 +206,10 @@ public final class ClassCode {
     private BitSet readHandlers(int count) throws IOException {
         BitSet offsets = new BitSet();
         for (int left = count; left > 0; left--) {
-            int start = next();
-            int end = next();
+            int start = readU2();
+            int end = readU2();
             in.skipNBytes(2);
-            int type = next();
+            int type = readU2();
             if (type == 0 || string(constant(type).first).matches("java/lang/(Error|Throwable)")) {
                 offsets.set(start, end);
             }
@@ -215,10 +217,10 @@ public final class ClassCode {
         return offsets;
     }
 
-    private Set<String> pairs() throws IOException {
+    private Set<String> readAttributeNames() throws IOException {
         Set<String> names = new HashSet<>();
-        for (int left = next(); left > 0; left--) {
-            names.add(string(next()));
+        for (int left = readU2(); left > 0; left--) {
+            names.add(string(readU2()));
             skipValue();
         }
         return names;
@@ -226,11 +228,11 @@ public final class ClassCode {
 
     private void skipValue() throws IOException {
         int tag = in.readUnsignedByte();
-        int operand = next();
+        int operand = readU2();
         if (tag == 'e') {
             in.skipNBytes(2);
         } else if (tag == '@') {
-            pairs();
+            readAttributeNames();
         } else if (tag == '[') {
             for (int i = 0; i < operand; i++) {
                 skipValue();
@@ -239,11 +241,11 @@ public final class ClassCode {
     }
 
     private void readBootstrapMethods() throws IOException {
-        for (int left = next(); left > 0; left--) {
+        for (int left = readU2(); left > 0; left--) {
             in.skipNBytes(2);
             List<Integer> arguments = new ArrayList<>();
-            for (int count = next(); count > 0; count--) {
-                arguments.add(next());
+            for (int count = readU2(); count > 0; count--) {
+                arguments.add(readU2());
             }
             bootstrapArguments.add(arguments);
         }
@@ -312,7 +314,7 @@ public final class ClassCode {
         return strings.getOrDefault(index, "");
     }
 
-    private int next() throws IOException {
+    private int readU2() throws IOException {
         return in.readUnsignedShort();
     }
 }

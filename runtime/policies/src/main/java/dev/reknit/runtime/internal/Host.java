@@ -32,7 +32,7 @@ public final class Host {
     private static volatile Object generation = new Object();
 
     private volatile boolean stopped;
-    private volatile @Nullable Thread closer;
+    private volatile @Nullable Thread closingThread;
 
     private Host() {}
 
@@ -84,7 +84,7 @@ public final class Host {
 
     /** Reports that the current thread begins to close the container. */
     public void closing() {
-        closer = Thread.currentThread();
+        closingThread = Thread.currentThread();
         stopped = true;
         LISTENERS.forEach(Runnable::run);
     }
@@ -97,7 +97,7 @@ public final class Host {
                 generation = new Object();
             }
             OPEN.remove(this);
-            closer = null;
+            closingThread = null;
         }
         LISTENERS.forEach(Runnable::run);
     }
@@ -123,7 +123,7 @@ public final class Host {
 
     /** Returns whether the current thread is closing a container, and so runs its destruction callbacks. */
     public static boolean isClosingThread() {
-        return OPEN.stream().anyMatch(each -> each.closer == Thread.currentThread());
+        return OPEN.stream().anyMatch(each -> each.closingThread == Thread.currentThread());
     }
 
     /** Runs a listener whenever {@link #hasStopped} may have changed. */
@@ -147,7 +147,7 @@ public final class Host {
      */
     static boolean isAnyClosing() {
         for (Host each : OPEN) {
-            Thread thread = each.closer;
+            Thread thread = each.closingThread;
             if (thread != null
                     && thread.isAlive()
                     && List.of(thread.getStackTrace()).stream()

@@ -139,10 +139,11 @@ record LocationParser(Path base, String home, boolean windows) {
                 : "";
     }
 
+    /** Chooses between the interpreted and the literal meaning of a value; the literal one wins if it has data. */
     private Path local(String value, String text, String literal) {
-        Path meant;
+        Path intended;
         try {
-            meant = interpreted(value, text);
+            intended = interpreted(value, text);
         } catch (LocationException rejected) {
             if (hasData(literal)) {
                 return Path.of(literal);
@@ -150,13 +151,13 @@ record LocationParser(Path base, String home, boolean windows) {
             throw rejected;
         }
         // Avoid I/O for an ordinary path, because the path may be on a mount that hangs.
-        if (meant.toString().equals(new File(literal).getPath()) || !hasData(literal)) {
-            return meant;
+        if (intended.toString().equals(new File(literal).getPath()) || !hasData(literal)) {
+            return intended;
         }
-        if (hasData(meant.toString()) && !isSameFile(meant, Path.of(literal))) {
+        if (hasData(intended.toString()) && !isSameFile(intended, Path.of(literal))) {
             throw new LocationException(
                     value,
-                    "it is ambiguous, because both " + base.resolve(meant).toUri() + " and "
+                    "it is ambiguous, because both " + base.resolve(intended).toUri() + " and "
                             + base.resolve(literal).toUri() + " contain data; write one of these instead");
         }
         return Path.of(literal);

@@ -28,7 +28,7 @@ public final class Metrics {
     private final List<WeakReference<MeterSet>> sets = new ArrayList<>();
     private final Map<Meter.Id, Meter> meters = new LinkedHashMap<>();
     private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
-    private boolean asked;
+    private boolean successesRequested;
     private volatile boolean counting;
     private volatile boolean timesAll = Boolean.getBoolean("reknit/metrics/exact");
 
@@ -66,19 +66,19 @@ public final class Metrics {
      * Successes are counted meanwhile if the listener {@linkplain MeterListener#wantsSuccesses wants} them.
      */
     public Subscription subscribe(MeterListener listener) {
-        Subscriber own = new Subscriber(listener);
+        Subscriber subscriber = new Subscriber(listener);
         synchronized (this) {
             collect();
-            meters.values().forEach(each -> deliver(own, () -> listener.added(each)));
-            subscribers.add(own);
-            count();
+            meters.values().forEach(each -> deliver(subscriber, () -> listener.added(each)));
+            subscribers.add(subscriber);
+            updateCounting();
         }
-        return () -> unsubscribe(own);
+        return () -> unsubscribe(subscriber);
     }
 
     private synchronized void unsubscribe(Subscriber subscriber) {
         subscribers.remove(subscriber);
-        count();
+        updateCounting();
     }
 
     /**
@@ -86,12 +86,12 @@ public final class Metrics {
      * needs them.
      */
     public synchronized void countSuccesses(boolean on) {
-        asked = on;
-        count();
+        successesRequested = on;
+        updateCounting();
     }
 
-    private void count() {
-        boolean now = asked || subscribers.stream().anyMatch(each -> each.successes);
+    private void updateCounting() {
+        boolean now = successesRequested || subscribers.stream().anyMatch(each -> each.successes);
         if (now != counting) {
             counting = now;
             switched.run();
@@ -185,6 +185,7 @@ public final class Metrics {
         }
     }
 
+    /** Creates the meters of all registered sets, and removes those that no longer have an instrument. */
     private void collect() {
         for (WeakReference<MeterSet> each : sets) {
             MeterSet set = each.get();
