@@ -28,6 +28,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The decisions of one call of a pool: which member is next, and what an outcome means for the call and for the member.
  * A member is tried at most once. Used by one thread at a time, except where noted.
+ *
+ * <p>A call takes a member from {@link #first}, calls it by {@link #invoke}, and classifies the outcome by
+ * {@link #assess}. It then records the outcome by {@link #succeeded} or {@link #failed}, and may continue with
+ * {@link #next}. To <i>credit</i> or <i>blame</i> a member is to record a success or a failure in the
+ * {@link GroupHealth}.
  */
 final class Failover {
     private final Group group;
@@ -52,6 +57,7 @@ final class Failover {
      */
     private boolean hadTime = deadline.leftNanos() > 0;
 
+    /** The position of this call in the round-robin order. */
     private int turn;
 
     /** The state of the call on the slow path. Null during a first attempt that does not need it. */
@@ -60,7 +66,8 @@ final class Failover {
     /** Why the remaining members cannot be tried; null if they can. */
     private @Nullable String obstacle;
 
-    private @Nullable Object given;
+    /** The value of the field or method that supplies the members; null until this call has read it. */
+    private @Nullable Object sourceValue;
     private @Nullable Roster roster;
     private double @Nullable [] weights;
 
@@ -114,7 +121,7 @@ final class Failover {
             Prober.await(plan, roster());
             return null;
         }
-        CompletableFuture<?> listed = given() instanceof Members<?> members ? members.firstRead(environment) : null;
+        CompletableFuture<?> listed = sourceValue() instanceof Members<?> members ? members.firstRead(environment) : null;
         if (listed != null) {
             return listed.thenCompose(any -> roster().ready);
         }
@@ -145,10 +152,11 @@ final class Failover {
     Choice first() {
         plan.countCall();
         turn = group.turn(plan.strategy());
-        Rotation rotation = group.rotation(plan, roster(), given());
+        Rotation rotation = group.rotation(plan, roster(), sourceValue());
         boolean plain = weights == null && target.key() < 0 && plan.strategy() != Strategy.FASTEST;
         Slot slot = plain ? rotation.pick(turn) : rotation.pick(selector());
-        Choice choice = slot != null && rotation.claim(slot) ? tries(slot.index()) : null;
+        Choice choice = slot != null && rotation.claim(slot) ? markTried(slot.index()) : null;
+        // begun() acquires the member. If the rotation offers none, or it is closed, choose among all.
         choice = choice != null && choice.begun() ? choice : choose();
         if (choice == null) {
             throw exhausted();
@@ -168,6 +176,7 @@ final class Failover {
         return obstacle == null ? choose() : null;
     }
 
+    /** Acquires an untried member, and skips those that have been closed. Returns null if none is left. */
     private @Nullable Choice choose() {
         while (true) {
             followDiscovery();
@@ -179,9 +188,9 @@ final class Failover {
             if (!plan.failsBack()) {
                 // Update the rotation now to switch the primary, because the ejection of the old primary may be over by
                 // the next call.
-                var unused = group.rotation(plan, all, given());
+                var unused = group.rotation(plan, all, sourceValue());
             }
-            Choice choice = index < 0 ? null : tries(index);
+            Choice choice = index < 0 ? null : markTried(index);
             if (choice == null || choice.begun()) {
                 return choice;
             }
@@ -227,14 +236,14 @@ final class Failover {
         Roster all = roster();
         int[] fit = health().ejections().chooseAll(all.instances(), excluded(), all.down(), now());
         health().reportPanic(all);
-        return Arrays.stream(fit).mapToObj(this::tries).toList();
+        return Arrays.stream(fit).mapToObj(this::markTried).toList();
     }
 
     Choice choice(int index) {
-        return new Choice(roster(), index, false);
+        return new Choice(roster(), index, /* held= */ false);
     }
 
-    private Choice tries(int index) {
+    private Choice markTried(int index) {
         Choice choice = choice(index);
         tried.add(choice);
         return choice;
@@ -300,7 +309,7 @@ final class Failover {
         } else if (classification.isNeutral(owner(), null, failure)) {
             health().ejections().undecided(choice.instance(), now());
         } else if (plan.rule().passesOn(classification, attempt)) {
-            passedOn(choice, attempt);
+            recordPassedOn(choice, attempt);
         } else {
             record(choice, attempt);
             continues = attempt.fault() != Fault.HUNG
@@ -309,7 +318,8 @@ final class Failover {
         return continues && permits(attempt.verdict().repeat(), choice, failure);
     }
 
-    private void passedOn(Choice choice, FailedAttempt attempt) {
+    /** Records what an exception that goes straight to the caller shows about the health of the member. */
+    private void recordPassedOn(Choice choice, FailedAttempt attempt) {
         Throwable failure = attempt.failure();
         boolean skipped = target.classification().excludes(plan.rule().matcher(), failure);
         if (attempt.verdict().isAnswer() || (skipped && !FailoverRule.isOfTransport(failure))) {
@@ -325,6 +335,7 @@ final class Failover {
     void record(Choice choice, FailedAttempt attempt) {
         boolean mayBeAnswer = plan.rule().mayBeAnswer(target.method(), attempt.failure())
                 && !target.classification().recognizes(owner(), attempt.failure());
+        // An exception that may be a regular answer is not replaced by the failure of a later member.
         last = mayBeAnswer || possibleAnswers.isEmpty() ? attempt : last;
         if (attempt.verdict().failure() && !mayBeAnswer) {
             note(choice, attempt.fault(), attempt.failure());
@@ -396,6 +407,7 @@ final class Failover {
         return last.deliver(failures);
     }
 
+    /** Creates the exception for a call without a member left. Unless one may have answered, the pool has failed. */
     AllInstancesFailedException exhausted() {
         possibleAnswers.keySet().forEach(this::credit);
         if (possibleAnswers.isEmpty()) {
@@ -499,15 +511,15 @@ final class Failover {
         return group.health(plan);
     }
 
-    private Object given() {
-        if (given == null) {
-            given = plan.source().read(owner());
+    private Object sourceValue() {
+        if (sourceValue == null) {
+            sourceValue = plan.source().read(owner());
         }
-        return given;
+        return sourceValue;
     }
 
     Roster roster() {
-        return roster != null ? roster : adopt(group.roster(plan, given()));
+        return roster != null ? roster : adopt(group.roster(plan, sourceValue()));
     }
 
     private Roster adopt(Roster members) {

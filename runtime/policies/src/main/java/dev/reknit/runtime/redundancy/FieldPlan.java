@@ -31,7 +31,12 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The validated settings of a redundant field, shared by all objects of its class. */
+/**
+ * The validated settings of a redundant field, shared by all objects of its class.
+ *
+ * <p>A change of the configuration creates a new plan. Besides the settings, a plan holds the methods of the owner that
+ * the annotation names, and a {@link Target} for each method of the field's interface.
+ */
 final class FieldPlan {
     private final MethodHandles.Lookup lookup;
     private final Site site;
@@ -61,6 +66,7 @@ final class FieldPlan {
     private final @Nullable BudgetShare budget;
     private final String budgetName;
     private final Environment environment;
+    /** The call path of each method of the interface; empty for replicas. */
     private final Map<Method, PooledMethod> paths = new HashMap<>();
 
     /** The guarded field; null if this plan is for the replicas of a class, which the durable module calls. */
@@ -132,7 +138,7 @@ final class FieldPlan {
 
     /** Creates the plan for the replicas of a class. The owner of their group is the list of their names. */
     static FieldPlan ofReplicas(MethodHandles.Lookup lookup, Site site, Redundant redundant) {
-        return new FieldPlan(lookup, site, redundant, Source.ofOwner(site.toString()), String.class, true, null);
+        return new FieldPlan(lookup, site, redundant, Source.ofOwner(site.toString()), String.class, true, /* field= */ null);
     }
 
     private FieldPlan(
@@ -218,6 +224,7 @@ final class FieldPlan {
         return "Redundant." + attribute + " = \"" + value + "\" on " + site;
     }
 
+    /** Finds the method of the owner that an attribute names. {@code shape} is its signature, for error messages. */
     private @Nullable OwnerMethod method(String attribute, String name, String shape, int parameters, Class<?> result) {
         Class<?> wanted = OwnerMethod.boxed(result);
         return OwnerMethod.find(
@@ -404,15 +411,15 @@ final class FieldPlan {
 
     /** The weight of each instance; null if all are the same. */
     double @Nullable [] weights(@Nullable Object owner, Roster roster, Clock clock) {
-        boolean spares = slowStartNanos > 0 && strategy != Strategy.VOTE;
-        if (weight == null && !spares) {
+        boolean warmsUp = slowStartNanos > 0 && strategy != Strategy.VOTE;
+        if (weight == null && !warmsUp) {
             return null;
         }
         long now = clock.nanoTime();
         double[] weights = new double[roster.size()];
         for (int i = 0; i < weights.length; i++) {
             double own = weight == null ? 1 : weight(weight, owner, roster.record(i));
-            weights[i] = !spares ? own : own * roster.record(i).warmth(slowStartNanos, now);
+            weights[i] = !warmsUp ? own : own * roster.record(i).warmth(slowStartNanos, now);
         }
         return weights;
     }

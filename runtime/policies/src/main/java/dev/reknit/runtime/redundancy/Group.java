@@ -16,12 +16,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * The members behind a redundant field of one object. A call goes directly to the member that the {@link Rotation}
  * picks. A {@link PoolCall} takes over if a direct call is not sufficient. Thread-safe.
+ *
+ * <p>A <i>direct call</i> is made by the generated {@link Front} itself, without allocation. It takes a member from
+ * {@link #first}, and ends with {@link #succeeded} or {@link #resume}. Throughout, the value that the source of the
+ * members has returned is called {@code given}.
  */
 final class Group implements InvocationHandler {
     private static final Object[] NO_ARGUMENTS = {};
 
     private final RedundantField field;
     private final @Nullable Object owner;
+    /** The round-robin counter. */
     private final AtomicInteger turns;
     private final Routing routing = new Routing();
     private final Prober prober = new Prober(this);
@@ -46,8 +51,8 @@ final class Group implements InvocationHandler {
     }
 
     @Override
-    public @Nullable Object invoke(Object proxy, Method method, @Nullable Object @Nullable [] given) throws Throwable {
-        Object[] arguments = given == null ? NO_ARGUMENTS : given;
+    public @Nullable Object invoke(Object proxy, Method method, @Nullable Object @Nullable [] passed) throws Throwable {
+        Object[] arguments = passed == null ? NO_ARGUMENTS : passed;
         return method.getDeclaringClass() == Object.class
                 ? ofObject(proxy, method, arguments)
                 : call(method, arguments);
@@ -81,6 +86,7 @@ final class Group implements InvocationHandler {
                 : firstOfSource();
     }
 
+    /** Like {@link #first}, but reads the source, because its members may have changed or the rotation is outdated. */
     private @Nullable Slot firstOfSource() {
         FieldPlan plan = plan();
         if (!plan.isDirect()) {
@@ -89,6 +95,7 @@ final class Group implements InvocationHandler {
         Object given = plan.source().read(owner);
         int turn = turn(plan.strategy());
         Rotation known = rotation;
+        // While all members are healthy, it suffices to check that the source still has the one that is picked.
         if (known != null && (known.isSimple() || known.isValid()) && known.isComplete()) {
             Slot slot = known.pick(turn);
             if (slot != null && known.roster().holdsAt(given, slot.index())) {
@@ -145,6 +152,7 @@ final class Group implements InvocationHandler {
         return strategy == Strategy.ROUND_ROBIN ? turns.getAndIncrement() : 0;
     }
 
+    /** Returns the cached rotation, or computes a new one if the roster has changed or the cached one is invalid. */
     Rotation rotation(FieldPlan plan, Roster all, Object given) {
         Rotation known = rotation;
         if (known == null || known.roster() != all || !known.isValid()) {
@@ -160,6 +168,9 @@ final class Group implements InvocationHandler {
         return known;
     }
 
+    /**
+     * Returns the health records. Creates them or switches them to a newer plan if necessary, and then starts probes.
+     */
     GroupHealth health(FieldPlan plan) {
         GroupHealth known = health;
         if (known == null) {
@@ -232,7 +243,7 @@ final class Group implements InvocationHandler {
             if (before != null && before.holds(all)) {
                 return before;
             }
-            GroupHealth judge = health(plan);
+            GroupHealth groupHealth = health(plan);
             // Build the roster outside the lock, because doing so calls application code to get the ids.
             Roster made = Roster.of(
                     all,
@@ -243,8 +254,8 @@ final class Group implements InvocationHandler {
                     Environment.current().clock().nanoTime());
             prober.hold(plan, made);
             if (replace(before, made, members)) {
-                judge.ejections().invalidate();
-                judge.numbers().watch(this, made, before);
+                groupHealth.ejections().invalidate();
+                groupHealth.numbers().watch(this, made, before);
                 plan.warnings().check(made, before, Environment.current());
                 prober.joined(plan, made, before);
                 return made;

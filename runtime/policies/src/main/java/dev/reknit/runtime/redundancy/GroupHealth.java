@@ -24,10 +24,13 @@ final class GroupHealth {
 
     private final OutlierDetector ejections;
     private final Routing routing;
+    /** The metrics of the field, which all its groups share. */
     private final Pools numbers;
+    /** The failures and recoveries of the pool as a whole. {@link #line} adds them to the totals of the field. */
     private final Lifeline whole;
     private final PoolLifelines.Line line;
     private volatile FieldPlan plan;
+    /** Finds the members that fail more often than the others; null if such members are not ejected. */
     private volatile @Nullable SuccessRates rates;
 
     /**
@@ -132,6 +135,7 @@ final class GroupHealth {
                         Duration.ZERO));
     }
 
+    /** Records that the pool could not serve a call, or that probes have found too few members up. */
     void failedAsAWhole(Roster all) {
         whole.fails(now());
         all.records().forEach(each -> each.troubled = true);
@@ -180,6 +184,7 @@ final class GroupHealth {
         reportOutage(all);
     }
 
+    /** Returns whether enough members pass a test to serve a call: a majority for a vote, and otherwise one. */
     private boolean suffice(Roster all, Predicate<MemberRecord> works) {
         int needed = plan.strategy() == Strategy.VOTE ? all.size() / 2 + 1 : 1;
         for (int i = 0; i < all.size() && needed > 0; i++) {
@@ -254,6 +259,7 @@ final class GroupHealth {
         }
     }
 
+    /** Ejects the members that {@link SuccessRates} finds to be outliers. */
     private void judgeRates(Roster all) {
         SuccessRates judge = rates;
         long now = now();

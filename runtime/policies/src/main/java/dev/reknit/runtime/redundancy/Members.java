@@ -69,6 +69,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
     private volatile @Nullable Listing known;
 
     private volatile boolean closed;
+    /** Whether the instances are closed when they leave the list; see {@link #keepOpen}. */
     private volatile boolean owning = true;
 
     /** Whether a member has failed since the last read began. */
@@ -203,7 +204,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
 
     private Listing awaitFirst(Environment environment) {
         try {
-            return startRead(environment, false).get();
+            return startRead(environment, /* inBackground= */ false).get();
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
             throw unread(stop);
@@ -220,7 +221,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
     /** Starts the first read for a caller that must not block; returns null if there is no need to wait. */
     @Nullable
     CompletableFuture<?> firstRead(Environment environment) {
-        return known != null || closed ? null : startRead(environment, true);
+        return known != null || closed ? null : startRead(environment, /* inBackground= */ true);
     }
 
     /** Records that a member has failed, which makes the next refresh happen sooner. */
@@ -233,7 +234,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
         if (!closed
                 && environment.clock().nanoTime() - readAt
                         >= (suspect ? Math.min(MIN_GAP_NANOS, everyNanos) : everyNanos)) {
-            var unused = startRead(environment, true);
+            var unused = startRead(environment, /* inBackground= */ true);
         }
     }
 
@@ -246,6 +247,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
         }
     }
 
+    /** Starts to read the list, or returns the read that is already in progress. */
     private CompletableFuture<Listing> startRead(Environment environment, boolean inBackground) {
         CompletableFuture<Listing> running = reading.get();
         if (running != null) {
@@ -351,16 +353,16 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
     private void replace(Listing before, Listing after, Environment environment) {
         List<DiscoveredMember> joined = after.without(before);
         List<DiscoveredMember> left = before.without(after);
-        if (!publish(after)) {
-            joined.forEach(each -> each.retire(false));
+        if (!installUnlessClosed(after)) {
+            joined.forEach(each -> each.retire(/* withGrace= */ false));
         } else if (!joined.isEmpty() || !left.isEmpty()) {
             environment.publish(new PoolEvent.Changed(
                     source, ids(joined), ids(left), after.instances().size()));
-            left.forEach(each -> each.retire(true));
+            left.forEach(each -> each.retire(/* withGrace= */ true));
         }
     }
 
-    private synchronized boolean publish(Listing listing) {
+    private synchronized boolean installUnlessClosed(Listing listing) {
         known = closed ? null : listing;
         return !closed;
     }
@@ -379,7 +381,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
             known = null;
         }
         if (last != null) {
-            last.byInstance().values().forEach(each -> each.retire(false));
+            last.byInstance().values().forEach(each -> each.retire(/* withGrace= */ false));
         }
     }
 

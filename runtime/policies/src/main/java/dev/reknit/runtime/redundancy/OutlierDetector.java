@@ -117,6 +117,7 @@ final class OutlierDetector {
             return demoted && demotedUntil - now > 0;
         }
 
+        /** Returns whether calls avoid the instance, because it is ejected or another call has its trial. */
         boolean keptAway(long now) {
             return ejections > 0 && until - now > 0;
         }
@@ -251,9 +252,10 @@ final class OutlierDetector {
         return fit.length > 0 ? fit : untried(tried);
     }
 
+    /** Returns the untried instances that are neither down nor kept away; in panic mode, all untried ones. */
     @GuardedBy("this")
     private int[] fit(Object[] group, boolean[] tried, boolean[] down, long now) {
-        forgetOthers(group);
+        forgetFormerMembers(group);
         keepToShare(group, now);
         int[] fit = new int[group.length];
         int count = 0;
@@ -283,6 +285,7 @@ final class OutlierDetector {
         return Arrays.copyOf(untried, count);
     }
 
+    /** Notes that a call has chosen an instance, which begins its trial if it was ejected or demoted. */
     @GuardedBy("this")
     private void putOnTrial(Object[] group, int choice, long now) {
         Entry entry = entries.get(group[choice]);
@@ -295,7 +298,7 @@ final class OutlierDetector {
         }
         if (!panics && entry != null && entry.ejections > 0) {
             entry.onTrial = true;
-            if (keptAway(group, now) < settings.share(group.length)) {
+            if (countKeptAway(group, now) < settings.share(group.length)) {
                 entry.until = now + settings.ejectionNanos(entry.ejections);
             }
         }
@@ -365,7 +368,7 @@ final class OutlierDetector {
         }
         entry.onTrial = false;
         entry.until = now;
-        int away = keptAway(group, now);
+        int away = countKeptAway(group, now);
         if (away >= settings.share(group.length)) {
             entry.demoted = settings.maxEjectedPercent() > 0;
             entry.demotedUntil = now + settings.ejectionNanos();
@@ -421,7 +424,7 @@ final class OutlierDetector {
     }
 
     @GuardedBy("this")
-    private int keptAway(Object[] group, long now) {
+    private int countKeptAway(Object[] group, long now) {
         int count = 0;
         for (Object each : group) {
             count += isKeptAway(each, now) ? 1 : 0;
@@ -429,9 +432,10 @@ final class OutlierDetector {
         return count;
     }
 
+    /** Ends the ejections that are closest to their end, until no more than the allowed share is kept away. */
     @GuardedBy("this")
     private void keepToShare(Object[] group, long now) {
-        for (int over = keptAway(group, now) - settings.share(group.length); over > 0; over--) {
+        for (int over = countKeptAway(group, now) - settings.share(group.length); over > 0; over--) {
             Entry next = null;
             for (Object instance : group) {
                 Entry each = entries.get(instance);
@@ -446,7 +450,7 @@ final class OutlierDetector {
     }
 
     @GuardedBy("this")
-    private void forgetOthers(Object[] group) {
+    private void forgetFormerMembers(Object[] group) {
         if (!clean && group != latest) {
             Set<Object> present = Collections.newSetFromMap(new IdentityHashMap<>(group.length));
             Collections.addAll(present, group);

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * One call of a pool, executed in the same way as a call of a guarded method. An attempt either invokes one member, or
  * is a {@link ConcurrentCall} of several members. As a layer, this object requests another attempt whenever its
  * {@link Failover} has another member to try.
+ *
+ * <p>The first attempt normally runs without a {@link Run}. If it does not succeed at once, the {@link PooledMethod}
+ * creates one. That calls {@link #after} with each outcome, and {@link #make} for each further attempt.
  */
 final class PoolCall implements PooledMethod.Call, Layer {
     private final Failover failover;
@@ -142,6 +145,7 @@ final class PoolCall implements PooledMethod.Call, Layer {
         return stage;
     }
 
+    /** Judges an attempt. Returns {@code PASS} to end the call, or a delay of 0 to try the next member at once. */
     @Override
     public long after() throws Throwable {
         Run call = Objects.requireNonNull(run);

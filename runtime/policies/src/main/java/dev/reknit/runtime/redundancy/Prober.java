@@ -128,6 +128,7 @@ final class Prober {
         admitAll();
     }
 
+    /** Marks all members as up, because no probe will do so any more. */
     private void admitAll() {
         Roster all = group.latest();
         if (all != null) {
@@ -189,6 +190,7 @@ final class Prober {
         }
     }
 
+    /** Schedules the next round, and probes each member. {@code late} means overdue by more than half an interval. */
     private void round(Environment environment, long number, boolean late) {
         FieldPlan plan = group.plan();
         synchronized (this) {
@@ -238,6 +240,7 @@ final class Prober {
         }
     }
 
+    /** Prepares a probe, and starts its timeout. Whichever of the two ends first decides the result. */
     private DetachedAttempt attempt(FieldPlan plan, MemberRecord record, Pulse pulse) {
         ProbePlan probe = Objects.requireNonNull(plan.probe());
         Environment environment = plan.environment();
@@ -275,6 +278,7 @@ final class Prober {
         return attempt;
     }
 
+    /** Records the result of a probe; {@code problem} is null for a success. */
     private void ended(FieldPlan plan, MemberRecord record, Pulse pulse, @Nullable String problem) {
         if (stopped) {
             return;

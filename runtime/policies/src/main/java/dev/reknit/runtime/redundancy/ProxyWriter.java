@@ -161,7 +161,7 @@ final class ProxyWriter {
         DataOutputStream out = new DataOutputStream(code);
         out.writeShort(3);
         out.writeShort(3);
-        out.writeInt(10);
+        out.writeInt(10); // The length of the code, after the sizes of the stack and the local variables.
         for (int local = 0; local < 3; local++) {
             out.writeByte(ALOAD);
             out.writeByte(local);
@@ -200,14 +200,18 @@ final class ProxyWriter {
             this.failure = instance + 1;
         }
 
+        /**
+         * Returns the Code attribute. The code has up to three sections: the direct call of a member, the slow path
+         * through {@code Front.call}, and the exception handler of the direct call.
+         */
         byte[] written() throws IOException {
-            boolean quick = !PooledMethod.isAsynchronous(method)
+            boolean hasDirectCall = !PooledMethod.isAsynchronous(method)
                     && !Consumables.areOf(method)
                     && Arrays.stream(method.getParameters()).noneMatch(each -> each.isAnnotationPresent(Key.class));
             int begin = 0;
             int end = 0;
             int branch = 0;
-            if (quick) {
+            if (hasDirectCall) {
                 onThis("first", "()Ljava/lang/Object;");
                 local(ASTORE, instance);
                 local(ALOAD, instance);
@@ -231,7 +235,7 @@ final class ProxyWriter {
             op(INVOKEVIRTUAL, pool.method(FRONT, "call", "(I[Ljava/lang/Object;)Ljava/lang/Object;", false));
             unboxed();
             int handler = bytes.size();
-            if (quick) {
+            if (hasDirectCall) {
                 local(ASTORE, failure);
                 local(ALOAD, 0);
                 local(ALOAD, instance);
@@ -248,25 +252,27 @@ final class ProxyWriter {
                 unboxed();
             }
             byte[] code = bytes.toByteArray();
-            if (quick) {
+            if (hasDirectCall) {
+                // Fill in the offset by which IFNULL jumps to the slow path.
                 code[branch + 1] = (byte) ((slow - branch) >> 8);
                 code[branch + 2] = (byte) (slow - branch);
             }
-            return attribute(code, quick, new int[] {begin, end, slow, handler});
+            return attribute(code, hasDirectCall, new int[] {begin, end, slow, handler});
         }
 
         /**
          * Builds the Code attribute: the bytecode with its sizes, its exception handler, and the stack map frames of
-         * the two jump targets.
+         * the two jump targets. {@code at} holds four offsets: the start and the end of the range that the handler
+         * covers, the slow path, and the handler.
          */
-        private byte[] attribute(byte[] code, boolean quick, int[] at) throws IOException {
+        private byte[] attribute(byte[] code, boolean hasDirectCall, int[] at) throws IOException {
             ByteArrayOutputStream attribute = new ByteArrayOutputStream();
             DataOutputStream out = new DataOutputStream(attribute);
-            out.writeShort(instance + 12);
+            out.writeShort(instance + 12); // An upper bound of the stack size.
             out.writeShort(failure + 1);
             out.writeInt(code.length);
             out.write(code);
-            if (!quick) {
+            if (!hasDirectCall) {
                 out.writeShort(0);
                 out.writeShort(0);
                 return attribute.toByteArray();
@@ -278,7 +284,7 @@ final class ProxyWriter {
             out.writeShort(0);
             out.writeShort(1);
             out.writeShort(pool.text("StackMapTable"));
-            out.writeInt(2 + 6 + 6);
+            out.writeInt(2 + 6 + 6); // The length: a count, and two frames.
             out.writeShort(2);
             out.writeByte(252); // An append frame, with one more local variable than at the start of the method.
             out.writeShort(at[2]);
@@ -379,7 +385,10 @@ final class ProxyWriter {
         }
     }
 
-    /** The constant pool of the class file, which holds each constant only once. */
+    /**
+     * The constant pool of the class file, which holds each constant only once. A constant is a list that begins with
+     * its tag: 1 for Utf8, 7 for Class, 10 for Methodref, 11 for InterfaceMethodref and 12 for NameAndType.
+     */
     private static final class ConstantPool {
         private final Map<List<Object>, Integer> indices = new LinkedHashMap<>();
 

@@ -30,6 +30,7 @@ public final class RedundantField {
     /** Creates the proxies; null before the class was generated, or if that is impossible. */
     private ProxyWriter.@Nullable Factory factory;
 
+    /** Whether the interface or the annotation declares a probe. Set together with {@link #factory}. */
     private boolean probed;
     private volatile boolean generated;
     private final AtomicInteger groups = new AtomicInteger();

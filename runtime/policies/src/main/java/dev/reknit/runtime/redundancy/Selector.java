@@ -43,12 +43,12 @@ record Selector(
             return new Selector(strategy, roster, turn, key, null, random, now).pick(candidates);
         }
         if (key != null) {
-            return highest(candidates, key);
+            return byRendezvousHash(candidates, key);
         }
         return switch (strategy) {
             case FAILOVER, VOTE -> first(candidates);
             case ROUND_ROBIN ->
-                weights == null ? candidates[Math.floorMod(turn, candidates.length)] : share(candidates, fraction());
+                weights == null ? candidates[Math.floorMod(turn, candidates.length)] : atWeightFraction(candidates, goldenFraction());
             case LEAST_LOADED -> lessLoaded(candidates);
             case FASTEST -> fastest(candidates);
         };
@@ -79,16 +79,16 @@ record Selector(
                 return each;
             }
         }
-        return share(candidates, 0);
+        return atWeightFraction(candidates, 0);
     }
 
-    private double fraction() {
+    private double goldenFraction() {
         double position = Integer.toUnsignedLong(turn) * GOLDEN;
         return position - Math.floor(position);
     }
 
     /** Returns the candidate at a fraction of the cumulative weight. */
-    private int share(int[] candidates, double fraction) {
+    private int atWeightFraction(int[] candidates, double fraction) {
         double total = 0;
         for (int each : candidates) {
             total += weight(each);
@@ -107,8 +107,9 @@ record Selector(
         return last;
     }
 
+    /** Draws two candidates by weight, and returns the one with fewer running calls for its weight. */
     private int lessLoaded(int[] candidates) {
-        int one = share(candidates, random.nextDouble());
+        int one = atWeightFraction(candidates, random.nextDouble());
         int other = another(candidates, one);
         return load(other) < load(one) ? other : one;
     }
@@ -122,7 +123,7 @@ record Selector(
                 others[count++] = each;
             }
         }
-        return share(others, random.nextDouble());
+        return atWeightFraction(others, random.nextDouble());
     }
 
     private double load(int index) {
@@ -147,7 +148,7 @@ record Selector(
         return weight == 0 ? Double.POSITIVE_INFINITY : roster.record(index).latencyNanos(now) / weight;
     }
 
-    private int highest(int[] candidates, Object wanted) {
+    private int byRendezvousHash(int[] candidates, Object wanted) {
         int best = candidates[0];
         int hash = hash(wanted);
         double highest = Double.NEGATIVE_INFINITY;
