@@ -23,10 +23,14 @@ public final class AttemptMark {
 
     private @Nullable AttemptMark parent;
     private boolean shared;
+    /** The non-idempotent calls within this attempt. */
     private long count;
 
+    /** The sum of the counts of all attempts. It and the next three fields are used only in {@link #first}. */
     private long total;
+    /** The name of the non-idempotent call that was counted last. */
     private String latest = "";
+    /** Whether the call has had a second attempt. */
     private boolean repeated;
     private boolean ended;
 

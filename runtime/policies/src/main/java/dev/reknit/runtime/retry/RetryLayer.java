@@ -20,7 +20,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The retries of one call. */
+/**
+ * The retries of one call. After each attempt, {@link #after} returns the delay before the next one in nanoseconds, or
+ * {@code PASS} to end the call with the current outcome.
+ *
+ * <p>As a {@link LongSupplier}, it supplies the time that is left of the call, to which a timeout limits each attempt.
+ */
 final class RetryLayer implements Layer, LongSupplier {
     private static final String STOPPED = "application is closing";
 
@@ -33,6 +38,7 @@ final class RetryLayer implements Layer, LongSupplier {
     private final @Nullable CalleeFeedback feedback;
 
     private boolean retried;
+    /** Whether the end of the call has been counted in the metrics. */
     private boolean counted;
 
     /** Whether the body of an earlier attempt has thrown. */
@@ -92,6 +98,7 @@ final class RetryLayer implements Layer, LongSupplier {
         return wait;
     }
 
+    /** Checks each condition of a retry in turn. The budget comes last, since that check uses it up. */
     private long decide() throws Throwable {
         DurableAttempts step = run.durableAttempts();
         if (step != null && step.isOver()) {
@@ -146,9 +153,9 @@ final class RetryLayer implements Layer, LongSupplier {
             gaveUp("such retries almost never succeed, and are paused", End.NO_RETRY_LEFT);
             return PASS;
         }
-        String unread = run.rewind();
-        if (unread != null) {
-            gaveUp(unread, End.NOT_RETRYABLE);
+        String whyNotRewound = run.rewind();
+        if (whyNotRewound != null) {
+            gaveUp(whyNotRewound, End.NOT_RETRYABLE);
             return PASS;
         }
         String usedUp = policy.usedUp(run);
@@ -159,7 +166,7 @@ final class RetryLayer implements Layer, LongSupplier {
         if (run.failure() == null) {
             run.memory().clear(); // The result was rejected, so the next attempt is a new call.
         }
-        keep(run.failure());
+        retainFailure(run.failure());
         retried = true;
         policy.meters().retry();
         if (run.wants(AttemptFailed.class)) {
@@ -200,15 +207,15 @@ final class RetryLayer implements Layer, LongSupplier {
         if (step != null) {
             return policy.timesCalls() && wait > most - step.elapsedNanos() ? exceeded : null;
         }
-        long all = Deadline.remainingNanos(run.environment());
-        long own = limit.begin();
-        if (wait > own || (endsCall && wait == own)) {
+        long enclosingNanos = Deadline.remainingNanos(run.environment());
+        long ownNanos = limit.begin();
+        if (wait > ownNanos || (endsCall && wait == ownNanos)) {
             return exceeded;
         }
         // The enclosing deadline was read before this call's own. If the two are equal, the time between the reads
         // therefore cannot make the enclosing deadline appear earlier.
-        boolean outerIsEarlier = all < own && !run.method().isIntercepted();
-        return outerIsEarlier && wait >= all ? "deadline would be exceeded" : null;
+        boolean outerIsEarlier = enclosingNanos < ownNanos && !run.method().isIntercepted();
+        return outerIsEarlier && wait >= enclosingNanos ? "deadline would be exceeded" : null;
     }
 
     /** Ends a call whose outcome does not qualify for a retry. */
@@ -251,7 +258,7 @@ final class RetryLayer implements Layer, LongSupplier {
         return run.classification().status(run.value(), run.failure());
     }
 
-    private void keep(@Nullable Throwable failure) {
+    private void retainFailure(@Nullable Throwable failure) {
         if (failure == null) {
             return;
         }

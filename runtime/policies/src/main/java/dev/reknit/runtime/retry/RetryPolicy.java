@@ -40,9 +40,11 @@ final class RetryPolicy implements Policy {
     private final BackoffDelays waits;
     private final FailureMatcher matcher;
     private final RulesOutRetry rulesOutRetry = new RulesOutRetry();
+    /** Selects the failures that are retried; null for no restriction. {@link #ignoreTest} excludes failures. */
     private final @Nullable Predicate<Object> failureTest;
     private final @Nullable Predicate<Object> ignoreTest;
-    private final @Nullable ResultTest again;
+    /** Selects the results that are retried; null for none. */
+    private final @Nullable ResultTest resultTest;
     private final @Nullable BudgetShare budget;
     private final String budgetName;
     private final Environment environment;
@@ -54,6 +56,7 @@ final class RetryPolicy implements Policy {
     /** The limit of the whole call; 0 for none. */
     private final long callNanos;
 
+    /** Identifies the callee of a call from its receiver and key; null if all calls have the same callee. */
     private final @Nullable ToIntBiFunction<@Nullable Object, @Nullable Object> calleeHash;
     private final @Nullable FutileRetries futile;
 
@@ -92,7 +95,7 @@ final class RetryPolicy implements Policy {
         matcher = new FailureMatcher(retry.retryOn(), retry.abortOn());
         failureTest = (Predicate<Object>) options.get(PolicyOptions.FAILURE_TEST);
         ignoreTest = (Predicate<Object>) options.get(PolicyOptions.IGNORE_TEST);
-        again = retry.on().isEmpty()
+        resultTest = retry.on().isEmpty()
                 ? imported((Predicate<@Nullable Object>) options.get(PolicyOptions.RESULT_TEST), context)
                 : context.method().resultTest("Retry.on", retry.on());
     }
@@ -113,7 +116,7 @@ final class RetryPolicy implements Policy {
         if (exposesAttempt) {
             return new ExposingLayer.FirstAttempt(new RetryAdmission(this, environment.watch()));
         }
-        return timesCalls() || again != null || budget != null ? new RetryAdmission(this, environment.watch()) : null;
+        return timesCalls() || resultTest != null || budget != null ? new RetryAdmission(this, environment.watch()) : null;
     }
 
     @Override
@@ -201,7 +204,7 @@ final class RetryPolicy implements Policy {
 
     /** Returns whether {@link Retry#on} tests results. */
     boolean testsResults() {
-        return again != null;
+        return resultTest != null;
     }
 
     @Override
@@ -257,7 +260,7 @@ final class RetryPolicy implements Policy {
     boolean callsForRetry(Run run) throws Throwable {
         Throwable failure = run.failure();
         if (failure == null) {
-            return run.verdict().repeat() != Repeat.NEVER || (again != null && again.test(run.self(), run.value()));
+            return run.verdict().repeat() != Repeat.NEVER || (resultTest != null && resultTest.test(run.self(), run.value()));
         }
         boolean awaited = awaitsRecovery() && failure instanceof CircuitBreakerOpenException;
         if (!awaited && !run.classification().matches(matcher, failure)) {

@@ -60,7 +60,7 @@ final class FirstConnection {
     };
 
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-    private final List<Object> next = new ArrayList<>();
+    private final List<Object> toVisit = new ArrayList<>();
 
     private FirstConnection() {}
 
@@ -83,8 +83,8 @@ final class FirstConnection {
             return false;
         }
         try {
-            return connectOnce(frames, "jdk.internal.net.http.", Redirects.JDK, code, self, arguments)
-                    && connectOnce(frames, "okhttp3.", Redirects.OKHTTP, code, self, arguments);
+            return clientsConnectOnce(frames, "jdk.internal.net.http.", Redirects.JDK, code, self, arguments)
+                    && clientsConnectOnce(frames, "okhttp3.", Redirects.OKHTTP, code, self, arguments);
         } catch (ReflectiveOperationException | RuntimeException | LinkageError unknown) {
             return false;
         }
@@ -120,7 +120,7 @@ final class FirstConnection {
     }
 
     /** Checks the settings of a library's clients, if the stack frames show that library. */
-    private static boolean connectOnce(
+    private static boolean clientsConnectOnce(
             List<StackTraceElement> frames,
             String library,
             Getter redirects,
@@ -134,6 +134,7 @@ final class FirstConnection {
         return !code.configuresClient() && from(code, self, arguments).nearestConnectOnce(redirects);
     }
 
+    /** Starts a search at the receiver, the arguments, and the static fields that the code reads. */
     private static FirstConnection from(ReachedCode code, @Nullable Object self, @Nullable Object[] arguments)
             throws IllegalAccessException {
         FirstConnection search = new FirstConnection();
@@ -148,10 +149,10 @@ final class FirstConnection {
     private boolean noneRedirects() throws ReflectiveOperationException {
         boolean found = false;
         // The list of objects to visit grows during this loop, up to MAX_OBJECTS.
-        for (int i = 0; i < next.size(); i++) {
-            Boolean follows = Redirects.areFollowedBy(next.get(i));
+        for (int i = 0; i < toVisit.size(); i++) {
+            Boolean follows = Redirects.areFollowedBy(toVisit.get(i));
             if (follows == null) {
-                addParts(next.get(i));
+                addParts(toVisit.get(i));
             } else if (follows) {
                 return false;
             } else {
@@ -166,8 +167,8 @@ final class FirstConnection {
         // Stop at the nearest level that has a client. Static fields, arguments and their fields all count as equally
         // near, so the first two levels are always searched.
         for (int depth = 0; depth < MAX_DEPTH && !(found && depth > 1); depth++) {
-            List<Object> level = List.copyOf(next);
-            next.clear();
+            List<Object> level = List.copyOf(toVisit);
+            toVisit.clear();
             for (Object each : level) {
                 Object follows = redirects.read(each);
                 if (follows == null) {
@@ -219,7 +220,7 @@ final class FirstConnection {
 
     private void add(@Nullable Object object) {
         if (object != null && !(object instanceof String) && seen.size() < MAX_OBJECTS && seen.add(object)) {
-            next.add(object);
+            toVisit.add(object);
         }
     }
 

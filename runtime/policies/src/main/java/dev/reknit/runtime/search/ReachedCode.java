@@ -72,7 +72,7 @@ record ReachedCode(
 
     /**
      * The cached results for one class: for the methods that it declares, and for the methods that its objects
-     * implement.
+     * implement. {@code elsewhere} holds the results of {@link #nonIdempotentElsewhere}.
      */
     private record Known(
             Map<Method, ReachedCode> declared, Map<Method, ReachedCode> implemented, Map<Method, String> elsewhere) {}
@@ -122,7 +122,7 @@ record ReachedCode(
                     .filter(each -> each.factory().equals(factory))
                     .map(each -> {
                         Walk walk = new Walk(host, declarations);
-                        walk.ahead.add(each);
+                        walk.pending.add(each);
                         return walk.finish();
                     })
                     .reduce((one, other) -> one.join(
@@ -184,7 +184,7 @@ record ReachedCode(
         return known.computeIfAbsent(method, any -> {
             Walk walk = new Walk(method.getDeclaringClass(), declarations);
             walk.begin(method);
-            List<Use> own = tasks(walk.ahead);
+            List<Use> own = tasks(walk.pending);
             walk.skipBody(method.getName());
             walk.visitAll();
             if (lazy) {
@@ -195,8 +195,8 @@ record ReachedCode(
             }
             // The method's own lambdas may reach the executor as the arguments of another method.
             Walk elsewhere = new Walk(method.getDeclaringClass(), declarations);
-            elsewhere.ahead.addAll(own);
-            elsewhere.ahead.addAll(walk.handedOver);
+            elsewhere.pending.addAll(own);
+            elsewhere.pending.addAll(walk.handedOver);
             elsewhere.visitAll();
             return elsewhere.nonIdempotent;
         });
@@ -232,8 +232,9 @@ record ReachedCode(
         private final ApplicationPackages application;
         private final Declarations declarations;
         private final Map<Class<?>, Map<String, List<Use>>> classes = new HashMap<>();
-        private final Queue<Use> ahead = new ArrayDeque<>();
+        private final Queue<Use> pending = new ArrayDeque<>();
         private final Set<Use> seen = new HashSet<>();
+        /** The uses that the walk does not follow: members of libraries, and all fields. */
         private final List<Use> ofLibraries = new ArrayList<>();
         private final List<Method> callbacks = new ArrayList<>();
         private final List<Field> staticFields = new ArrayList<>();
@@ -243,6 +244,7 @@ record ReachedCode(
 
         private boolean leavesThread;
         private Idempotency found = Idempotency.NO_REQUEST;
+        /** The name of the last method found that is declared not idempotent; empty for none. */
         private String nonIdempotent = "";
         private int methods;
 
@@ -266,13 +268,14 @@ record ReachedCode(
                             || each.startsWith(method.getName() + "_aroundBody"));
         }
 
+        /** Drops the pending calls of the woven body of a method, which {@link #begin} has already entered. */
         void skipBody(String name) {
-            ahead.removeIf(
+            pending.removeIf(
                     each -> each.name().startsWith("reknit$") && each.name().endsWith(name));
         }
 
         void visitAll() {
-            for (Use next = ahead.poll(); next != null; next = ahead.poll()) {
+            for (Use next = pending.poll(); next != null; next = pending.poll()) {
                 try {
                     if (seen.add(next)) {
                         visit(next);
@@ -299,6 +302,9 @@ record ReachedCode(
                     ofLibraries.stream().anyMatch(each -> each.name().equals("followRedirects")));
         }
 
+        /**
+         * Follows a use of a field, constructor or method. {@code owner} stays null for a class that is not entered.
+         */
         private void visit(Use use) throws ReflectiveOperationException {
             boolean isField = use.kind() == Kind.FIELD || use.kind() == Kind.STATIC_FIELD;
             Class<?> owner = (application.contain(use.owner())
@@ -320,8 +326,9 @@ record ReachedCode(
                         .filter(each -> each.getName().equals(use.name()) && each.trySetAccessible())
                         .forEach(staticFields::add);
             } else if (use.name().equals("<init>")) {
-                boolean whole = isAnonymous(use) || (isTask(owner) && owner != origin);
-                enter(owner, each -> whole || each.equals(use.name() + use.descriptor()));
+                // An anonymous class or a task is created to be called by other code, so all its methods count.
+                boolean entersAllMethods = isAnonymous(use) || (isTask(owner) && owner != origin);
+                enter(owner, each -> entersAllMethods || each.equals(use.name() + use.descriptor()));
             } else {
                 call(resolve(owner, use.name(), use.descriptor()), use);
             }
@@ -342,6 +349,9 @@ record ReachedCode(
             }
         }
 
+        /**
+         * Takes the idempotency that a method declares, or else notes it as a callback or library call, or enters it.
+         */
         private void call(Method method, Use use) {
             Class<?> owner = method.getDeclaringClass();
             Boolean declared = method.getName().startsWith("reknit$") ? null : declarations.apply(method);
@@ -368,6 +378,7 @@ record ReachedCode(
             }
         }
 
+        /** Queues the uses in those methods of a class whose name and descriptor are selected. */
         private void enter(Class<?> type, Predicate<String> selected) {
             try {
                 if (++methods > MAX_METHODS) {
@@ -382,7 +393,7 @@ record ReachedCode(
         }
 
         private void add(List<Use> uses) {
-            ahead.addAll(uses);
+            pending.addAll(uses);
             if (uses.stream()
                     .anyMatch(each -> OTHER_THREAD
                             .matcher(each.owner() + "#" + each.name())

@@ -42,6 +42,7 @@ final class TimeoutPolicy implements Policy {
     private final long nanos;
     private final TimeoutMode mode;
     private final boolean asynchronous;
+    /** Whether the method is atomic or journaled, so that a late result always counts as a success. */
     private final boolean keepsLateResults;
 
     /** The method, if its late result is kept when the attempt has changed state; otherwise null. */
@@ -104,8 +105,8 @@ final class TimeoutPolicy implements Policy {
     @SuppressWarnings("unchecked") // The names of the options determine their types.
     TimeoutPolicy linked(Map<String, Object> options) {
         ToLongFunction<Run> left = (ToLongFunction<Run>) options.get(RetryLinks.CALL_NANOS_LEFT);
-        return left != null && options.get(RetryLinks.CALL_NANOS) instanceof Long whole
-                ? new TimeoutPolicy(this, whole, left)
+        return left != null && options.get(RetryLinks.CALL_NANOS) instanceof Long callNanos
+                ? new TimeoutPolicy(this, callNanos, left)
                 : this;
     }
 
