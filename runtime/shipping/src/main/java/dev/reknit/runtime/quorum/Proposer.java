@@ -39,6 +39,7 @@ final class Proposer {
     private final Rounds rounds;
     private final List<String> seeds;
     private final BiPredicate<Membership, Set<Long>> decides;
+    /** The random id of this proposer, which the values that it writes carry. */
     private final long writer;
 
     /** For each register, a future that completes when the last queued operation ends, with its failure or null. */
@@ -121,6 +122,7 @@ final class Proposer {
                 });
     }
 
+    /** One change of a register, with what it has proposed in earlier attempts. */
     private final class Operation {
         private final String name;
         private final Change change;
@@ -158,7 +160,7 @@ final class Proposer {
 
         private CompletableFuture<Outcome> propose(Membership members, Ballot ballot, List<Reply> promises) {
             Value value = latest(promises);
-            Value own = ownIn(value);
+            Value own = appliedProposal(value);
             byte[] next = own == null ? apply(value, promises) : null;
             if (next != null) {
                 value = value.next(writer, ballot.draw(), next);
@@ -171,7 +173,7 @@ final class Proposer {
         }
 
         /** Returns the value that an earlier attempt of this operation proposed if it took effect, otherwise null. */
-        private @Nullable Value ownIn(Value value) {
+        private @Nullable Value appliedProposal(Value value) {
             for (Value each : proposed) {
                 if (value.follows(each)) {
                     return each;
@@ -213,10 +215,10 @@ final class Proposer {
     /** Returns the replies of a majority that grants the request, or fails with a {@link Setback}. */
     private CompletableFuture<List<Reply>> vote(Request request) {
         Membership members = request.membership();
-        return rounds.ask(members.places(), request, replies -> isCarried(members, replies) || isOvertaken(replies))
+        return rounds.ask(members.places(), request, replies -> isGrantedByMajority(members, replies) || isOvertaken(replies))
                 .thenApply(replies -> {
                     replies.values().forEach(each -> learn(each.roll().membership()));
-                    if (isCarried(members, replies.values())) {
+                    if (isGrantedByMajority(members, replies.values())) {
                         return replies.values().stream()
                                 .filter(Reply::isGranted)
                                 .toList();
@@ -229,7 +231,7 @@ final class Proposer {
                 });
     }
 
-    private boolean isCarried(Membership members, Collection<Reply> replies) {
+    private boolean isGrantedByMajority(Membership members, Collection<Reply> replies) {
         Set<Long> votes = new HashSet<>();
         for (Reply each : replies) {
             if (each.isGranted()) {

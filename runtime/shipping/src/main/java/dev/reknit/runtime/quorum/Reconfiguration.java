@@ -42,7 +42,7 @@ final class Reconfiguration {
     /** Creates a quorum; all stores must respond. If any already belongs to a quorum, that quorum is left unchanged. */
     CompletableFuture<Membership> found(List<String> places) {
         return fromAll(places, Request.of(Step.ENLIST, Membership.NONE)).thenCompose(replies -> {
-            Membership first = Membership.first(with(new TreeMap<>(), replies));
+            Membership first = Membership.first(addEnlisted(new TreeMap<>(), replies));
             for (Reply each : replies.values()) {
                 Membership there = each.roll().membership();
                 if (there.exists() && !there.equals(first)) {
@@ -61,6 +61,7 @@ final class Reconfiguration {
         return there;
     }
 
+    /** Finishes any earlier change, and then admits and removes members. Repeats if a concurrent change wins. */
     CompletableFuture<Membership> change(List<String> admitted, List<String> removed) {
         return current().thenCompose(now -> {
             for (String each : removed) {
@@ -82,7 +83,7 @@ final class Reconfiguration {
             });
             SortedMap<String, Long> staying = new TreeMap<>(now.members());
             removed.forEach(staying::remove);
-            Membership joint = now.towards(with(staying, replies));
+            Membership joint = now.towards(addEnlisted(staying, replies));
             if (joint.members().equals(now.members())) {
                 return CompletableFuture.completedFuture(now);
             }
@@ -95,7 +96,7 @@ final class Reconfiguration {
         });
     }
 
-    private static SortedMap<String, Long> with(SortedMap<String, Long> members, Map<String, Reply> enlisted) {
+    private static SortedMap<String, Long> addEnlisted(SortedMap<String, Long> members, Map<String, Reply> enlisted) {
         enlisted.forEach((place, reply) -> members.put(place, reply.roll().incarnation()));
         if (members.isEmpty()) {
             throw new QuorumException("no member would be left; admit another one first");
@@ -125,6 +126,7 @@ final class Reconfiguration {
                 }));
     }
 
+    /** Performs steps 2 and 3 for a joint membership; for any other, only ensures that a majority knows it. */
     private CompletableFuture<Membership> finish(Membership joint) {
         if (!joint.isJoint()) {
             // Until a majority has learned the decision, other processes still need the former members.

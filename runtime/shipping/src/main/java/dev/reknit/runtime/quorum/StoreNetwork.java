@@ -98,7 +98,7 @@ final class StoreNetwork implements Network, AutoCloseable {
             epoch = members.epoch();
             links.values().stream()
                     .filter(each -> !members.members().containsKey(each.place))
-                    .forEach(each -> each.counts.set(true));
+                    .forEach(each -> each.available.set(true));
         }
     }
 
@@ -120,13 +120,14 @@ final class StoreNetwork implements Network, AutoCloseable {
                 .join();
     }
 
+    /** The connection to one member, with the thread that runs its requests in order. */
     private final class Link {
         private final String place;
         private final MemberStore store;
         private final Acceptor acceptor;
         private final ThreadPoolExecutor thread;
         private final MeterSet meters;
-        private final AtomicBoolean counts = new AtomicBoolean(true);
+        private final AtomicBoolean available = new AtomicBoolean(true);
         private volatile long askedNanos;
         private volatile boolean busy;
 
@@ -136,14 +137,15 @@ final class StoreNetwork implements Network, AutoCloseable {
             acceptor = new Acceptor(store, new SecureRandom());
             thread = IoThread.pool("reknit-quorum " + place, 1);
             meters = new MeterSet(environment.metrics(), place);
-            meters.gauge(Catalogue.QUORUM_MEMBER_UP, () -> counts.get() ? 1 : 0);
+            meters.gauge(Catalogue.QUORUM_MEMBER_UP, () -> available.get() ? 1 : 0);
             environment.metrics().show(meters);
         }
 
+        /** Queues a request. It is dropped without a reply if the queue is full, or if it times out while it waits. */
         void send(Request request, Consumer<Reply> replies) {
             long sent = System.nanoTime();
             if (busy && sent - askedNanos > timeoutNanos) {
-                note(Reply.SILENCE);
+                updateAvailability(Reply.SILENCE);
             }
             if (thread.getQueue().size() < MAX_WAITING) {
                 thread.execute(() -> {
@@ -161,14 +163,14 @@ final class StoreNetwork implements Network, AutoCloseable {
             busy = false;
             if (request.membership().epoch() >= epoch
                     && request.membership().members().containsKey(place)) {
-                note(reply);
+                updateAvailability(reply);
             }
             return reply;
         }
 
-        private void note(Reply reply) {
+        private void updateAvailability(Reply reply) {
             boolean now = reply.trouble().isEmpty();
-            if (counts.getAndSet(now) != now) {
+            if (available.getAndSet(now) != now) {
                 environment.publish(
                         now
                                 ? StoreCode.QUORUM_MEMBER_AVAILABLE.at(place)

@@ -42,10 +42,12 @@ final class BackupShipper {
     private final ShippingSettings settings;
     private final ShippingListener listener;
     private Sweeper sweeper;
+    /** The local files at the start of the last shipment. */
     private Map<String, Stamp> seen = Map.of();
     private Terms.@Nullable Term term;
     private byte[] id = {};
     private @Nullable Upload upload;
+    /** The generation that the site is confirmed to have; null if the next call must ship again. */
     private Upload.@Nullable Generation shipped;
     private long sweptMillis;
     private volatile @Nullable Instant newest;
@@ -115,12 +117,12 @@ final class BackupShipper {
     }
 
     /** Ships the changes. If backups are written or deleted meanwhile, the next call continues. */
-    void ship(Terms.Term own, long millis) throws IOException {
+    void ship(Terms.Term currentTerm, long millis) throws IOException {
         try {
             Map<String, Stamp> now = scan();
-            if ((shipped == null || !own.equals(term) || !now.equals(seen))
+            if ((shipped == null || !currentTerm.equals(term) || !now.equals(seen))
                     && !BackupFile.BACKUP.in(folder).isEmpty()) {
-                send(own, millis);
+                send(currentTerm, millis);
             }
             if (shipped != null
                     && upload != null
@@ -129,7 +131,7 @@ final class BackupShipper {
                 sweptMillis = millis;
                 if (!lost.isEmpty()) {
                     upload.replace(lost);
-                    send(own, millis);
+                    send(currentTerm, millis);
                 }
             }
         } catch (NoSuchFileException changedMeanwhile) {
@@ -137,10 +139,10 @@ final class BackupShipper {
         }
     }
 
-    private void send(Terms.Term own, long millis) throws IOException {
+    private void send(Terms.Term currentTerm, long millis) throws IOException {
         shipped = null;
-        confirm(own);
-        Upload to = upload(own);
+        confirm(currentTerm);
+        Upload to = upload(currentTerm);
         Map<String, Stamp> now = scan();
         to.distrust(name -> !Objects.equals(now.get(name), seen.get(name)));
         to.distrustUnsent();
@@ -170,16 +172,16 @@ final class BackupShipper {
         }
         Upload.Generation generation = to.index(0, millis, parts, () -> {
             checkUnchanged(now);
-            confirm(own);
+            confirm(currentTerm);
         });
-        confirm(own);
+        confirm(currentTerm);
         shipped = generation;
         sweptMillis = 0;
         newest = audit.newest() == null ? newest : audit.newest();
     }
 
-    private void confirm(Terms.Term own) throws IOException {
-        if (!tenure.confirm(own)) {
+    private void confirm(Terms.Term currentTerm) throws IOException {
+        if (!tenure.confirm(currentTerm)) {
             throw new IOException(Tenure.GONE);
         }
     }
@@ -190,15 +192,15 @@ final class BackupShipper {
         }
     }
 
-    private Upload upload(Terms.Term own) throws IOException {
+    private Upload upload(Terms.Term currentTerm) throws IOException {
         if (Files.notExists(path.resolve(ID))) {
             new FolderSite(path).create(ID, (UUID.randomUUID() + "\n").getBytes(StandardCharsets.UTF_8));
         }
         byte[] current = Files.readAllBytes(path.resolve(ID));
-        if (upload == null || !own.equals(term) || !Arrays.equals(current, id)) {
-            upload = new Upload(site, folder, cargoOf(current), own.token(), History.ORIGINAL, listener);
+        if (upload == null || !currentTerm.equals(term) || !Arrays.equals(current, id)) {
+            upload = new Upload(site, folder, cargoOf(current), currentTerm.token(), History.ORIGINAL, listener);
             sweeper = new Sweeper(site, settings.grace(), listener);
-            term = own;
+            term = currentTerm;
             id = current;
         }
         return upload;

@@ -22,6 +22,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Downloads one cargo (a store or a repository) from a site, while shipping continues. It fetches only the data that
  * the target folder lacks, so it can be interrupted and restarted at any point. Not thread-safe.
+ *
+ * <p>At the site, a <i>generation</i> is an index ({@link Manifest}) and the {@linkplain Tail tails} that follow it.
+ * The index lists all files, and each tail the changes of one shipment. Each of them yields one <i>state</i> of the
+ * cargo.
  */
 final class Download {
     private static final int TAILS_AT_ONCE = 64;
@@ -33,6 +37,7 @@ final class Download {
     /** The files that the folder is known to have. */
     private final Map<String, ShippedFile> written = new HashMap<>();
 
+    /** The index that was read last. {@link #known} is that index with the tails that were read since. */
     private @Nullable Manifest knownIndex;
     private @Nullable Manifest known;
 
@@ -114,7 +119,7 @@ final class Download {
     Manifest newestIndex() throws IOException {
         List<ObjectName> all = ObjectName.list(site, cargo);
         for (int i = all.size() - 1; i >= 0; i--) {
-            Manifest index = all.get(i).isIndex() ? indexIfWhole(all.get(i)) : null;
+            Manifest index = all.get(i).isIndex() ? indexIfIntact(all.get(i)) : null;
             if (index != null) {
                 return index;
             }
@@ -122,7 +127,7 @@ final class Download {
         return null;
     }
 
-    private @Nullable Manifest indexIfWhole(ObjectName name) throws IOException {
+    private @Nullable Manifest indexIfIntact(ObjectName name) throws IOException {
         try {
             return index(name);
         } catch (DamageException damaged) {
@@ -135,7 +140,7 @@ final class Download {
         List<ObjectName> all = ObjectName.list(site, cargo);
         Map<Long, Manifest> found = new LinkedHashMap<>();
         for (int i = all.size() - 1; i >= 0; i--) {
-            Manifest index = all.get(i).isIndex() ? indexIfWhole(all.get(i)) : null;
+            Manifest index = all.get(i).isIndex() ? indexIfIntact(all.get(i)) : null;
             if (index != null && !found.containsKey(index.history().id())) {
                 ObjectName last = index.name();
                 while (all.contains(last.next(ObjectName.TAIL))) {
@@ -153,7 +158,7 @@ final class Download {
     /** Returns the latest shipped state, or null if nothing was shipped. */
     @Nullable
     Manifest latest() throws IOException {
-        return untilSteady(this::tryRead).orElse(null);
+        return retryingAfterDamage(this::tryRead).orElse(null);
     }
 
     /** Like {@link #latest}, but reports damage and returns null, for callers that are about to replace the state. */
@@ -175,7 +180,7 @@ final class Download {
      */
     @Nullable
     Manifest into(Folder folder, Predicate<String> ours, Consent consent) throws IOException {
-        return untilSteady(() -> {
+        return retryingAfterDamage(() -> {
                     Optional<Manifest> latest = tryRead();
                     if (latest.isPresent() && !isWritten(latest.get(), folder)) {
                         consent.give(latest.get());
@@ -195,7 +200,8 @@ final class Download {
         written.clear();
     }
 
-    private <T> T untilSteady(IoThread.Task<T> task) throws IOException {
+    /** Runs a task until it succeeds or meets the same damage twice, since the primary may be replacing objects. */
+    private <T> T retryingAfterDamage(IoThread.Task<T> task) throws IOException {
         Set<String> seen = new HashSet<>();
         while (true) {
             try {
@@ -211,6 +217,7 @@ final class Download {
     }
 
     private Optional<Manifest> tryRead() throws IOException {
+        // Find the last index or tail, stopping at the chosen generation, and the index that it builds on.
         ObjectName index = null;
         ObjectName last = null;
         for (ObjectName each : ObjectName.list(site, cargo)) {

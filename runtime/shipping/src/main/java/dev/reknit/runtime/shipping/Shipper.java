@@ -40,7 +40,9 @@ final class Shipper {
     private final Clock clock;
     private final ShippingListener listener;
     private final @Nullable KeyProvider keys;
+    /** Set by a failed heartbeat or sweep, so that the next shipment confirms the term first. */
     private final AtomicBoolean inDoubt = new AtomicBoolean();
+    /** The objects that sweeps have found missing or damaged, which the next shipment replaces. */
     private final AtomicReference<Set<String>> lost = new AtomicReference<>(Set.of());
     private volatile @Nullable Term term;
     private volatile Upload.@Nullable Generation generation;
@@ -78,14 +80,14 @@ final class Shipper {
      * @throws StoreFailedException if the store must stop, for example after a takeover
      */
     Term connect() throws IOException {
-        Term own = term;
-        if (own == null) {
+        Term currentTerm = term;
+        if (currentTerm == null) {
             generation = null;
             upload = null;
-            own = tenure.begin(listener);
-            term = own;
+            currentTerm = tenure.begin(listener);
+            term = currentTerm;
         }
-        return own;
+        return currentTerm;
     }
 
     /**
@@ -95,14 +97,14 @@ final class Shipper {
      * @throws StoreFailedException if the store must stop, for example after a takeover
      */
     boolean ship() throws IOException {
-        Term own = connect();
+        Term currentTerm = connect();
         long millis = clock.instant().toEpochMilli();
         Pin pin = store.pin();
         if (pin == null) {
             return false;
         }
         try {
-            ship(own, pin, millis);
+            ship(currentTerm, pin, millis);
             store.shipped(pin);
             return true;
         } catch (StoreFailedException ended) {
@@ -117,14 +119,14 @@ final class Shipper {
         }
     }
 
-    private void ship(Term own, Pin pin, long millis) throws IOException {
+    private void ship(Term currentTerm, Pin pin, long millis) throws IOException {
         Shipped before = last;
         last = null;
         if (inDoubt.getAndSet(false) || before == null) {
-            confirm(own); // A request may have failed because the site was taken over, or is gone.
+            confirm(currentTerm); // A request may have failed because the site was taken over, or is gone.
         }
         if (upload == null) {
-            upload = new Upload(site, folder, ObjectName.STORE, own.token(), tenure.history(), listener);
+            upload = new Upload(site, folder, ObjectName.STORE, currentTerm.token(), tenure.history(), listener);
             guard = new LossGuard(folder, upload, keys);
             if (tenure.hasUnshippedErasure()) {
                 upload.erased();
@@ -139,13 +141,14 @@ final class Shipper {
             before = null;
         }
         boolean isUnchanged = before != null && before.pin.equals(pin) && lostObjects.isEmpty();
-        last = isUnchanged ? before : send(own, upload, before, pin, millis);
+        last = isUnchanged ? before : send(currentTerm, upload, before, pin, millis);
         position = pin.position();
         tenure.shipped(position, millis);
         tenure.shippedErasures(pin.erasures());
     }
 
-    private Shipped send(Term own, Upload to, @Nullable Shipped before, Pin pin, long millis) throws IOException {
+    /** Ships a pinned state as an index or a tail. {@code before} is null if the state at the site is unknown. */
+    private Shipped send(Term currentTerm, Upload to, @Nullable Shipped before, Pin pin, long millis) throws IOException {
         if (before == null) {
             to.distrustUnsent();
         }
@@ -162,14 +165,14 @@ final class Shipper {
             current = to.index(pin.position(), millis, parts, () -> {
                 checkHolds(pin);
                 // Confirm the term first, because writing an index would make an empty mount point look like the site.
-                confirm(own);
+                confirm(currentTerm);
             });
         } else {
             Set<String> deleted = new TreeSet<>(onlyLogGrew ? Set.of() : to.names());
             parts.forEach(each -> deleted.remove(each.name()));
             to.tail(pin.position(), millis, parts, List.copyOf(deleted), () -> checkHolds(pin));
         }
-        confirm(own);
+        confirm(currentTerm);
         generation = current;
         return shipped;
     }
@@ -188,8 +191,8 @@ final class Shipper {
         }
     }
 
-    private void confirm(Term own) throws IOException {
-        if (!tenure.confirm(own)) {
+    private void confirm(Term currentTerm) throws IOException {
+        if (!tenure.confirm(currentTerm)) {
             term = null;
             position = 0;
             throw new IOException(Tenure.GONE);
@@ -226,10 +229,10 @@ final class Shipper {
 
     /** Sends a heartbeat. Returns false if sending failed; the next shipment then finds and reports the cause. */
     boolean beat(boolean isLast) {
-        Term own = term;
+        Term currentTerm = term;
         boolean isSent;
         try {
-            isSent = own == null || tenure.beat(own, isLast);
+            isSent = currentTerm == null || tenure.beat(currentTerm, isLast);
         } catch (IOException e) {
             isSent = false;
         }

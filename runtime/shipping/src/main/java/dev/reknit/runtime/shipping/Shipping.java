@@ -34,7 +34,7 @@ final class Shipping implements ShippingListener {
     /** The maximum time to wait for an unresponsive site, in an operation that can complete without the site. */
     private static final long COURTESY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private static final long LOOK_MILLIS = 50;
+    private static final long POLL_MILLIS = 50;
 
     private final String name;
     private final PinnedStore store;
@@ -44,20 +44,26 @@ final class Shipping implements ShippingListener {
     private final @Nullable StoreLease lease;
     private final Tenure tenure;
     private final Shipper shipper;
+    /** Whether the store may be opened only if the site is reachable. */
     private final boolean needsSite;
     private final Backlog backlog;
     private final MeterSet meters;
     private final Worker log;
     private final Worker heartbeat;
+    /** The workers that sweep the site and ship backups. */
     private final List<Worker> chores = new ArrayList<>();
     private final List<Worker> workers = new CopyOnWriteArrayList<>();
+    /** Completes with whether the first shipping round has reached the site. */
     private final CompletableFuture<Boolean> contact = new CompletableFuture<>();
     private volatile long progressNanos = System.nanoTime();
+    /** The failure of the last shipping round, which may be temporary; null after a success. */
     private volatile @Nullable Throwable trouble;
+    /** Why the store has stopped for good; null while it works. */
     private volatile @Nullable StoreFailedException failure;
     private volatile @Nullable Worker renewal;
     private volatile boolean resigned;
     private volatile boolean closed;
+    /** Whether {@link #settle} has run, so that the next heartbeat is marked as the last. */
     private volatile boolean isSettled;
 
     /**
@@ -187,8 +193,8 @@ final class Shipping implements ShippingListener {
         chores.forEach(Worker::start);
     }
 
-    private void shipUnless(boolean siteIsSound) {
-        if (!siteIsSound) {
+    private void shipUnless(boolean siteIsIntact) {
+        if (!siteIsIntact) {
             log.wake();
         }
     }
@@ -243,7 +249,7 @@ final class Shipping implements ShippingListener {
     private void renew(StoreLease held) throws IOException {
         if (!held.renew()) {
             tenure.check(); // Throws with a more precise message if the takeover is already visible at the site.
-            throw ended("another site has its lease");
+            throw rejection("another site has its lease");
         }
         signal();
     }
@@ -275,7 +281,7 @@ final class Shipping implements ShippingListener {
                 boolean waitsForSite = hasLease();
                 long waited = waitsForSite && trouble == null ? silentNanos(began) : System.nanoTime() - began;
                 if (waited > settings.patience().toNanos()) {
-                    fail(ended("calls have waited "
+                    fail(rejection("calls have waited "
                             + Nanos.text(settings.patience().toNanos()) + " for "
                             + (waitsForSite
                                     ? site + ": " + trouble()
@@ -284,7 +290,7 @@ final class Shipping implements ShippingListener {
                     log.wake();
                 }
                 try {
-                    wait(LOOK_MILLIS);
+                    wait(POLL_MILLIS);
                 } catch (InterruptedException e) {
                     interrupted = true;
                 }
@@ -296,6 +302,7 @@ final class Shipping implements ShippingListener {
         }
     }
 
+    /** Returns whether the loss limit allows a position to be acknowledged. */
     private boolean isShippedEnough(long position) {
         long limit = resigned ? 0 : settings.maxLossNanos();
         return limit == Long.MAX_VALUE || position <= backlog.shipped() || hasArrived() && backlog.lagNanos() < limit;
@@ -383,6 +390,7 @@ final class Shipping implements ShippingListener {
         return work.getNow(false);
     }
 
+    /** Returns the time since the given one or since the last progress at the site, whichever is shorter. */
     private long silentNanos(long since) {
         long now = System.nanoTime();
         return Math.min(now - since, now - progressNanos);
@@ -415,7 +423,7 @@ final class Shipping implements ShippingListener {
         notifyAll();
     }
 
-    private StoreFailedException ended(String why) {
+    private StoreFailedException rejection(String why) {
         return new StoreFailedException(
                 "The store in " + store + " rejects writes: " + why
                         + ". It contains every acknowledged call; fix the cause, then open it again.",

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * and back. A new file stays on the heap until it has its final name.
  */
 final class SiteFolder implements RemoteFolder {
+    /** The maximum number of concurrent uploads. */
     private static final int UPLOADS = 3;
 
     private final Site site;
@@ -99,6 +100,10 @@ final class SiteFolder implements RemoteFolder {
         return new SiteFile(site, name, size, cache);
     }
 
+    /**
+     * Uploads a file under its new name. Packs are uploaded in the background. Any other file waits for the earlier
+     * uploads and for its own, so it never appears at the site before the packs that it refers to.
+     */
     @Override
     public synchronized void rename(String from, String to) throws IOException {
         Draft draft = drafts.remove(from);
@@ -127,6 +132,7 @@ final class SiteFolder implements RemoteFolder {
         return true;
     }
 
+    /** Waits for the oldest uploads, until at most the given number remain. */
     private void awaitUploads(int remaining) throws IOException {
         try {
             for (var oldest = uploads.values().iterator(); uploads.size() > remaining; oldest.remove()) {
@@ -175,6 +181,7 @@ final class SiteFolder implements RemoteFolder {
         return site.toString();
     }
 
+    /** A new file on the heap. It is uploaded when it is renamed, or closed under a name that is not temporary. */
     private final class Draft implements DataFile {
         private final String name;
         private byte[] bytes = {};

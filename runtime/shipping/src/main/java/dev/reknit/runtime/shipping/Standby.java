@@ -37,6 +37,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Methods throw a {@link StoreException} if they fail. Must be used by one thread at a time.
  *
+ * <p>A takeover fetches and checks the store, and acquires the lease if the primary needed one. It then <i>fences</i>
+ * the primary by beginning the next {@linkplain Terms term}, and fetches what has arrived meanwhile. Finally it writes
+ * that state as the first index of its own term, and removes the standby mark.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class Standby implements AutoCloseable {
@@ -50,7 +54,9 @@ public final class Standby implements AutoCloseable {
     private Download backups;
     private String repository = "";
     private boolean isEarlierState;
+    /** The random id of the term that a takeover begins. */
     private final long claim = new SecureRandom().nextLong();
+    /** The mark that each download wrote last. If the folder has another one, someone else has changed it. */
     private final Map<Download, StandbyMark> marks = new HashMap<>();
     private @Nullable String quorum;
 
@@ -139,7 +145,7 @@ public final class Standby implements AutoCloseable {
     /** Returns the state that a takeover would fetch; otherwise like {@link #states}. */
     @SuppressWarnings("exports")
     public JournalCopy newest() {
-        return attempt("read the store", () -> shipped(store.latest()).open(store, null));
+        return attempt("read the store", () -> requireShipped(store.latest()).open(store, null));
     }
 
     /** Returns the names of the shipped backup repositories. */
@@ -193,7 +199,7 @@ public final class Standby implements AutoCloseable {
      *     data has arrived
      */
     public Shipment takeOver(Folder folder, Consumer<Folder> check) {
-        return attempt("take over", () -> takeOver(folder, check, () -> shutOut(folder)));
+        return attempt("take over", () -> takeOver(folder, check, () -> beginTakeoverTerm(folder)));
     }
 
     /**
@@ -219,7 +225,7 @@ public final class Standby implements AutoCloseable {
             return Optional.of(takeOver(folder, check, () -> {
                 // Check the heartbeat again, because the holder of the last term may have become active again during
                 // the download.
-                Term term = after(last, folder);
+                Term term = takeoverTerm(last, folder);
                 if (!Objects.equals(silent, Heartbeat.read(site, last.token())) || !terms.begin(term)) {
                     throw alive;
                 }
@@ -286,7 +292,7 @@ public final class Standby implements AutoCloseable {
         return fetched;
     }
 
-    private Term after(Term last, Folder folder) {
+    private Term takeoverTerm(Term last, Folder folder) {
         return new Term(last.token() + 1, claim, true, Tenure.holder(folder), last.guard());
     }
 
@@ -298,15 +304,16 @@ public final class Standby implements AutoCloseable {
         }
     }
 
-    private Term shutOut(Folder folder) throws IOException {
+    private Term beginTakeoverTerm(Folder folder) throws IOException {
         while (true) {
-            Term term = after(lastTerm(), folder);
+            Term term = takeoverTerm(lastTerm(), folder);
             if (terms.begin(term)) {
                 return term;
             }
         }
     }
 
+    /** Writes the first indexes of a takeover, for the backups and the store, and records where it cuts the journal. */
     private void adopt(Term term, Manifest last, History history) throws IOException {
         for (String each : BackupShipper.cargoes(site)) {
             Manifest kept = new Download(site, each).latestIfWhole(reportedWhenFetched -> {});
@@ -419,7 +426,7 @@ public final class Standby implements AutoCloseable {
     /** Throws if a takeover would reject a folder. Changes nothing. */
     public void checkUsable(Folder folder) {
         attempt("take over", () -> {
-            checkContinued(StandbyMark.in(folder), shipped(store.latest()), folder);
+            checkContinued(StandbyMark.in(folder), requireShipped(store.latest()), folder);
             return true;
         });
     }
@@ -442,7 +449,7 @@ public final class Standby implements AutoCloseable {
                 throw new IOException("that store was not shipped there; name the site that its ship.to names");
             }
             long cut = terms.cutAfter(ticket.token());
-            return cut >= 0 ? cut : shipped(store.latest()).position();
+            return cut >= 0 ? cut : requireShipped(store.latest()).position();
         });
     }
 
@@ -455,7 +462,7 @@ public final class Standby implements AutoCloseable {
     }
 
     private Term lastTerm() throws IOException {
-        return shipped(terms.last());
+        return requireShipped(terms.last());
     }
 
     private Manifest fetch(Folder folder) throws IOException {
@@ -463,7 +470,7 @@ public final class Standby implements AutoCloseable {
         if (fetched == null && StandbyMark.in(folder).token() > 0) {
             throw new IOException("nothing is there. If it is lost, " + AS_IT_IS);
         }
-        return shipped(fetched);
+        return requireShipped(fetched);
     }
 
     private @Nullable Manifest fetch(Folder folder, Download download, Predicate<String> ours) throws IOException {
@@ -496,7 +503,7 @@ public final class Standby implements AutoCloseable {
         }
     }
 
-    private static <T> T shipped(@Nullable T found) throws IOException {
+    private static <T> T requireShipped(@Nullable T found) throws IOException {
         if (found == null) {
             throw new IOException("no store was shipped there; name the site that reknit.store.<name>.ship.to names");
         }

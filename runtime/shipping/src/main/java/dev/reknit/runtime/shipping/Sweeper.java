@@ -75,6 +75,7 @@ final class Sweeper {
         all.forEach(each -> lost.remove(each.toString()));
         List<ObjectName> obsolete = obsolete(all, current.index(), now);
         Set<String> checked = scrubSample(needed, now);
+        // Before anything is deleted, read back what this term has written up to the current index.
         if (!obsolete.isEmpty()) {
             all.stream()
                     .filter(each -> each.token() == index.token() && each.number() <= index.number())
@@ -95,6 +96,9 @@ final class Sweeper {
         return lost;
     }
 
+    /**
+     * Returns the objects to read back for the hourly scrub, the least recently verified first; empty if none is due.
+     */
     private Set<String> scrubSample(Map<String, List<Extent>> needed, long now) {
         Set<String> sample = new HashSet<>();
         if (now >= nextScrub) {
@@ -157,6 +161,7 @@ final class Sweeper {
         return index != null && index.token() == object.token() && needed.contains(index.toString());
     }
 
+    /** Selects the generations to keep; see the class comment. None from before an erasure is kept. */
     private List<Summary> retained(List<Summary> oldestFirst, long now) {
         Summary current = oldestFirst.get(oldestFirst.size() - 1);
         List<Summary> kept = new ArrayList<>();

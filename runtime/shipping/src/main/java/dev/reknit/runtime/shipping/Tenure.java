@@ -29,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  * from this class means that the store does not have this right, and must stop. A store that was restored as the
  * successor of its original may continue at its site, unless the original is running, or the site has records or a
  * {@link History} that the restore has not seen. Only one thread begins terms; any thread may confirm them.
+ *
+ * <p>The store's {@link Ticket} records which terms are its own. {@link #begin} checks that shipping would displace no
+ * other store and lose no records, and then creates the next term. {@link #confirm} checks that no later term exists.
+ * Throughout, {@code last} is the last term at the site, and {@code there} is the state or index that the site has.
  */
 final class Tenure {
     /** The name of the object that an operator creates to confirm that the site is empty because its data was lost. */
@@ -46,6 +50,7 @@ final class Tenure {
     private final Terms.Guard guard;
     private final Duration heartbeat;
     private final Clock clock;
+    /** Identifies this folder on this machine in heartbeats, to distinguish it from a copy. */
     private final String place;
     private volatile String copyId;
     private volatile History history;
@@ -90,7 +95,7 @@ final class Tenure {
             throw new StoreFailedException(ticket.ending(), null);
         }
         if (!isNew()) {
-            note(known -> known.resumed(position));
+            updateTicket(known -> known.resumed(position));
         }
     }
 
@@ -168,6 +173,7 @@ final class Tenure {
         return StoreLayout.id(new ShippedFolder(download, there.files())) == StoreLayout.id(folder);
     }
 
+    /** Begins the next term at the site. Checks again and retries if another process takes that token first. */
     Term begin(ShippingListener observer) throws IOException {
         listener = observer;
         boolean wasThere = ticket().site().equals(site.toString());
@@ -186,17 +192,17 @@ final class Tenure {
                     checkIsAbandoned(last);
                 }
                 if (!ticket().owns(last)) {
-                    succeed(last);
+                    becomeSuccessor(last);
                 }
             } else {
                 shipped(0, 0);
             }
             long token = 1 + (last == null ? ticket().token() : last.token());
             Term term = new Term(token, new SecureRandom().nextLong(), false, holder(folder), guard);
-            note(known ->
+            updateTicket(known ->
                     (last == null || last.isLost() ? known : known.claiming(last.claim())).claiming(term.claim()));
             if (terms.begin(term)) {
-                note(known -> known.holding(term, site, history));
+                updateTicket(known -> known.holding(term, site, history));
                 if (last == null) {
                     site.delete(REFILL);
                 } else if (cut >= 0) {
@@ -209,7 +215,7 @@ final class Tenure {
     }
 
     /** Makes a store that was restored to another folder the successor of the last holder, and of its backups. */
-    private void succeed(Term last) throws IOException {
+    private void becomeSuccessor(Term last) throws IOException {
         Heartbeat beat = Heartbeat.latest(site, last.token());
         if (beat != null) {
             StoreLayout.setCopyId(folder, beat.copyId());
@@ -241,6 +247,7 @@ final class Tenure {
             history = index.history();
             history.saveIn(folder);
         }
+        // The last position up to which the journal at the site and this store's have the same history.
         long shared = index == null ? Long.MAX_VALUE : history.sharedWith(index.history());
         cut = -1;
         if (index == null ? isRestored() : supersedesTheSite(download, index)) {
@@ -353,7 +360,7 @@ final class Tenure {
     /** Durably records that an erasure begins, so that it reaches the site even if the process ends first. */
     synchronized void beginErasure() throws IOException {
         if (!ticket.hasUnshippedErasure()) {
-            note(known -> known.withUnshippedErasure(true));
+            updateTicket(known -> known.withUnshippedErasure(true));
         }
         erasures++;
     }
@@ -365,7 +372,7 @@ final class Tenure {
     /** Records that the site has a state after the given number of erasures, counted since the store was opened. */
     synchronized void shippedErasures(long count) throws IOException {
         if (ticket.hasUnshippedErasure() && count == erasures) {
-            note(known -> known.withUnshippedErasure(false));
+            updateTicket(known -> known.withUnshippedErasure(false));
         }
     }
 
@@ -460,7 +467,7 @@ final class Tenure {
                 + ". Acknowledged calls that were not shipped stay in this store; list them: reknit stranded "
                 + quoted(folder) + " " + quoted(site);
         try {
-            note(known -> known.ended(why));
+            updateTicket(known -> known.ended(why));
             return new StoreFailedException(why, null);
         } catch (IOException unwritten) {
             return new StoreFailedException(why, unwritten);
@@ -483,7 +490,7 @@ final class Tenure {
         return ticket;
     }
 
-    private synchronized void note(UnaryOperator<Ticket> change) throws IOException {
+    private synchronized void updateTicket(UnaryOperator<Ticket> change) throws IOException {
         ticket = change.apply(ticket).saveIn(folder);
     }
 }

@@ -27,6 +27,10 @@ import java.util.stream.Collectors;
 /**
  * Writes one cargo to a site during one term. Bytes that the site has are not sent again, even after a restart, and a
  * local file replaces the site's copy only if its checksums hold. Not thread-safe.
+ *
+ * <p>A shipment first passes its files through {@link #verify}. It then writes either an {@link #index}, which lists
+ * all files, or a {@link #tail}, which adds their growth. At the site, a file is a list of {@linkplain Extent extents}:
+ * ranges of bytes within objects, into which a {@link Bundler} packs the data.
  */
 final class Upload {
     private static final int SMALL_EXTENT = 256 << 10;
@@ -40,6 +44,7 @@ final class Upload {
     private final ShippingListener listener;
     private final Download download;
     private final History history;
+    /** The files as the site has them, by name. */
     private final SortedMap<String, ShippedFile> sent = new TreeMap<>();
 
     /** The files whose sent extents are known to be a prefix of their valid content. */
@@ -54,7 +59,9 @@ final class Upload {
      */
     private final Map<String, Long> shifts = new HashMap<>();
 
+    /** The objects that are missing or damaged at the site. */
     private final Set<String> lost = new HashSet<>();
+    /** The data that an unfinished shipment has uploaded, which the next attempt need not send again. */
     private final Map<Bundler.Content, Extent> uploaded = new ConcurrentHashMap<>();
 
     /** The objects of the current generation, each with the extents that are used to verify it. */
@@ -62,7 +69,9 @@ final class Upload {
 
     private ObjectName last;
     private int tails;
+    /** How many more bytes of files tails may delete before an index is due. */
     private long garbageLeft;
+    /** Whether a file no longer begins with the bytes that were sent, which a tail cannot express. */
     private boolean isRewritten;
     private boolean followsErasure;
 
@@ -196,6 +205,10 @@ final class Upload {
         return part.end() <= part.bytes();
     }
 
+    /**
+     * Verifies a local file, and compares it with the extents that were sent. If it is damaged, the site's copy is
+     * substituted. If it differs, it is sent again, unless the site can keep records that it has lost.
+     */
     private void compare(StoreFiles.Part part) throws IOException {
         String name = part.name();
         boolean wasShifted = shifts.remove(name) != null;
@@ -323,6 +336,10 @@ final class Upload {
         return new Generation(index, objects);
     }
 
+    /**
+     * Selects the extents to send again: those in a tail, in a lost object, or in an object of which less than half is
+     * used. After a rewrite or an erasure, any unused byte suffices.
+     */
     private Predicate<Extent> mustMove(List<StoreFiles.Part> parts) {
         Map<String, Integer> used = parts.stream()
                 .flatMap(each -> sent(each.name()).extents().stream())
@@ -368,18 +385,18 @@ final class Upload {
          * comparable size, so that a segment consists of few extents.
          */
         FilePlan compacting(Predicate<Extent> mustMove) throws IOException {
-            List<Extent> had = sent(part.name()).extents();
-            int firstMerged = had.size();
-            for (long behind = part.end() - sent(part.name()).end(); firstMerged > 0; firstMerged--) {
-                Extent before = had.get(firstMerged - 1);
-                if (!mustMove.test(before) && before.length() > Math.min(4 * behind, SMALL_EXTENT)) {
+            List<Extent> sentExtents = sent(part.name()).extents();
+            int firstMerged = sentExtents.size();
+            for (long followingBytes = part.end() - sent(part.name()).end(); firstMerged > 0; firstMerged--) {
+                Extent before = sentExtents.get(firstMerged - 1);
+                if (!mustMove.test(before) && before.length() > Math.min(4 * followingBytes, SMALL_EXTENT)) {
                     break;
                 }
-                behind += before.length();
+                followingBytes += before.length();
             }
             long at = 0;
-            for (int i = 0; i < had.size(); i++) {
-                Extent each = had.get(i);
+            for (int i = 0; i < sentExtents.size(); i++) {
+                Extent each = sentExtents.get(i);
                 if (i >= firstMerged || mustMove.test(each)) {
                     send(reread(each, at));
                 } else {
