@@ -55,7 +55,7 @@ public final class InstanceLock extends ReentrantLock {
             AtomicReferenceFieldUpdater.newUpdater(InstanceLock.class, HeldLocks.class, "holder");
 
     /** How often a waiting thread checks for a deadlock, and whether another transaction holds the lock. */
-    private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
      * The listener for changes; null if the object is not durable. Set before the object is published, or with the lock
@@ -196,7 +196,7 @@ public final class InstanceLock extends ReentrantLock {
         }
         listener.committed(log, from, /* settled= */ depth == 0);
         if (depth > 0) {
-            noteFor(self, listener, log);
+            notifyOfOutcomeLater(self, listener, log);
         }
     }
 
@@ -238,7 +238,7 @@ public final class InstanceLock extends ReentrantLock {
      * enclosing scope rolls it back, and {@code settled} once all scopes have ended. If memory or stack runs out here,
      * a rollback could go unnoticed, so one is reported at once.
      */
-    private static void noteFor(@Nullable Object self, CommitListener listener, UndoLog log) {
+    private static void notifyOfOutcomeLater(@Nullable Object self, CommitListener listener, UndoLog log) {
         try {
             log.afterwards(() -> {
                 listener.settled();
@@ -320,17 +320,17 @@ public final class InstanceLock extends ReentrantLock {
             listener.entering(site);
         }
         if (residence != null && !isHeldByCurrentThread()) {
-            enterMovable(residence, object, site);
+            enterShared(residence, object, site);
         } else {
             take(object, site);
         }
     }
 
     /** Locks an object that several processes share, through its residence. Only a transaction passes a timeout. */
-    private void enterMovable(Residence movable, Object object, Site site) {
+    private void enterShared(Residence shared, Object object, Site site) {
         HeldLocks unit = HeldLocks.current();
         try {
-            movable.enter(unit == null ? -1 : unit.limitNanos(), () -> take(object, site));
+            shared.enter(unit == null ? -1 : unit.limitNanos(), () -> take(object, site));
         } catch (Throwable failure) {
             leave(/* heldBefore= */ 0);
             throw failure;
@@ -414,7 +414,7 @@ public final class InstanceLock extends ReentrantLock {
                     return false;
                 }
                 try {
-                    if (tryLock(Math.min(left, LOOK_NANOS), TimeUnit.NANOSECONDS)) {
+                    if (tryLock(Math.min(left, CHECK_INTERVAL_NANOS), TimeUnit.NANOSECONDS)) {
                         return true;
                     }
                 } catch (InterruptedException e) {

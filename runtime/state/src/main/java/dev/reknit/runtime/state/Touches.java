@@ -127,13 +127,13 @@ final class Touches {
         LogScope scope = log.scope(log.depth() - 1);
         touchUnlocked(object, depth == Depth.ALL);
         // A library object is copied with its internals, once in a scope.
-        boolean isWhole = depth != Depth.ALL && role == Role.UNWOVEN && Libraries.hasLibraryState(object.getClass());
-        if ((depth == Depth.OBJECT || isWhole) && (isCopied(scope, object) || scope.hasTouched(object))) {
+        boolean withInternals = depth != Depth.ALL && role == Role.UNWOVEN && Libraries.hasLibraryState(object.getClass());
+        if ((depth == Depth.OBJECT || withInternals) && (isCopied(scope, object) || scope.hasTouched(object))) {
             skip(object);
         } else if (findLockedStates() && mayLeadToPart(object, role, depth)) {
             UndoLog paused = UndoLog.pause();
             try {
-                walk(scope, object, isWhole ? Depth.UNTRACKED : depth);
+                walk(scope, object, withInternals ? Depth.UNTRACKED : depth);
             } finally {
                 UndoLog.resume(paused);
             }

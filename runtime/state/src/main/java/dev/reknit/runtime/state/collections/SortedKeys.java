@@ -26,7 +26,7 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
      * The same keys as {@code view}, for deriving views. The JDK's key set of a whole map would derive them through the
      * tracked map's methods, so they would be wrapped twice.
      */
-    private final transient NavigableSet<E> whole;
+    private final transient NavigableSet<E> derivable;
 
     /** Whether the keys belong to a map, in which case no key can be added. */
     private final transient boolean ofMap;
@@ -35,12 +35,12 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
      * Wraps a view.
      *
      * @param view the JDK's view
-     * @param whole a view of the same keys, whose derived views do not call methods of a tracked collection
+     * @param derivable a view of the same keys, whose derived views do not call methods of a tracked collection
      */
-    private SortedKeys(OrderedContents<E> contents, NavigableSet<E> view, NavigableSet<E> whole, boolean ofMap) {
+    private SortedKeys(OrderedContents<E> contents, NavigableSet<E> view, NavigableSet<E> derivable, boolean ofMap) {
         this.contents = contents;
         this.view = view;
-        this.whole = whole;
+        this.derivable = derivable;
         this.ofMap = ofMap;
     }
 
@@ -75,7 +75,7 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
         }
         UndoLog log = UndoLog.current();
         contents.noteKey(element, log);
-        changing(element, log);
+        saveBeforeChange(element, log);
         return view.add(element) && contents.reportSuccess(element, log);
     }
 
@@ -83,7 +83,7 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
      * Logs an element before it is changed. Queries the view first, since the view may reject an element that is not
      * comparable with the others.
      */
-    private void changing(E element, @Nullable UndoLog log) {
+    private void saveBeforeChange(E element, @Nullable UndoLog log) {
         if (log != null) {
             contents.saveBeforeChange(element, /* present= */ contents.size() > 0 && view.contains(element), log);
         }
@@ -93,7 +93,7 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
     @Override
     public boolean remove(Object element) {
         UndoLog log = UndoLog.current();
-        changing((E) element, log);
+        saveBeforeChange((E) element, log);
         return view.remove(element) && contents.reportSuccess(element, log);
     }
 
@@ -188,22 +188,22 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
 
     @Override
     public NavigableSet<E> descendingSet() {
-        return part(whole.descendingSet());
+        return part(derivable.descendingSet());
     }
 
     @Override
     public NavigableSet<E> subSet(E from, boolean fromInclusive, E to, boolean toInclusive) {
-        return part(whole.subSet(from, fromInclusive, to, toInclusive));
+        return part(derivable.subSet(from, fromInclusive, to, toInclusive));
     }
 
     @Override
     public NavigableSet<E> headSet(E to, boolean inclusive) {
-        return part(whole.headSet(to, inclusive));
+        return part(derivable.headSet(to, inclusive));
     }
 
     @Override
     public NavigableSet<E> tailSet(E from, boolean inclusive) {
-        return part(whole.tailSet(from, inclusive));
+        return part(derivable.tailSet(from, inclusive));
     }
 
     @Override

@@ -38,7 +38,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
     public @Nullable V put(K key, V value) {
         contents.noteValue(key, value);
         UndoLog log = UndoLog.current();
-        putting(key, log);
+        saveBeforePut(key, log);
         V old = view.put(key, value);
         contents.reportWrite(key, log);
         return contents.trackReturned(old);
@@ -48,7 +48,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
     public @Nullable V putIfAbsent(K key, V value) {
         contents.noteValue(key, value);
         UndoLog log = UndoLog.current();
-        putting(key, log);
+        saveBeforePut(key, log);
         V present = view.putIfAbsent(key, value);
         contents.reportWrite(key, log);
         return contents.trackReturned(present);
@@ -58,7 +58,7 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
     @Override
     public @Nullable V remove(Object key) {
         UndoLog log = UndoLog.current();
-        changing((K) key, log);
+        saveBeforeChange((K) key, log);
         V removed = view.remove(key);
         contents.reportWrite(key, log);
         return contents.trackReturned(removed);
@@ -67,59 +67,59 @@ final class SortedMapView<K, V> extends AbstractMap<K, V>
     @Override
     public @Nullable V computeIfAbsent(K key, Function<? super K, ? extends V> function) {
         UndoLog log = UndoLog.current();
-        putting(key, log);
-        return held(key, view.computeIfAbsent(key, function), log);
+        saveBeforePut(key, log);
+        return trackComputed(key, view.computeIfAbsent(key, function), log);
     }
 
     @Override
     public @Nullable V computeIfPresent(K key, BiFunction<? super K, ? super V, ? extends @Nullable V> function) {
         UndoLog log = UndoLog.current();
-        changing(key, log);
-        reachOld(key);
-        return held(key, view.computeIfPresent(key, function), log);
+        saveBeforeChange(key, log);
+        trackOldValue(key);
+        return trackComputed(key, view.computeIfPresent(key, function), log);
     }
 
     @Override
     public @Nullable V compute(K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
         UndoLog log = UndoLog.current();
-        putting(key, log);
-        reachOld(key);
-        return held(key, view.compute(key, function), log);
+        saveBeforePut(key, log);
+        trackOldValue(key);
+        return trackComputed(key, view.compute(key, function), log);
     }
 
     @Override
     public @Nullable V merge(K key, V value, BiFunction<? super V, ? super V, ? extends @Nullable V> function) {
         contents.noteValue(key, value);
         UndoLog log = UndoLog.current();
-        putting(key, log);
-        reachOld(key);
-        return held(key, view.merge(key, value, function), log);
+        saveBeforePut(key, log);
+        trackOldValue(key);
+        return trackComputed(key, view.merge(key, value, function), log);
     }
 
-    private void putting(K key, @Nullable UndoLog log) {
+    private void saveBeforePut(K key, @Nullable UndoLog log) {
         contents.noteKey(key, log);
-        changing(key, log);
+        saveBeforeChange(key, log);
     }
 
     /**
      * Logs a key before its mapping is changed. Queries the view first, since the view may reject a key that is not
      * comparable with the others.
      */
-    private void changing(K key, @Nullable UndoLog log) {
+    private void saveBeforeChange(K key, @Nullable UndoLog log) {
         if (log != null) {
             contents.saveBeforeChange(key, /* present= */ contents.size() > 0 && view.containsKey(key), log);
         }
     }
 
     /** Copies the old value if necessary, since the remapping function will receive it. */
-    private void reachOld(K key) {
+    private void trackOldValue(K key) {
         if (contents.mayHoldUntracked()) {
             contents.trackReturned(view.get(key));
         }
     }
 
     /** Tracks the computed value that the map now holds for a key, and returns it. */
-    private @Nullable V held(K key, @Nullable V result, @Nullable UndoLog log) {
+    private @Nullable V trackComputed(K key, @Nullable V result, @Nullable UndoLog log) {
         contents.reportWrite(key, log);
         contents.noteValue(key, result);
         return contents.trackReturned(result);

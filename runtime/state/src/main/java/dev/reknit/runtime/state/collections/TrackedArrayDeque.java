@@ -76,7 +76,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
 
     @Override
     public void forEach(Consumer<? super E> action) {
-        allOut();
+        trackAllElements();
         super.forEach(action);
     }
 
@@ -87,12 +87,12 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
 
     @Override
     public <T extends @Nullable Object> T[] toArray(T[] a) {
-        allOut();
+        trackAllElements();
         return super.toArray(a);
     }
 
     /** Copies or reports all untracked elements, before application code gets access to them. */
-    private void allOut() {
+    private void trackAllElements() {
         if (elements.mayHoldUntracked()) {
             elements.trackAllReturned(super.toArray());
         }
@@ -253,7 +253,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
 
     private @Nullable UndoLog saveAll() {
         changes++;
-        allOut();
+        trackAllElements();
         UndoLog log = UndoLog.current();
         if (log != null && !isEmpty()) {
             log.begin(2, 0);
@@ -367,7 +367,7 @@ public final class TrackedArrayDeque<E> extends ArrayDeque<E> implements Tracked
         @Override
         public void forEachRemaining(Consumer<? super E> action) {
             Objects.requireNonNull(action);
-            allOut();
+            trackAllElements();
             last = null;
             under.forEachRemaining(action);
         }

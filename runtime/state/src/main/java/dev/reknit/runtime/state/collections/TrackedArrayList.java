@@ -71,16 +71,16 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
 
     /** Returns the first element. Overrides a method of the superclass since Java 21. */
     public E getFirst() {
-        return get(lastOr(0));
+        return get(indexIfNotEmpty(0));
     }
 
     /** Returns the last element. Overrides a method of the superclass since Java 21. */
     public E getLast() {
-        return get(lastOr(size() - 1));
+        return get(indexIfNotEmpty(size() - 1));
     }
 
     /** Returns the given index, or throws if the list is empty. */
-    private int lastOr(int index) {
+    private int indexIfNotEmpty(int index) {
         if (isEmpty()) {
             throw new NoSuchElementException();
         }
@@ -89,7 +89,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
 
     @Override
     public void forEach(Consumer<? super E> action) {
-        allOut();
+        trackAllElements();
         super.forEach(action);
     }
 
@@ -100,12 +100,12 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
 
     @Override
     public <T extends @Nullable Object> T[] toArray(T[] a) {
-        allOut();
+        trackAllElements();
         return super.toArray(a);
     }
 
     /** Copies or reports all untracked elements, before application code gets access to them. */
-    private void allOut() {
+    private void trackAllElements() {
         if (elements.mayHoldUntracked()) {
             elements.trackAllReturned(super.toArray());
         }
@@ -221,12 +221,12 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
 
     /** Removes and returns the first element. Overrides a method of the superclass since Java 21. */
     public E removeFirst() {
-        return remove(lastOr(0));
+        return remove(indexIfNotEmpty(0));
     }
 
     /** Removes and returns the last element. Overrides a method of the superclass since Java 21. */
     public E removeLast() {
-        return remove(lastOr(size() - 1));
+        return remove(indexIfNotEmpty(size() - 1));
     }
 
     // ---- changes of several elements
@@ -292,7 +292,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
 
     @Override
     public boolean removeIf(Predicate<? super E> filter) {
-        allOut();
+        trackAllElements();
         UndoLog log = saveRange(0, size());
         try {
             return super.removeIf(filter);
@@ -304,7 +304,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     @Override
     public void replaceAll(UnaryOperator<E> operator) {
         Objects.requireNonNull(operator);
-        allOut();
+        trackAllElements();
         UndoLog log = saveRange(0, size());
         try {
             super.replaceAll(element -> given(operator.apply(element)));
@@ -321,7 +321,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
 
     @Override
     public void sort(@Nullable Comparator<? super E> c) {
-        allOut();
+        trackAllElements();
         UndoLog log = saveRange(0, size());
         try {
             super.sort(c);
@@ -333,7 +333,7 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     private @Nullable UndoLog saveInsertion(int index) {
         UndoLog log = UndoLog.current();
         if (log != null) {
-            spliced(index, Elements.NONE, log);
+            logSplice(index, Elements.NONE, log);
         }
         return log;
     }
@@ -346,13 +346,13 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
     UndoLog saveRange(int from, int to) {
         UndoLog log = UndoLog.current();
         if (log != null && from < to) {
-            spliced(from, super.subList(from, to).toArray(), log);
+            logSplice(from, super.subList(from, to).toArray(), log);
         }
         return log;
     }
 
     /** Logs the old elements of a range that is about to be replaced; there are none for an insertion. */
-    private void spliced(int from, @Nullable Object[] before, UndoLog log) {
+    private void logSplice(int from, @Nullable Object[] before, UndoLog log) {
         log.begin(2, 2);
         log.put(this);
         log.put(before);

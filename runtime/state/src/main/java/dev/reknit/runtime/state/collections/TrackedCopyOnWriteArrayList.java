@@ -107,12 +107,12 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
 
     @Override
     public <T extends @Nullable Object> T[] toArray(T[] a) {
-        allOut();
+        trackAllElements();
         return super.toArray(a);
     }
 
     /** Copies or reports all untracked elements, before application code gets access to them. */
-    private void allOut() {
+    private void trackAllElements() {
         if (elements.mayHoldUntracked()) {
             elements.trackAllReturned(super.toArray());
         }
@@ -151,7 +151,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
 
     @Override
     public E set(int index, E element) {
-        allOut();
+        trackAllElements();
         elements.noteAdded(element);
         UndoLog log = UndoLog.current();
         if (log == null) {
@@ -171,7 +171,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     @Override
     public boolean add(E element) {
         elements.noteAdded(element);
-        Splice change = insertion(size(), element);
+        Splice change = logInsertion(size(), element);
         super.add(element);
         return done(change);
     }
@@ -179,7 +179,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     @Override
     public void add(int index, E element) {
         elements.noteAdded(element);
-        Splice change = insertion(index, element);
+        Splice change = logInsertion(index, element);
         super.add(index, element);
         done(change);
     }
@@ -187,12 +187,12 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     @Override
     public boolean addIfAbsent(E element) {
         elements.noteAdded(element);
-        Splice change = insertion(size(), element);
+        Splice change = logInsertion(size(), element);
         return super.addIfAbsent(element) && done(change);
     }
 
     /** Logs an insertion that is about to be made; returns null outside a scope. */
-    private @Nullable Splice insertion(int index, @Nullable Object... added) {
+    private @Nullable Splice logInsertion(int index, @Nullable Object... added) {
         UndoLog log = UndoLog.current();
         return log == null
                 ? null
@@ -211,7 +211,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
 
     @Override
     public E remove(int index) {
-        allOut();
+        trackAllElements();
         UndoLog log = UndoLog.current();
         if (log == null) {
             E old = super.remove(index);
@@ -229,7 +229,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     @Override
     public boolean remove(@Nullable Object o) {
         boolean[] found = {false};
-        return removing(each -> !found[0] && (found[0] = Objects.equals(o, each))); // Only the first match.
+        return removeMatching(each -> !found[0] && (found[0] = Objects.equals(o, each))); // Only the first match.
     }
 
     // ---- changes of several elements
@@ -238,7 +238,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     public boolean addAll(Collection<? extends E> c) {
         @Nullable Object[] added = c.toArray();
         elements.noteAdded(added);
-        Splice change = insertion(size(), added);
+        Splice change = logInsertion(size(), added);
         return super.addAll(new HandedArray<E>(added)) && done(change);
     }
 
@@ -246,7 +246,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     public boolean addAll(int index, Collection<? extends E> c) {
         @Nullable Object[] added = c.toArray();
         elements.noteAdded(added);
-        Splice change = insertion(index, added);
+        Splice change = logInsertion(index, added);
         return super.addAll(index, new HandedArray<E>(added)) && done(change);
     }
 
@@ -273,33 +273,33 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
 
     @Override
     public void clear() {
-        removing(each -> true);
+        removeMatching(each -> true);
     }
 
     @Override
     public boolean removeAll(Collection<?> c) {
         Objects.requireNonNull(c);
-        return removing(c::contains);
+        return removeMatching(c::contains);
     }
 
     @Override
     public boolean retainAll(Collection<?> c) {
         Objects.requireNonNull(c);
-        return removing(each -> !c.contains(each));
+        return removeMatching(each -> !c.contains(each));
     }
 
     @Override
     public boolean removeIf(Predicate<? super E> filter) {
         Objects.requireNonNull(filter);
-        return removing(filter);
+        return removeMatching(filter);
     }
 
     /**
      * Removes the elements that match a filter. Relies on the superclass calling the filter for each element in order,
      * under the list's lock.
      */
-    private boolean removing(Predicate<? super E> filter) {
-        allOut();
+    private boolean removeMatching(Predicate<? super E> filter) {
+        trackAllElements();
         UndoLog log = UndoLog.current();
         if (log == null) {
             boolean removed = super.removeIf(filter);
@@ -320,7 +320,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     @Override
     public void replaceAll(UnaryOperator<E> operator) {
         Objects.requireNonNull(operator);
-        allOut();
+        trackAllElements();
         UndoLog log = UndoLog.current();
         if (log == null) {
             super.replaceAll(each -> given(operator.apply(each)));
@@ -344,7 +344,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
 
     @Override
     public void sort(@Nullable Comparator<? super E> c) {
-        allOut();
+        trackAllElements();
         UndoLog log = UndoLog.current();
         if (log == null) {
             super.sort(c);

@@ -32,6 +32,7 @@ public class TrackedLinkedHashSet<E> extends LinkedHashSet<E> implements Tracked
         }
     }
 
+    /** The elements, each mapped to true. Its mutators log or report each change. */
     final transient LinkedHashTable<E, Boolean> chain;
 
     /** Creates an empty set. */
