@@ -45,7 +45,13 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Rows and durable objects that change together in ordinary applications. */
+/**
+ * Rows and durable objects that change together in ordinary applications.
+ *
+ * <p>The program adds amounts to a table, the ledger, and to a durable object, the till. Both must have the same total,
+ * also after a crash. The ledger rejects amounts of 1000 or more. The {@code wire} counts the messages to the database,
+ * and can cut the connection at one of them.
+ */
 @Timeout(60)
 public class AtomicDataSourceTest {
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -338,7 +344,7 @@ public class AtomicDataSourceTest {
         assertBoth(4);
     }
 
-    /** A Spring transaction inside one that already has objects. */
+    /** Pays 1 in a Spring transaction, and then runs the body in an inner one, which rolls back unless {@code kept}. */
     private void within(int propagation, boolean kept, Runnable body) {
         TransactionTemplate inner = spring();
         inner.setPropagationBehavior(propagation);

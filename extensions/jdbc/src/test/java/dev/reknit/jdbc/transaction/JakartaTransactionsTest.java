@@ -27,7 +27,12 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Rows and durable objects in transactions of Narayana. */
+/**
+ * Rows and durable objects in transactions of Narayana.
+ *
+ * <p>The program adds amounts to a table, the ledger, and to a durable object, the till. {@code program.pay} adds to
+ * both in an atomic method, and {@code program.enter} only to the ledger, which rejects amounts of 1000 or more.
+ */
 @Timeout(120)
 public class JakartaTransactionsTest {
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -58,6 +63,7 @@ public class JakartaTransactionsTest {
         program.close();
     }
 
+    /** Asserts the totals of the ledger and the till, and that of the till again after a crash. */
     private void assertKept(long rows, long object) {
         assertThat(List.of(Program.sum(raw), program.till.balance())).containsExactly(rows, object);
         disk.crash(0);

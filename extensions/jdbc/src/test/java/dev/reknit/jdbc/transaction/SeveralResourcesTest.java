@@ -95,6 +95,7 @@ class SeveralResourcesTest {
         });
     }
 
+    /** Asserts the totals of both ledgers and of the durable object, and that of the object again after a crash. */
     private void assertKept(long first, long second, long object) {
         assertThat(List.of(sum(firstUrl), sum(secondUrl), program.till.balance()))
                 .containsExactly(first, second, object);

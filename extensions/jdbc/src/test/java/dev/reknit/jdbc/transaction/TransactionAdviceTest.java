@@ -308,6 +308,7 @@ class TransactionAdviceTest extends AdviceFixture {
         assertKept(0, 600);
     }
 
+    /** Commits {@code kept} deposits, after rolling back one more to a savepoint that is set by SQL text. */
     private void depositAndUndoByText(int kept) {
         inTransaction(connection -> {
             depositWithoutRows(connection, kept);

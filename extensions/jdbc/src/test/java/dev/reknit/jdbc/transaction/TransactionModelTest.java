@@ -91,6 +91,8 @@ class TransactionModelTest {
     record Round(Pool pool, List<Fault> faults) {}
 
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
+
+    /** The outcome that the caller of each order has seen. Rows and objects must agree with it. */
     private final Map<Order, Outcome> model = new ConcurrentHashMap<>();
     private final AtomicLong ids = new AtomicLong();
     private final AtomicLong slowestNanos = new AtomicLong();
@@ -134,6 +136,7 @@ class TransactionModelTest {
         System.out.println(model.size() + " transactions, slowest " + Duration.ofNanos(slowestNanos.get()));
     }
 
+    /** Registers a resource to be closed after the test. */
     private <T extends AutoCloseable> T own(T resource) {
         started.push(resource);
         return resource;
@@ -265,6 +268,9 @@ class TransactionModelTest {
         return true;
     }
 
+    /**
+     * Promotes a standby that lacks the latest commits. Both shops must detect the loss, and commit nothing meanwhile.
+     */
     private void failOver() throws Exception {
         standby.catchUpWith(primary);
         standby.stopReplication();

@@ -51,7 +51,12 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Transactions whose state the SQL text does not show, on real pools and with several databases. */
+/**
+ * Transactions whose state the SQL text does not show, on real pools and with several databases.
+ *
+ * <p>The program adds amounts to a table, the ledger, and to a durable object, the till. Both must have the same total,
+ * also after a crash. A query can insert a row here, so the text of a statement does not show whether it writes.
+ */
 @Timeout(60)
 abstract class TransactionStateTest {
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -138,6 +143,7 @@ abstract class TransactionStateTest {
         program.till.atomically(body);
     }
 
+    /** Adds an amount to the ledger and to the till. */
     private void sell(long amount) {
         sql.update("insert into ledger values (?)", amount);
         program.till.deposit(amount);
@@ -395,7 +401,7 @@ abstract class TransactionStateTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void callsAfterSpringsTransactionHasEnded_decideByThemselves(boolean autoCommit) {
+    void callsAfterSpringsTransactionHasEnded_commitOrRollBackByThemselves(boolean autoCommit) {
         restart(pool(url, autoCommit));
         TransactionSynchronization listener = new TransactionSynchronization() {
             @Override
@@ -611,7 +617,7 @@ abstract class TransactionStateTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void databaseThatWrites_decides(boolean autoCommit) {
+    void databaseThatIsWritten_determinesTheOutcome_andOneThatIsOnlyReadDoesNot(boolean autoCommit) {
         restart(pool(url, autoCommit));
         JdbcTemplate other = new JdbcTemplate(AtomicDataSource.of(pool(newLedger(), autoCommit)));
         TransactionTemplate reading = new TransactionTemplate(new DataSourceTransactionManager(other.getDataSource()));

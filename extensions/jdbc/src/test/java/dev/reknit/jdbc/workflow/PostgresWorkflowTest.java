@@ -64,7 +64,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** Workflows in a shared store. A lease expires only when a test says so. */
+/**
+ * Workflows in a shared store. A lease expires only when a test says so.
+ *
+ * <p>Most nested classes run a suite of the workflow module on PostgreSQL. An {@code OrderNode} stands for one process.
+ * Its workflows have three steps, whose effects the tests record as rows of the table {@code effect}.
+ */
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
 @org.junit.jupiter.api.Timeout(180)
 @Tag("integration")

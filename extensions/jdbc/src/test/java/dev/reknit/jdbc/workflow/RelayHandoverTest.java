@@ -40,7 +40,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** A parent, its child and a continued run meet copies of their store, and processes of earlier releases. */
+/**
+ * Child runs and continued runs survive a move of their store, and a process of an earlier release leaves them to the
+ * processes of this release.
+ *
+ * <p>The fixture {@code Relay} has three workflows. {@code relay} starts the child {@code leg}, and waits for it.
+ * {@code leg} waits for a message with the topic {@code baton}. {@code laps} receives such a message, publishes a
+ * value, and continues as a run that receives a second one. Results end in "(new)" or "(old)", according to the version
+ * of the code that has executed the step.
+ */
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
 @Timeout(1_800)
 @Tag("integration")
@@ -127,7 +135,7 @@ class RelayHandoverTest {
     }
 
     @Test
-    void runs_areShownAndCompleted_afterTheirStoreHasMovedThereAndBack(@TempDir Path root) {
+    void runs_areShownAndCompleted_afterTheirStoreHasMovedToADatabaseAndBack(@TempDir Path root) {
         Path first = root.resolve("first");
         Path last = root.resolve("last");
         String shared = url + "#shared";
@@ -169,7 +177,7 @@ class RelayHandoverTest {
     @ParameterizedTest
     @ValueSource(strings = {"965233e2", "5b2a88de"})
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
-    void processOfARelease_leavesChildrenAndContinuedRunsToTheNewOnes(String release) throws Exception {
+    void processOfAnEarlierRelease_leavesChildrenAndContinuedRunsToCurrentProcesses(String release) throws Exception {
         String classPath = releasedClassPath(release);
         JdbcTemplate sql = new JdbcTemplate(new DriverManagerDataSource(url));
         fill(url);

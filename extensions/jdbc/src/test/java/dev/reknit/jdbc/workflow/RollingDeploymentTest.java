@@ -28,12 +28,18 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Replaces three processes one by one with code that inserts a step, and then rolls that back. Nobody retries a run. */
+/**
+ * Replaces three processes one by one with code that inserts a step, and then rolls that back. Nobody retries a run.
+ *
+ * <p>Each run reserves, waits for its payment, and ships. The inserted step is {@code screen}: {@code PATCHED} guards
+ * it with {@code Workflows.patched}, {@code PATCH_DISABLED} disables that patch, and {@code UNGUARDED} has no guard.
+ */
 @Tag("integration")
 @Timeout(1200)
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
 @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
 class RollingDeploymentTest {
+    /** The number of runs that the load keeps waiting for their payment. */
     private static final int UNPAID = 20;
 
     private final Deque<NodeProcess> serving = new ArrayDeque<>();
