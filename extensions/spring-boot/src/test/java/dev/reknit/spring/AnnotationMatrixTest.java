@@ -58,7 +58,12 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.validation.annotation.Validated;
 import org.springframework.validation.beanvalidation.MethodValidationPostProcessor;
 
-/** Each policy on methods with Spring's annotations, judged by committed rows, threads and calls. */
+/**
+ * Each policy on methods with Spring's annotations, judged by committed rows, threads and calls.
+ *
+ * <p>{@code Service} declares all policies, and each test enables only those that it examines. The name of a method
+ * lists its Spring annotations. Validation rejects an argument below 1, and authorization rejects 13.
+ */
 @org.junit.jupiter.api.Timeout(60)
 @Tag("integration")
 class AnnotationMatrixTest {

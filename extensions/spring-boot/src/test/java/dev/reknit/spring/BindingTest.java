@@ -25,6 +25,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
+/** Spring's properties and environment variables, in their relaxed spellings, configure policies and stores. */
 @ExtendWith(OutputCaptureExtension.class)
 class BindingTest {
     @TempDir
@@ -61,6 +62,7 @@ class BindingTest {
             throw new IllegalStateException();
         }
 
+        /** Returns the retries of a method with an explicit value, one without, and one with a named configuration. */
         List<Integer> retries() {
             return Stream.<Runnable>of(this::charge, this::fetchAll, this::refund)
                     .map(each -> {

@@ -99,6 +99,7 @@ class CompatibilityTest {
         return attempts.get();
     }
 
+    /** Asserts how many attempts the three retried methods of {@link Bank} make if they always fail. */
     private static void expect(ApplicationContextRunner runner, int named, int other, int configured) {
         runner.run(context -> {
             Bank bank = context.getBean(Bank.class);
@@ -139,7 +140,7 @@ class CompatibilityTest {
     }
 
     @Test
-    void ownKeys_win(CapturedOutput log) {
+    void reknitKeys_overrideThoseOfResilience4j(CapturedOutput log) {
         ApplicationContextRunner five = migrated.withPropertyValues(INSTANCE + "maxAttempts=5");
         expect(five.withPropertyValues("reknit.configs.slow-bank.retry.max-retries=1"), 2, 3, 2);
         expect(five.withPropertyValues("reknit.configs.other.retry.enabled=false"), 5, 1, 5);
@@ -304,7 +305,7 @@ class CompatibilityTest {
     }
 
     @Test
-    void reknitProperties_turnsItOnToo(@TempDir Path folder) throws IOException {
+    void reknitPropertiesFile_alsoEnablesTheCompatibility(@TempDir Path folder) throws IOException {
         Files.writeString(folder.resolve("reknit.properties"), "reknit/compatibility = resilience4j");
         try (var loader = new URLClassLoader(new URL[] {folder.toUri().toURL()}, Bank.class.getClassLoader())) {
             plain.withClassLoader(loader)
@@ -352,7 +353,7 @@ class CompatibilityTest {
     }
 
     @Test
-    void notTurnedOn_keysAreReported(CapturedOutput log) {
+    void withoutTheCompatibility_keysOfResilience4jAreReported(CapturedOutput log) {
         plain.withPropertyValues(INSTANCE + "maxAttempts=2")
                 .run(context -> assertThat(attempts(context.getBean(Bank.class)::configured))
                         .isEqualTo(4));

@@ -93,6 +93,7 @@ class DataSourceTest {
 
     @Test
     void store_opensAfterMigrations_andSavesBeforeThePoolCloses() {
+        // The second start finds the 1 of the first, and the 100 that the till has added on shutdown.
         for (int expected : List.of(1, 102)) {
             application
                     .withPropertyValues("reknit.stores.default.type=jdbc")

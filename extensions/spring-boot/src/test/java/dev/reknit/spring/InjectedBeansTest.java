@@ -27,6 +27,9 @@ import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 
+/**
+ * The beans that Spring injects into an object are not part of its state: neither recovery nor a rollback changes them.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 class InjectedBeansTest {
     static class Mailer {

@@ -47,7 +47,12 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Guarded transactional methods that are called inside a transaction, or past their proxy. */
+/**
+ * Guarded transactional methods that are called inside a transaction, or past their proxy.
+ *
+ * <p>A failure that dooms the caller's transaction must reach the caller, without a retry or fallback inside that
+ * transaction. Each attempt inserts one row, so the committed rows show which attempts were rolled back.
+ */
 class JoinedTransactionsTest {
     private static AnnotationConfigApplicationContext context;
 
@@ -381,7 +386,7 @@ class JoinedTransactionsTest {
     }
 
     @Test
-    void generatedClient_passesTheFailureOn() throws Exception {
+    void repositoryProxyInCallersTransaction_passesTheFailureOn() throws Exception {
         proxy.post(() -> context.getBean(Repository.class).save(conflictsOnce()));
         assertOutcome(2, 1);
     }

@@ -47,6 +47,10 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.util.ClassUtils;
 
+/**
+ * The start, shutdown and restart of a Spring context: when stores open and close, when retries stop, and that a closed
+ * context leaves no breakers or meters behind.
+ */
 @org.junit.jupiter.api.Timeout(120)
 @Tag("integration")
 class LifecycleTest {

@@ -39,7 +39,10 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.validation.annotation.Validated;
 import org.springframework.validation.beanvalidation.MethodValidationPostProcessor;
 
-/** A transaction per attempt beside cycles, spies, aspects and checks of results. */
+/**
+ * Each attempt of a transactional method has its own transaction, also if the bean is in a dependency cycle, is a
+ * Mockito spy, or has aspects and checks of its result.
+ */
 @SpringJUnitConfig(OtherAdviceTest.Application.class)
 @DirtiesContext
 @Tag("integration")

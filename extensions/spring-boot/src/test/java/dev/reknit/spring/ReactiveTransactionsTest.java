@@ -115,7 +115,7 @@ class ReactiveTransactionsTest {
     }
 
     @Test
-    void onThisWithoutTransaction_beginsThem() {
+    void callOnThisWithoutTransaction_hasOneForEachAttempt() {
         assertEachAttemptHasATransaction(proxy -> target(proxy).post(conflictsOnce));
     }
 }

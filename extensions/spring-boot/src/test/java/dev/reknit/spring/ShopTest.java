@@ -57,7 +57,12 @@ import org.springframework.web.service.invoker.HttpServiceProxyFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** One application with an HTTP server, for all tests that do not need a second one. */
+/**
+ * Tests the starter and its Actuator endpoints in one running application, which is configured by {@code shop.yml}.
+ *
+ * <p>That file sets four retries, which makes five attempts, unless a method has its own setting. The server
+ * {@code neighbour} answers every request with the status 500. The word "geheim" stands for a secret.
+ */
 @Tag("integration")
 class ShopTest {
     private static final HttpClient CLIENT = HttpClient.newHttpClient();

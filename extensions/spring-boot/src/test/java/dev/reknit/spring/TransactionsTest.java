@@ -35,6 +35,7 @@ import org.springframework.transaction.support.AbstractPlatformTransactionManage
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import reactor.core.publisher.Mono;
 
+/** By default, each attempt of a {@code @Transactional} method has its own transaction. */
 class TransactionsTest {
     private final List<String> seen = new ArrayList<>();
 

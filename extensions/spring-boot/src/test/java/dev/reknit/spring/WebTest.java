@@ -163,6 +163,7 @@ class WebTest {
         uninterruptible.complete("");
     }
 
+    /** A route whose backend never answers times out, and is then rejected; a route with a fallback gets that. */
     @Test
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
     void gateway() throws Exception {

@@ -51,6 +51,7 @@ import org.springframework.web.client.HttpClientErrorException;
 @Timeout(180)
 @Tag("integration")
 class WorkflowsTest {
+    /** The ways in which a workflow calls its step: on {@code this} or through the proxy, and atomic or not. */
     static final List<String> WAYS = List.of("this", "proxy", "atomic this", "atomic proxy");
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

@@ -28,6 +28,10 @@ import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 
+/**
+ * With {@code @AutoConfigureReknit}, a test's virtual time, faults and breakers also apply on the threads of the
+ * application, whose settings and store remain in use.
+ */
 @SpringBootTest(classes = AutoConfigureReknitTest.Shop.class, properties = "reknit.defaults.retry.delay=1m")
 @AutoConfigureReknit
 @DirtiesContext
