@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.MDC;
 
+/** An attempt on another thread gets the context of its caller, leaves none behind, and can be interrupted. */
 @Timeout(60)
 class DetachedAttemptTest {
     private final ClassLoader before = Thread.currentThread().getContextClassLoader();

@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 
+/** How an {@link Environment} is bound to threads, and how it isolates listeners that throw or publish events. */
 class EnvironmentTest {
     private static final Event EVENT = new Event.CallRecovered(new Site(EnvironmentTest.class, "m()"), 2);
 

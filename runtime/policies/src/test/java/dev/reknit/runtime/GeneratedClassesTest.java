@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Distinguishes the subclasses and proxies that containers generate from hand-written classes. */
 class GeneratedClassesTest {
     static class Foo {
         static class Nested extends Foo {}

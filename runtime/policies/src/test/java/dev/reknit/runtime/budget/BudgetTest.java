@@ -11,6 +11,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
+/**
+ * A {@link Budget} grants extra attempts within a window of ten seconds: {@code ratio} for each call in that window,
+ * plus {@code floor} for each second.
+ */
 class BudgetTest {
     private static final long SECOND = 1_000_000_000L;
 

@@ -10,7 +10,12 @@ import java.util.function.ToDoubleFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@link GradientLimit} in front of a simulated system that serves a fixed number of attempts at full speed. */
+/**
+ * {@link GradientLimit} in front of a simulated system that serves a fixed number of attempts at full speed.
+ *
+ * <p>The arguments of a {@code Simulation} are the seed, that capacity, the duration of an attempt in nanoseconds, and
+ * the upper bound of the limit. {@code Integer.MAX_VALUE} callers are a permanent overload.
+ */
 @Tag("integration")
 class GradientLimitTest {
     private static final long SECOND = 1_000_000_000L;

@@ -15,7 +15,7 @@ import dev.reknit.runtime.time.SystemTime;
 import java.lang.invoke.MethodHandles;
 import org.junit.jupiter.api.Test;
 
-/** A plan that replaces another while calls run uses the same permits. */
+/** When the settings of a bulkhead change while calls run, the new policy takes over the permits of the old one. */
 class LiveChangeTest {
     private final Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
 

@@ -76,6 +76,7 @@ class PermitsTwinTest {
         }
     }
 
+    /** A waiter that records the cell of the permit that it is granted. */
     private static final class Told implements Waiter {
         private int cell = StripedPermits.NONE;
 
@@ -86,6 +87,7 @@ class PermitsTwinTest {
         }
     }
 
+    /** The reference model. */
     private static final class Twin {
         private final Deque<Told> queue = new ArrayDeque<>();
         private List<Told> told = new ArrayList<>();

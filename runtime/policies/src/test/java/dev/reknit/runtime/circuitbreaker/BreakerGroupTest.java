@@ -14,6 +14,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/**
+ * The breakers of one method, by key or by instance. The number of keys is bounded, but a breaker that is forced, or
+ * open within its delay, is not evicted.
+ */
 class BreakerGroupTest {
     private static final long DELAY = TimeUnit.SECONDS.toNanos(5);
     private static final BreakerSettings OPENS_AT_ONCE = new BreakerSettings(DELAY, 1, 0.5, 1, 0, 1, 0, 1_000);

@@ -10,7 +10,12 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** Settings that change while a breaker is in use, and concurrent calls. */
+/**
+ * Settings that change while a breaker is in use, and concurrent calls.
+ *
+ * <p>The arguments of {@link BreakerSettings} begin with the delay, the window size, the failure ratio, the success
+ * threshold, the duration of a slow call and the ratio of slow calls. Durations are in nanoseconds.
+ */
 class BreakerTest {
     private static final BreakerSettings FOUR = new BreakerSettings(1_000, 4, 0.5, 1, 0, 1, 0, 1_000);
 

@@ -17,6 +17,7 @@ class BreakerTwinTest {
     /** Long enough that steps of a microsecond do not matter. */
     private static final long MS = 1 << 20;
 
+    /** A running call, as the breaker and the model know it. */
     private record Going(long ticket, TwinBreaker.Call call) {}
 
     @Property

@@ -13,7 +13,12 @@ import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.LongRange;
 
-/** Compares each window with a naive model. */
+/**
+ * Compares each window with a naive model.
+ *
+ * <p>The model is called the <i>twin</i>. A <i>marked</i> outcome is one that the window counts, such as a failure.
+ * {@code tally(more, now)} gives the counts as if {@code more} marked outcomes had been added.
+ */
 @Tag("integration")
 class WindowTwinTest {
     private static final int STEPS = 400;

@@ -20,6 +20,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * The precedence of the sources of settings, the reports of invalid settings, and the notification of changes.
+ *
+ * <p>{@code world.write} replaces the configuration file, and {@code world.told} returns the events of a type, with a
+ * bar after each of their values.
+ */
 class ConfigurationTest {
     private static final String NAME = ConfigurationTest.class.getName();
 

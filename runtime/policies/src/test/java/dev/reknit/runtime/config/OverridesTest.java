@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** How settings change the attributes of an annotation, disable policies, and set their order. */
 class OverridesTest {
     private static final String NAME = OverridesTest.class.getName();
 

@@ -67,7 +67,7 @@ class PrecedenceTest {
     }
 
     @Property
-    void strongestOfTheMostSpecificKey_wins(@ForAll("sets") List<Set> sets) throws Exception {
+    void mostSpecificKey_winsWithTheValueOfItsFirstSource(@ForAll("sets") List<Set> sets) throws Exception {
         Optional<Set> twin = sets.stream()
                 .filter(each -> KEYS.contains(each.key()))
                 .min(Comparator.<Set>comparingInt(each -> KEYS.indexOf(each.key()))
@@ -92,6 +92,7 @@ class PrecedenceTest {
         return Settings.of(sources);
     }
 
+    /** Returns the source of a rank: 1 has system properties, 2 environment variables, and the others are files. */
     private static Source source(int number, List<Set> sets) {
         Map<String, String> values = new LinkedHashMap<>();
         for (Set each : sets) {

@@ -10,6 +10,7 @@ import java.lang.annotation.Annotation;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** An annotation that is created at run time behaves like one that is written in source code. */
 class SyntheticAnnotationTest {
     @Retry
     private interface Plain {}

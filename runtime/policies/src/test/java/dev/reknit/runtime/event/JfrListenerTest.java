@@ -148,7 +148,6 @@ class JfrListenerTest {
         return found.get(0);
     }
 
-    /** Returns the record classes of a sealed hierarchy. */
     /** Returns the event classes of the runtime. */
     static Stream<Class<? extends Event>> records(Class<? extends Event> root) {
         if (root == ExtensionEvent.class) {

@@ -18,6 +18,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * A configured location is read as the user meant it, or rejected with the cause. Data that already exists under the
+ * literal name is never abandoned silently.
+ *
+ * <p>In the tables, bars separate the values that have the same result.
+ */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "uses POSIX paths and file names")
 class LocationsTest {
     @TempDir

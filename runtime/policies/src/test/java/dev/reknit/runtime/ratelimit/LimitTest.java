@@ -153,6 +153,7 @@ class LimitTest {
         return new RateLimiter(new RateLimitSettings(value, WINDOW, 0, type), clock);
     }
 
+    /** Returns 0 if a permit was granted, and otherwise the nanoseconds until the next one. */
     private static long take(RateLimiter limiter) {
         return limiter.takeQuickly() ? 0 : limiter.take(1);
     }

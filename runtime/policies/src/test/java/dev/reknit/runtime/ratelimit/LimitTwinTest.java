@@ -100,6 +100,7 @@ class LimitTwinTest {
         };
     }
 
+    /** The model of the minimum spacing between calls. */
     private static final class Distance {
         private long spacing;
         private long last;
@@ -119,6 +120,7 @@ class LimitTwinTest {
         }
     }
 
+    /** The model of one type of limit. */
     private interface Twin {
         /** Returns 0, or the time to wait. */
         long take(long now);

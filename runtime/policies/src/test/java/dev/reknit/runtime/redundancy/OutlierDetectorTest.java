@@ -6,6 +6,12 @@ import dev.reknit.runtime.redundancy.OutlierDetector.Ejection;
 import dev.reknit.runtime.view.PoolView.State;
 import org.junit.jupiter.api.Test;
 
+/**
+ * When {@link OutlierDetector} ejects and readmits the instances of a pool.
+ *
+ * <p>Unless a test has other settings, three consecutive failures eject an instance for 100 ns, repeated ejections last
+ * up to 250 ns, and half of the group may be ejected. The first call after an ejection is a <i>trial</i>.
+ */
 class OutlierDetectorTest {
     private static final Object A = "a";
     private static final Object B = "b";
@@ -215,6 +221,7 @@ class OutlierDetectorTest {
         assertThat(choose(whole, TWO, new boolean[2], 0, 1_000_000_000)).isEqualTo(1);
     }
 
+    /** Returns the index of the instance that a new call gets at a time. This may begin a trial. */
     private int first(Object[] group, long now) {
         return choose(health, group, new boolean[group.length], 0, now);
     }

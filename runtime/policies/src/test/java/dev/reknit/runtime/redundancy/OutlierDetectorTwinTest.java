@@ -95,6 +95,7 @@ class OutlierDetectorTwinTest {
         private final Map<Integer, Long> demotedUntil = new HashMap<>();
         private Long origin;
 
+        /** An instance that has failed since its last success. {@code until} is the end of its ejection. */
         private record Patient(int failures, int ejections, long until, boolean trial) {}
 
         Twin(HealthSettings settings) {

@@ -148,7 +148,7 @@ class PoolHealthTest {
 
     @ParameterizedTest
     @EnumSource
-    void tooFewAreLeft_allGetCalls(Asking asking) {
+    void fewerInUseThanThePanicPercent_ejectedInstancesGetCallsToo(Asking asking) {
         for (Responder each : mirrors.subList(0, 2)) {
             each.failing(new IOException("down"));
         }

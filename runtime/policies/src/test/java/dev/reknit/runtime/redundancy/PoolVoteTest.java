@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+/** A pool with {@code Strategy.VOTE} returns the answer of the majority, and ejects instances that dissent. */
 class PoolVoteTest {
     private final World world = new World();
     private final Responder a = new Responder("a").answering("yes");

@@ -25,6 +25,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * A {@code @Probe} withholds calls from an instance while it is down.
+ *
+ * <p>The later tests examine the detection by <i>phi</i>, a suspicion that grows with the time since the last
+ * successful probe. The numbers of a {@code ProbePlan} are its interval, timeout, rise, fall and threshold of phi.
+ */
 class ProbeTest {
     private final World world = new World();
 

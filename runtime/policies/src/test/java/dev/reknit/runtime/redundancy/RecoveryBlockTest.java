@@ -22,7 +22,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs the same scenarios for a blocking method and for one that returns a stage. */
+/**
+ * A {@code @Redundant} method tries its alternates in order, until one returns an accepted result. The same scenarios
+ * run for a blocking method and for one that returns a stage. {@code Rates} is written as the weaver would write it.
+ */
 class RecoveryBlockTest {
     private final World world = new World();
     private final Rates rates = new Rates();

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+/** A {@code @Redundant} field fails over between its instances, and ejects those that fail repeatedly. */
 class RedundantFieldTest {
     private final World world = new World();
     private final FakeMirror a = new FakeMirror("a");

@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+/** A {@code @Redundant} field fails over when the stage that an instance has returned fails. */
 class StageFailoverTest {
     private final World world = new World();
     private final FakeMirror a = new FakeMirror("a");

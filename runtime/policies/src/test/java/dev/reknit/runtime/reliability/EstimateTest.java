@@ -12,9 +12,13 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Estimates of reliability and their confidence bounds, against published values and simulations, and their reports.
+ */
 class EstimateTest {
     private static final long HOUR = TimeUnit.HOURS.toNanos(1);
 
+    /** Returns an estimate at a confidence level of 90 %. */
     private static Estimate estimate(long failures, long upNanos, long repairs, long downNanos) {
         return new Lifetimes("x", failures, upNanos, repairs, downNanos, 0, 0).estimate(0.9);
     }
