@@ -62,6 +62,7 @@ class BackupDeletionTest {
         return disk.files().values().stream().mapToLong(each -> each.length).sum();
     }
 
+    /** Flips one bit of a file, so a second call repairs it. */
     private void damage(String file, int at) {
         byte[] bytes = Objects.requireNonNull(disk.files().get(file));
         bytes[at] ^= 1;

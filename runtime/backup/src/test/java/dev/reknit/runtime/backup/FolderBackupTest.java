@@ -42,6 +42,7 @@ class FolderBackupTest {
         return above.resolve("data");
     }
 
+    /** Restores the backups that a test has made through {@code made}, and checks their contents. */
     @AfterEach
     void restoreAll() {
         try (BackupRepository backups = open()) {
@@ -71,6 +72,7 @@ class FolderBackupTest {
         try (BackupRepository backups = open()) {
             Backup backup = made.backUp(backups, data(), BackupOptions.DEFAULTS);
             assertThat(backup.kind()).isEqualTo(BackupKind.FULL);
+            // The sizes of "large", "a/one.txt" and "a.b". The hard link to "large" does not count again.
             assertThat(backup.bytes()).isEqualTo(5_000_000 + 3 + 41);
         }
     }

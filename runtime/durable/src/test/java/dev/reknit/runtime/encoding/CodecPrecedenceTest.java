@@ -25,7 +25,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each case loads the runtime again, because codecs and serializers are looked up once. */
+/**
+ * An application's codec takes precedence over the serializer of a JDK class only if that belongs to one of the
+ * families of {@code BuiltIns} that yield to codecs. The order of lookups must not matter.
+ *
+ * <p>Each case loads the runtime again, because codecs and serializers are looked up once.
+ */
 class CodecPrecedenceTest {
     private static final List<Class<?>> YIELDING =
             List.of(MathContext.class, GregorianCalendar.class, DoubleAdder.class, ArrayBlockingQueue.class);

@@ -31,6 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EditsTest {
     private final ObjectTable table = new ObjectTable();
     private final InstanceLock lock = InstanceLock.of(this);
+
+    /** The encodings so far, oldest first. The root has the number 1. */
     private final List<Saved> chain = new ArrayList<>();
     private final Random random = new Random(Long.getLong("reknit.seed", 1));
 
@@ -209,6 +211,7 @@ class EditsTest {
         List<Integer> list = numbers(300);
         commit(list);
         list.add(1);
+        // Corrupts the size that the edit declares for the list.
         commit(list)[11]++;
 
         assertThatThrownBy(this::read)

@@ -21,6 +21,10 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Saved state is read into changed classes, or rejected with a remedy. {@code Then} and {@code Now} are two versions of
+ * one class, and {@code Client} is the later version of {@code Customer}.
+ */
 class EvolutionTest {
     private static Then then() {
         Then then = new Then(3);

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** An object graph that is encoded and decoded keeps its values, shared references and cycles. */
 class GraphEncodingTest {
     private static final Class<?>[] CLASSES = {Node.class, Cell.class, Book.class};
 

@@ -9,7 +9,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Simulates work that failures interrupt, in virtual time. */
+/**
+ * The checkpoint interval of {@link YoungDaly} is nearly as good as the best fixed one, in a simulation of work that
+ * random failures interrupt.
+ *
+ * <p>{@code cost} is the duration of a checkpoint, {@code restart} that of a restart, and {@code mean} the mean time
+ * between failures.
+ */
 class YoungDalyTest {
     private static final double WORK = Boolean.getBoolean("reknit.slow") ? 2_000_000 : 400_000;
     private static final long SEED = 20061121;
@@ -79,6 +85,7 @@ class YoungDalyTest {
         assertThat(sum / 8 / best).as("seed " + SEED).isLessThan(1.05);
     }
 
+    /** As {@link #total}, but estimates the cost and the failure rate, starting with an {@code assumed} mean. */
     private static double learning(double cost, double mean, double assumed, long seed) {
         Random random = new Random(seed);
         double now = 0;

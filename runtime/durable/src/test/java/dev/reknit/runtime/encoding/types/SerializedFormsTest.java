@@ -21,7 +21,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Compares recorded forms with the JDK's streams. The versions of a class have names of equal length. */
+/**
+ * A class's own serialization methods must behave on Reknit's recorded forms as they do on the JDK's streams.
+ *
+ * <p>The versions of a class have names of equal length, so that one name can replace the other in a JDK stream.
+ */
 @SuppressWarnings({"serial", "unused"})
 class SerializedFormsTest {
     static class Listed implements Serializable {
