@@ -21,6 +21,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * Incremental weaving of a directory of classes. Each {@code build.run()} is one build, whose arguments are patterns of
+ * classes to exclude; {@code build.compile} puts an unwoven class into the directory.
+ */
 class DirectoryPassTest {
     private static final String GUARDED = Guarded.class.getName();
     private static final String BASE = Base.class.getName();

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** The meters of guarded calls appear in a Micrometer registry with the documented names and tags. */
 @ReknitTest
 class ReknitMetersTest {
     private static final String METHOD = "method=\"" + ReknitMetersTest.class.getName() + ".fetch\",name=\"\"";

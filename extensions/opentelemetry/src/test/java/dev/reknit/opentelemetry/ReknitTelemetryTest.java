@@ -35,6 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+/** The spans, log records and metrics that guarded calls export to OpenTelemetry. */
 @ReknitTest
 class ReknitTelemetryTest {
     @RegisterExtension
@@ -61,6 +62,7 @@ class ReknitTelemetryTest {
         telemetry.close();
     }
 
+    /** Makes a call within a span named "request". Each attempt takes 20 ms, and the first {@code failures} fail. */
     private void call(int failures, VirtualTime time) throws Exception {
         Span request =
                 SDK.getOpenTelemetry().getTracer("test").spanBuilder("request").startSpan();

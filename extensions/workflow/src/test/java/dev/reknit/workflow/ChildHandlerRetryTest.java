@@ -16,7 +16,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A retry lets the handler of a parent deal with a failed child, without force and without repeating the child. */
+/**
+ * A retry lets the handler of a parent deal with a failed child, without force and without repeating the child.
+ *
+ * <p>A <i>handler</i> is the parent's {@code catch} block; a test deploys one by replacing {@code batches.body}.
+ * {@code afterOutage} executes the parent while the named calls fail, and its flag selects a parent that a failure
+ * blocks instead of failing it.
+ */
 @Tag("integration")
 class ChildHandlerRetryTest extends BatchFixture {
     @TempDir

@@ -19,9 +19,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The suite in a folder, and the tests that do not depend on the kind of store.
- */
+/** Runs {@link WorkflowSuite} on a folder store, and adds the tests that do not depend on the kind of store. */
 class FolderWorkflowTest extends WorkflowSuite {
 
     private final VirtualTime time = VirtualTime.autoAdvancing();

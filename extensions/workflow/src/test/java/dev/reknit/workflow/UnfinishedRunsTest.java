@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The replay of a store's runs on changed code, compared with a deployment of that code. */
+/**
+ * {@code WorkflowHistories.replayUnfinished} must predict which runs of a store changed code would block, without
+ * executing a step or changing the store. The tests compare its verdict with a deployment of that code.
+ */
 @Tag("integration")
 @Timeout(1200)
 class UnfinishedRunsTest {
@@ -142,6 +145,7 @@ class UnfinishedRunsTest {
         return changed;
     }
 
+    /** Asserts that the replay and a deployment agree on a change. Returns whether no run is blocked. */
     private boolean compare(List<String> code, List<String> changed, String context) throws Exception {
         Path store = begin(code);
         Map<String, byte[]> before = files(store);
