@@ -59,7 +59,7 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
         synchronized (this) {
             timer = planned;
         }
-        first.whenComplete((value, thrown) -> ended(first, value, thrown));
+        follow(first);
         if (isDone()) {
             planned.cancel();
         }
@@ -90,7 +90,17 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
         if (isDone()) {
             attempts.stop(begun);
         }
-        begun.whenComplete((value, thrown) -> ended(begun, value, thrown));
+        follow(begun);
+    }
+
+    private void follow(CompletionStage<?> attempt) {
+        attempt.whenComplete((value, thrown) -> {
+            try {
+                ended(attempt, value, thrown);
+            } catch (RuntimeException | Error broken) {
+                fail(broken); // Otherwise the race could wait for an attempt that has ended.
+            }
+        });
     }
 
     /**
@@ -176,13 +186,18 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
 
     @Override
     public boolean cancel(boolean mayInterruptIfRunning) {
-        if (completeExceptionally(new CancellationException())) {
+        fail(new CancellationException());
+        return isCancelled();
+    }
+
+    /** Ends the race, and stops both attempts. */
+    private void fail(Throwable reason) {
+        if (completeExceptionally(reason)) {
             count(false);
             stopTimer();
             stop(first);
             stop(rivalIfAny());
         }
-        return isCancelled();
     }
 
     private long now() {

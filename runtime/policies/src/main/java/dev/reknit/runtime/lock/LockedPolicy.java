@@ -15,6 +15,7 @@ import dev.reknit.runtime.internal.KeyedLockNames;
 import dev.reknit.runtime.metrics.LockMeters;
 import dev.reknit.runtime.scope.CallScope;
 import dev.reknit.runtime.scope.Keys;
+import dev.reknit.runtime.time.Daemons;
 import dev.reknit.runtime.time.Nanos;
 import org.jspecify.annotations.Nullable;
 
@@ -137,7 +138,8 @@ final class LockedPolicy implements Policy {
 
     /** Fails the request of an asynchronous attempt after {@code maxWait}. */
     void expire(NamedLock lock, NamedLock.Request request) {
-        var expiry = environment.scheduler().schedule(request.remainingNanos(), () -> request.fail(tooLate(lock)));
+        var expiry =
+                Daemons.schedule(environment.scheduler(), request.remainingNanos(), () -> request.fail(tooLate(lock)));
         var unused = request.whenComplete((done, failure) -> expiry.cancel());
     }
 

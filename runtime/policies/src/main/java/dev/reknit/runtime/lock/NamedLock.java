@@ -2,6 +2,7 @@ package dev.reknit.runtime.lock;
 
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.time.Clock;
+import dev.reknit.runtime.time.Daemons;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -181,9 +182,10 @@ final class NamedLock {
             next();
             return;
         }
-        long before = environment.clock().nanoTime();
+        long before;
         LeaseStore.Answer answer;
         try {
+            before = environment.clock().nanoTime();
             answer = store.take(
                     name, LeaseRegistry.of(environment).seen(name), Duration.ofNanos(first.remainingNanos()));
         } catch (IllegalArgumentException misconfigured) {
@@ -212,8 +214,12 @@ final class NamedLock {
         first.lease = lease;
         current = renewal;
         lease.whenFree(() -> release(first, renewal));
-        renewal.start();
-        environment.publish(new LeaseEvent.Acquired(name, answer.token()));
+        try {
+            renewal.start();
+            environment.publish(new LeaseEvent.Acquired(name, answer.token()));
+        } catch (Error broken) {
+            first.completeExceptionally(broken);
+        }
         if (!first.complete(null)) {
             release(first, renewal);
         }
@@ -263,13 +269,18 @@ final class NamedLock {
             busy = waited;
         }
         if (waited) {
-            long now = environment.clock().nanoTime();
-            boolean yields = now - turnBeganNanos >= TURN_NANOS && !(store instanceof MemoryLeaseStore);
-            if (yields) {
-                turnBeganNanos = now;
-            }
-            var unused = environment.scheduler().schedule(yields ? GAP_NANOS : 0, this::next);
+            // Nothing else ends the busy state, so the hand-over is repeated after an error.
+            Daemons.supervised(environment.scheduler(), this::handOver).run();
         }
+    }
+
+    private void handOver() {
+        long now = environment.clock().nanoTime();
+        boolean yields = now - turnBeganNanos >= TURN_NANOS && !(store instanceof MemoryLeaseStore);
+        if (yields) {
+            turnBeganNanos = now;
+        }
+        var unused = environment.scheduler().schedule(yields ? GAP_NANOS : 0, this::next);
     }
 
     private void release(Request holder, Renewal renewal) {

@@ -1,6 +1,7 @@
 package dev.reknit.runtime.ratelimit;
 
 import dev.reknit.runtime.time.Clock;
+import dev.reknit.runtime.time.Daemons;
 import dev.reknit.runtime.time.Scheduler;
 import dev.reknit.runtime.time.Scheduler.Cancellable;
 import java.util.LinkedHashMap;
@@ -79,10 +80,12 @@ final class PermitQueue {
         var unused = request.whenComplete((outcome, cancelled) -> withdraw(request));
     }
 
-    /** Hands out the available permits, and rejects the calls whose deadline comes before the next permit. */
+    /**
+     * Hands out the available permits, and rejects the calls whose deadline comes before the next permit. The timer is
+     * cancelled only when it is replaced or the queue is empty, so that it repeats this method after an error.
+     */
     void drain() {
         synchronized (limiter) {
-            timer.cancel();
             while (!empty) {
                 long now = clock.nanoTime();
                 long wait = limiter.poll(nextPermits());
@@ -104,26 +107,27 @@ final class PermitQueue {
 
     private void wakeAfter(long wait, long now) {
         nextPermitNanos = now + wait;
-        timer = scheduler.schedule(wait, this::drain);
+        timer = Daemons.reschedule(timer, scheduler, wait, this::drain);
     }
 
     private void expire(long wait) {
-        earliestNanos = nextPermitNanos + RateLimitNumbers.LONGEST_NANOS;
-        new LinkedHashMap<>(waiting).forEach((request, call) -> {
-            long deadline = call.deadline();
+        long earliest = nextPermitNanos + RateLimitNumbers.LONGEST_NANOS;
+        for (var each : new LinkedHashMap<>(waiting).entrySet()) {
+            long deadline = each.getValue().deadline();
             if (deadline - nextPermitNanos < 0) {
                 limiter.count(false);
-                finish(request, wait);
-            } else if (deadline - earliestNanos < 0) {
-                earliestNanos = deadline;
+                finish(each.getKey(), wait);
+            } else if (deadline - earliest < 0) {
+                earliest = deadline;
             }
-        });
+        }
+        earliestNanos = earliest;
     }
 
     /** Completes a request in a separate task, because completing it runs the body of an asynchronous method. */
     private void finish(CompletableFuture<Long> request, long outcome) {
-        withdraw(request);
-        scheduler.schedule(0, () -> request.complete(outcome));
+        var unused = Daemons.schedule(scheduler, 0, () -> request.complete(outcome));
+        withdraw(request); // Comes last, so that the request stays queued if scheduling fails.
     }
 
     private void withdraw(CompletableFuture<Long> request) {
