@@ -267,6 +267,7 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
         return isEmpty() ? null : take(nodes.last());
     }
 
+    /** Returns the node, or throws if it is the sentinel, which is the first and last node of an empty list. */
     private LinkedNodes.Node<E> present(LinkedNodes.Node<E> node) {
         if (node == nodes.end()) {
             throw new NoSuchElementException();
@@ -296,6 +297,7 @@ public final class TrackedLinkedList<E extends @Nullable Object> extends LinkedL
         return nodes;
     }
 
+    /** Returns {@code modCount}, for iterators that are not nested in this class. */
     int changes() {
         return modCount;
     }

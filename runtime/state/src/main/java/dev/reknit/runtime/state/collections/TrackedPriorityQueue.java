@@ -47,7 +47,7 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
         }
     }
 
-    private static final int FIRST = 11; // The default initial capacity of PriorityQueue.
+    private static final int DEFAULT_CAPACITY = 11; // As in PriorityQueue.
 
     /** Tracks returned elements that cannot log their own changes, such as dates, by copying or reporting them. */
     private final transient Elements elements = new Elements(this);
@@ -59,7 +59,7 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
 
     /** Creates an empty queue in natural order. */
     public TrackedPriorityQueue() {
-        this(FIRST, null);
+        this(DEFAULT_CAPACITY, null);
     }
 
     /** Creates an empty queue in natural order with room for some elements. */
@@ -69,12 +69,12 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
 
     /** Creates an empty queue. */
     public TrackedPriorityQueue(@Nullable Comparator<? super E> comparator) {
-        this(FIRST, comparator);
+        this(DEFAULT_CAPACITY, comparator);
     }
 
     /** Creates an empty queue with room for some elements. */
     public TrackedPriorityQueue(int initialCapacity, @Nullable Comparator<? super E> comparator) {
-        this(comparator, new @Nullable Object[capacity(initialCapacity)], 0);
+        this(comparator, new @Nullable Object[checkedCapacity(initialCapacity)], 0);
     }
 
     /** Creates a queue of the elements of a collection, in its order if it has one. */
@@ -112,7 +112,7 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
         super.offer((E) new SpliteratorOfTrackedPriorityQueueIsFinalUseStream());
     }
 
-    private static int capacity(int initial) {
+    private static int checkedCapacity(int initial) {
         if (initial < 1) {
             throw new IllegalArgumentException();
         }
@@ -293,7 +293,7 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
         private int last = -1;
         private @Nullable ArrayDeque<E> moved;
         private @Nullable E lastMoved;
-        private int expected = heap.modCount();
+        private int expectedModCount = heap.modCount();
 
         @Override
         public boolean hasNext() {
@@ -330,7 +330,7 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
             } else {
                 throw new IllegalStateException();
             }
-            expected = heap.modCount();
+            expectedModCount = heap.modCount();
         }
 
         private void removeAt(int index) {
@@ -346,7 +346,7 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
         }
 
         private void checkForComodification() {
-            if (expected != heap.modCount()) {
+            if (expectedModCount != heap.modCount()) {
                 throw new ConcurrentModificationException();
             }
         }

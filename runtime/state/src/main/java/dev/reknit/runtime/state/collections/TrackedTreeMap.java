@@ -56,7 +56,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     /** Creates an empty map; the order is the natural one if {@code comparator} is null. */
     public TrackedTreeMap(@Nullable Comparator<? super K> comparator) {
         super(comparator);
-        ordered();
+        checkComparator();
     }
 
     /** Creates a map with the same entries in natural order. */
@@ -68,7 +68,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     /** Creates a map with the same entries in the same order. */
     public TrackedTreeMap(SortedMap<K, ? extends V> map) {
         super(map);
-        ordered();
+        checkComparator();
         for (Map.Entry<K, V> each : super.entrySet()) {
             contents.saveBeforePut(each.getKey(), /* log= */ null);
             contents.noteValue(each.getKey(), each.getValue());
@@ -76,7 +76,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
     }
 
     /** Makes scopes copy the whole map if the comparator is mutable. */
-    private void ordered() {
+    private void checkComparator() {
         if (!CopyRules.isStable(comparator())) {
             contents.noteUnstableOrder();
         }
@@ -181,7 +181,7 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         }
         V value = super.computeIfAbsent(key, function);
         contents.reportWrite(key, log);
-        return held(key, value);
+        return trackComputed(key, value);
     }
 
     @Override
@@ -190,11 +190,11 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         UndoLog log = UndoLog.current();
         contents.saveBeforeChange(key, log);
         int before = size();
-        V value = super.computeIfPresent(key, handing(function));
+        V value = super.computeIfPresent(key, trackingOldValue(function));
         if (value != null || size() != before) {
             contents.reportWrite(key, log);
         }
-        return held(key, value);
+        return trackComputed(key, value);
     }
 
     @Override
@@ -202,9 +202,9 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
         Objects.requireNonNull(function);
         UndoLog log = UndoLog.current();
         contents.saveBeforePut(key, log);
-        V value = super.compute(key, handing(function));
+        V value = super.compute(key, trackingOldValue(function));
         contents.reportWrite(key, log);
-        return held(key, value);
+        return trackComputed(key, value);
     }
 
     @Override
@@ -221,17 +221,17 @@ public final class TrackedTreeMap<K, V> extends TreeMap<K, V> implements Tracked
                         ? (old, given) -> function.apply(contents.trackReturned(old), given)
                         : function);
         contents.reportWrite(key, log);
-        return held(key, merged);
+        return trackComputed(key, merged);
     }
 
     /** Wraps a remapping function, so that the old value is tracked before the function receives it. */
-    private BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> handing(
+    private BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> trackingOldValue(
             BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
         return contents.mayHoldUntracked() ? (key, old) -> function.apply(key, contents.trackReturned(old)) : function;
     }
 
     /** Tracks the computed value that the map now holds for a key, and returns it. */
-    private @Nullable V held(K key, @Nullable V result) {
+    private @Nullable V trackComputed(K key, @Nullable V result) {
         contents.noteValue(key, result);
         return contents.trackReturned(result);
     }

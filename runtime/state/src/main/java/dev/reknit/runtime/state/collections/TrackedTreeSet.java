@@ -98,6 +98,7 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
         return super.floor(element);
     }
 
+    /** Writes an undo entry with two references, the set and the element, and one number, the size of the set. */
     private void log(@Nullable E element, Undo how, UndoLog log) {
         log.begin(2, 1);
         log.put(this);
@@ -224,28 +225,28 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
 
     // ---- views
 
-    private NavigableSet<E> part(NavigableSet<E> part) {
-        return SortedKeys.ofSet(contents, part);
+    private NavigableSet<E> view(NavigableSet<E> view) {
+        return SortedKeys.ofSet(contents, view);
     }
 
     @Override
     public NavigableSet<E> descendingSet() {
-        return part(super.descendingSet());
+        return view(super.descendingSet());
     }
 
     @Override
     public NavigableSet<E> subSet(E from, boolean fromInclusive, E to, boolean toInclusive) {
-        return part(super.subSet(from, fromInclusive, to, toInclusive));
+        return view(super.subSet(from, fromInclusive, to, toInclusive));
     }
 
     @Override
     public NavigableSet<E> headSet(E to, boolean inclusive) {
-        return part(super.headSet(to, inclusive));
+        return view(super.headSet(to, inclusive));
     }
 
     @Override
     public NavigableSet<E> tailSet(E from, boolean inclusive) {
-        return part(super.tailSet(from, inclusive));
+        return view(super.tailSet(from, inclusive));
     }
 
     @Override
