@@ -13,7 +13,7 @@ final class Batch {
     private final int salt;
     private final boolean encrypted;
     private final int maxRecordBytes;
-    private final int keptBytes;
+    private final int maxReusedBytes;
     private final CRC32C scratch = new CRC32C();
     private ByteBuffer buffer;
 
@@ -31,18 +31,18 @@ final class Batch {
      *
      * @param encrypted whether each record reserves space for {@link FileCipher}, which encrypts it before it is
      *     written
-     * @param keptBytes the usual size of a batch; a buffer that has grown to more than twice that is not reused
+     * @param usualBytes the usual size of a batch; a buffer that has grown to more than twice that is not reused
      */
-    Batch(int salt, boolean encrypted, int maxRecordBytes, int keptBytes) {
-        this(salt, encrypted, maxRecordBytes, keptBytes, null);
+    Batch(int salt, boolean encrypted, int maxRecordBytes, int usualBytes) {
+        this(salt, encrypted, maxRecordBytes, usualBytes, null);
     }
 
     /** Creates an empty batch that reuses a {@linkplain #release released} buffer, if one is given. */
-    Batch(int salt, boolean encrypted, int maxRecordBytes, int keptBytes, @Nullable ByteBuffer used) {
+    Batch(int salt, boolean encrypted, int maxRecordBytes, int usualBytes, @Nullable ByteBuffer used) {
         this.salt = salt;
         this.encrypted = encrypted;
         this.maxRecordBytes = maxRecordBytes;
-        this.keptBytes = Math.max(2 * keptBytes, INITIAL_BYTES);
+        this.maxReusedBytes = Math.max(2 * usualBytes, INITIAL_BYTES);
         this.buffer = used == null ? ByteBuffer.allocateDirect(INITIAL_BYTES) : used.clear();
     }
 
@@ -67,7 +67,7 @@ final class Batch {
     }
 
     boolean isOversized() {
-        return buffer.capacity() > keptBytes;
+        return buffer.capacity() > maxReusedBytes;
     }
 
     /** Adds a record with unencoded data, and returns its number. */
@@ -75,7 +75,10 @@ final class Batch {
         return add(type, 0, data);
     }
 
-    /** Adds a record and returns its number. If the writer throws, nothing is added. */
+    /**
+     * Adds a record and returns its number. If the writer throws, nothing is added. If it overflows the buffer, it is
+     * called again with a larger one. The form has the flags of {@link Frame} that say how the data is encoded.
+     */
     long add(int type, int form, RecordWriter data) {
         int at = buffer.position();
         while (true) {
@@ -92,8 +95,8 @@ final class Batch {
     }
 
     private void write(int at, int type, int form, RecordWriter data) {
-        boolean secret = encrypted && type != Frame.CLOSED;
-        int start = at + Frame.HEADER + (secret ? FileCipher.NONCE : 0);
+        boolean isEncrypted = encrypted && type != Frame.CLOSED;
+        int start = at + Frame.HEADER + (isEncrypted ? FileCipher.NONCE : 0);
         if (buffer.capacity() < start) {
             throw new BufferOverflowException();
         }
@@ -111,12 +114,13 @@ final class Batch {
         if (buffer.remaining() < FileCipher.TAG + Long.BYTES) {
             throw new BufferOverflowException();
         }
-        if (secret) {
+        if (isEncrypted) {
             buffer.position(buffer.position() + FileCipher.TAG);
         }
         int place = (int) (next - first) + 1;
         int endOfData = buffer.position();
-        Frame.head(buffer, at, next, place, type, secret ? form | Frame.ENCRYPTED : form);
+        Frame.head(buffer, at, next, place, type, isEncrypted ? form | Frame.ENCRYPTED : form);
+        // Zeroes the padding, for which the check above has reserved space.
         buffer.putLong(endOfData, 0).position(at + Frame.size(endOfData - at - Frame.HEADER));
     }
 

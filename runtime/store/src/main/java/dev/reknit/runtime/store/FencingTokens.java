@@ -36,7 +36,7 @@ final class FencingTokens {
     private final Map<String, Token> highest = new ConcurrentHashMap<>();
 
     /** Whether the journal has been read from its beginning, as it is when durable objects are indexed. */
-    private volatile boolean complete;
+    private volatile boolean isJournalRead;
 
     /** The highest token of a keyed lock that was in the journal when it was read. */
     private volatile long keyedFloor;
@@ -65,20 +65,20 @@ final class FencingTokens {
 
     /** Reads the journal. Records the tokens, and passes all other records to the reader. */
     void read(long from, RecordReader reader) {
-        boolean isFirst = !complete && from <= store.first();
+        boolean isFirstFullRead = !isJournalRead && from <= store.first();
         store.read(from, (position, type, data) -> {
             if (!isToken(type, data)) {
                 reader.read(position, type, data);
-            } else if (isFirst) {
+            } else if (isFirstFullRead) {
                 note(position, data);
             }
         });
-        if (isFirst) {
+        if (isFirstFullRead) {
             highest.forEach((name, token) ->
                     LeaseRegistry.of(environment).goOnAbove(KeyedLockNames.tokenName(name), token.number()));
             keyedFloor =
                     highest.getOrDefault(KeyedLockNames.ALL, new Token(0, 0)).number();
-            complete = true;
+            isJournalRead = true;
         }
     }
 
@@ -91,8 +91,8 @@ final class FencingTokens {
                 (one, other) -> one.position() > other.position() ? one : other);
     }
 
-    private void complete() {
-        if (!complete) {
+    private void ensureJournalRead() {
+        if (!isJournalRead) {
             read(store.first(), (position, type, data) -> {});
         }
     }
@@ -105,7 +105,7 @@ final class FencingTokens {
     long append(int type, RecordWriter data, Durability durability) {
         long position;
         synchronized (this) {
-            complete();
+            ensureJournalRead();
             String lost = Lease.lost(this::admit);
             if (lost != null) {
                 throw new StoreException(
@@ -119,6 +119,10 @@ final class FencingTokens {
         return position;
     }
 
+    /**
+     * Appends the token of a lease if it is the highest so far. Returns the token to compare it with: a higher one
+     * shows that the lease is lost.
+     */
     private long admit(String name, long token) {
         String stored = byKey ? name : KeyedLockNames.tokenName(name);
         Token known = highest.get(stored);
@@ -147,7 +151,7 @@ final class FencingTokens {
     void carry(long before) {
         long last = 0;
         synchronized (this) {
-            complete();
+            ensureJournalRead();
             highest.entrySet()
                     .removeIf(
                             each -> isOfOneKey(each.getKey()) && each.getValue().position() < before);

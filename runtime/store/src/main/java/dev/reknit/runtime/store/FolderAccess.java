@@ -23,8 +23,10 @@ final class FolderAccess implements DirectAccess {
 
     private final Folder folder;
     private final StoreEncryption secrets;
+    /** The segments, by their first positions. */
     private final NavigableMap<Long, Source> segments = new ConcurrentSkipListMap<>();
     private final Map<Long, Source> snapshots = new ConcurrentHashMap<>();
+    /** The ranges of lost records, from the first position of each to its last. */
     private final NavigableMap<Long, Long> lost = new ConcurrentSkipListMap<>();
     private final AtomicInteger idleFiles = new AtomicInteger();
 
@@ -35,7 +37,7 @@ final class FolderAccess implements DirectAccess {
     private final ReadWriteLock replacing = new ReentrantReadWriteLock();
 
     private volatile boolean keepsFilesOpen = true;
-    private volatile Runnable listener = () -> {};
+    private volatile Runnable newSegmentListener = () -> {};
 
     /** One file, with its idle cursors. */
     private final class Source {
@@ -130,7 +132,7 @@ final class FolderAccess implements DirectAccess {
 
     void segmentBegun(long first, SegmentOffsets offsets) {
         addSegment(first, offsets);
-        listener.run();
+        newSegmentListener.run();
     }
 
     /** Deletes a segment, after closing its files. */
@@ -183,10 +185,10 @@ final class FolderAccess implements DirectAccess {
         /** The closed cursors that still have a whole segment buffered in memory. */
         private final Map<Source, RecordCursor> buffered = new HashMap<>();
 
-        private long room;
+        private long bufferBytesLeft;
 
-        Ranges(long room) {
-            this.room = room;
+        Ranges(long bufferBytesLeft) {
+            this.bufferBytesLeft = bufferBytesLeft;
         }
 
         @Override
@@ -229,25 +231,29 @@ final class FolderAccess implements DirectAccess {
             }
         }
 
+        /**
+         * Returns a cursor for a segment, and buffers the segment up to the offset {@code end} if the limit permits.
+         */
         private RecordCursor take(Source source, int end) throws IOException {
             RecordCursor known = buffered.get(source);
             if (known != null) {
                 return known;
             }
             RecordCursor cursor = source.take();
-            if (end <= room) {
+            if (end <= bufferBytesLeft) {
                 try {
                     int unused = cursor.load(0, end, end);
                 } finally {
                     cursor.close();
                 }
-                room -= end;
+                bufferBytesLeft -= end;
                 buffered.put(source, cursor);
             }
             return cursor;
         }
     }
 
+    /** Passes the records from position {@code from} to position {@code last} of one segment to a reader. */
     private static void pass(RecordCursor cursor, SegmentOffsets offsets, long from, long last, RecordReader reader)
             throws IOException {
         long offset = offsets.floor(from);
@@ -279,12 +285,12 @@ final class FolderAccess implements DirectAccess {
 
     @Override
     public void onNewSegment(Runnable newListener) {
-        listener = newListener;
+        newSegmentListener = newListener;
     }
 
     @Override
     public long readSnapshot(Snapshot snapshot, long offset, RecordReader reader) {
-        return using(snapshot, cursor -> {
+        return withCursor(snapshot, cursor -> {
             int at = cursor.require(offset, offset + SNAPSHOT_READ_BYTES);
             cursor.pass(at, reader);
             return offset + cursor.size(at);
@@ -293,7 +299,8 @@ final class FolderAccess implements DirectAccess {
 
     @Override
     public long findRecord(Snapshot snapshot, long from) {
-        return using(snapshot, cursor -> {
+        return withCursor(snapshot, cursor -> {
+            // Records begin at multiples of 8 bytes.
             for (long offset = Math.max(FileHeader.BYTES, (from + 7) & -8); offset < snapshot.bytes(); offset += 8) {
                 if (cursor.find(offset, offset + SNAPSHOT_READ_BYTES) >= 0) {
                     return offset;
@@ -325,7 +332,7 @@ final class FolderAccess implements DirectAccess {
         long offset(RecordCursor cursor) throws IOException;
     }
 
-    private long using(Snapshot snapshot, Seek seek) {
+    private long withCursor(Snapshot snapshot, Seek seek) {
         Source source = snapshots.computeIfAbsent(
                 snapshot.number(), number -> new Source(FileHeader.Kind.SNAPSHOT, number, null));
         try {

@@ -16,6 +16,7 @@ final class Frames {
 
     private long nextOffset;
     private long nextSequence;
+    /** The index in the buffer of the record that was loaded last; {@link #length} is the length of its data. */
     private int at;
     private int length;
 
@@ -43,7 +44,7 @@ final class Frames {
      * Advances to the next record. Returns false and changes nothing if no valid record with the next number follows.
      */
     boolean next() throws IOException {
-        if (!stands(nextOffset) || Frame.sequence(buffer, at) != nextSequence) {
+        if (!loadIfValid(nextOffset) || Frame.sequence(buffer, at) != nextSequence) {
             return false;
         }
         nextOffset += Frame.size(length);
@@ -53,13 +54,13 @@ final class Frames {
 
     /** Advances to the next valid record with a number below a limit, skipping any damage. */
     boolean nextIntact(long limit) throws IOException {
-        for (long offset = nextOffset; offset >= 0; offset = dirty(offset + Long.BYTES)) {
+        for (long offset = nextOffset; offset >= 0; offset = nextNonZero(offset + Long.BYTES)) {
             int header = load(offset, Frame.HEADER);
             long sequence = header < 0 ? 0 : Frame.sequence(buffer, header);
             if (sequence >= nextSequence
                     && sequence < limit
                     && sequence - nextSequence <= window.end() / Frame.HEADER
-                    && stands(offset)) {
+                    && loadIfValid(offset)) {
                 skipTo(offset + Frame.size(length), sequence + 1);
                 return true;
             }
@@ -75,7 +76,7 @@ final class Frames {
 
     /** Returns whether all bytes after the last record are 0. */
     boolean endsInZeros() throws IOException {
-        return dirty(nextOffset) < 0;
+        return nextNonZero(nextOffset) < 0;
     }
 
     /** Returns whether the current record is a placeholder for a lost one. */
@@ -84,7 +85,7 @@ final class Frames {
     }
 
     /** Returns whether there is a valid record at an offset, and loads it if so. */
-    private boolean stands(long offset) throws IOException {
+    private boolean loadIfValid(long offset) throws IOException {
         int header = load(offset, Frame.HEADER);
         if (header < 0 || Frame.type(buffer, header) == 0) {
             return false;
@@ -98,6 +99,7 @@ final class Frames {
         return Frame.holds(view, at, salt, scratch);
     }
 
+    /** Buffers a range of the file, and returns its index in the buffer; negative if it extends beyond the end. */
     private int load(long offset, int bytes) throws IOException {
         int index = window.load(offset, bytes);
         if (buffer != window.buffer()) {
@@ -155,31 +157,31 @@ final class Frames {
      */
     @Nullable
     Flaw rest(String file) throws IOException {
-        long dirty = nextOffset;
-        for (long offset = dirty(nextOffset); offset >= 0; offset = dirty(dirty)) {
-            dirty = offset + Long.BYTES;
-            if (isFollower(offset)) {
+        long nonZeroEnd = nextOffset;
+        for (long offset = nextNonZero(nextOffset); offset >= 0; offset = nextNonZero(nonZeroEnd)) {
+            nonZeroEnd = offset + Long.BYTES;
+            if (provesNextWasDurable(offset)) {
                 return damage(file, offset);
             }
         }
-        return dirty == nextOffset
+        return nonZeroEnd == nextOffset
                 ? null
                 : Flaw.torn(
                         file,
                         nextOffset,
-                        "the last write was torn: " + (dirty - nextOffset) + " bytes from record " + nextSequence
+                        "the last write was torn: " + (nonZeroEnd - nextOffset) + " bytes from record " + nextSequence
                                 + " on, which were never acknowledged as durable");
     }
 
     /** Returns the offset of the first non-zero 8-byte word at or after an offset; -1 if there is none. */
-    private long dirty(long from) throws IOException {
+    private long nextNonZero(long from) throws IOException {
         long offset = from;
         while (offset + Long.BYTES <= window.end()) {
             int index = load(offset, Long.BYTES);
             int length = Math.min(ZEROS.capacity(), buffer.limit() - index) & -Long.BYTES;
-            int same = buffer.slice(index, length).mismatch(ZEROS.slice(0, length));
-            if (same >= 0) {
-                return offset + (same & -Long.BYTES);
+            int mismatch = buffer.slice(index, length).mismatch(ZEROS.slice(0, length));
+            if (mismatch >= 0) {
+                return offset + (mismatch & -Long.BYTES);
             }
             offset += length;
         }
@@ -187,14 +189,14 @@ final class Frames {
     }
 
     /** Returns whether an offset holds a record that was written after the missing next record had become durable. */
-    private boolean isFollower(long offset) throws IOException {
+    private boolean provesNextWasDurable(long offset) throws IOException {
         int header = load(offset, Frame.HEADER);
         if (header < 0) {
             return false;
         }
         long sequence = Frame.sequence(buffer, header);
-        boolean likely = sequence >= nextSequence && sequence - nextSequence <= window.end() / Frame.HEADER;
-        return likely && stands(offset) && Frame.safe(buffer, at) >= nextSequence;
+        boolean isPlausible = sequence >= nextSequence && sequence - nextSequence <= window.end() / Frame.HEADER;
+        return isPlausible && loadIfValid(offset) && Frame.safe(buffer, at) >= nextSequence;
     }
 
     private Flaw damage(String file, long offset) {

@@ -31,7 +31,7 @@ final class GroupCommitQueue {
      * The number of attempts to take the lock before parking. The lock is usually held for under 100 ns, and parking
      * takes microseconds.
      */
-    private static final int TRIES = 100;
+    private static final int LOCK_ATTEMPTS = 100;
 
     /**
      * How often the writer polls for work before it parks. The polling takes about 30 µs, as long as waking a parked
@@ -39,12 +39,13 @@ final class GroupCommitQueue {
      */
     private static final int SPINS = Runtime.getRuntime().availableProcessors() == 1 ? 0 : 1_000;
 
+    /** How far a batch may exceed its maximum size during an outage. */
     private static final int OVERFLOW_BYTES = 32 << 20;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition work = lock.newCondition();
     private final Condition room = lock.newCondition();
-    private final int mostBytes;
+    private final int maxBytes;
     private final BooleanSupplier outage;
 
     /** Whether a record must be written immediately. */
@@ -54,10 +55,14 @@ final class GroupCommitQueue {
     @GuardedBy("lock")
     private Batch filling;
 
+    /** The batch in flight, or the last one that was; it is reused at the next swap. */
     @GuardedBy("lock")
     private Batch other;
 
-    /** The first record that the writer has not taken. The records from here up to {@link #filling} are staged. */
+    /**
+     * The first record that the writer has not taken. The records from here up to {@link #filling} are <em>staged</em>:
+     * they were moved to {@link StagedRecords}, so that a caller can commit them in its own transaction.
+     */
     @GuardedBy("lock")
     private long untaken;
 
@@ -121,14 +126,14 @@ final class GroupCommitQueue {
 
     /** Whether the last record was appended by a caller. The clean-shutdown marker is written only in that case. */
     @GuardedBy("lock")
-    private boolean unmarked;
+    private boolean needsShutdownMarker;
 
-    GroupCommitQueue(Batch one, Batch other, int mostBytes, long next, boolean unmarked, BooleanSupplier outage) {
+    GroupCommitQueue(Batch one, Batch other, int maxBytes, long next, boolean needsShutdownMarker, BooleanSupplier outage) {
         this.outage = outage;
         this.filling = one;
         this.other = other;
-        this.mostBytes = mostBytes;
-        this.unmarked = unmarked;
+        this.maxBytes = maxBytes;
+        this.needsShutdownMarker = needsShutdownMarker;
         this.untaken = next;
         one.begin(next);
     }
@@ -143,14 +148,14 @@ final class GroupCommitQueue {
     long add(int type, RecordWriter data, long delayNanos, boolean awaited, Predicate<Batch> claimable) {
         lock();
         try {
-            while (filling.bytes() >= mostBytes && !closed && !mayOverflow()) {
+            while (filling.bytes() >= maxBytes && !closed && !mayOverflow()) {
                 room.awaitUninterruptibly();
             }
             if (closed) {
                 return -1;
             }
             long sequence = filling.add(type, data);
-            unmarked = true;
+            needsShutdownMarker = true;
             if (awaited) {
                 claimOrHasten(delayNanos, claimable);
             } else {
@@ -168,7 +173,7 @@ final class GroupCommitQueue {
      */
     @GuardedBy("lock")
     private boolean mayOverflow() {
-        return outage.getAsBoolean() && filling.bytes() - mostBytes < OVERFLOW_BYTES;
+        return outage.getAsBoolean() && filling.bytes() - maxBytes < OVERFLOW_BYTES;
     }
 
     void wakeForOutage() {
@@ -180,6 +185,9 @@ final class GroupCommitQueue {
         }
     }
 
+    /**
+     * Counts a waiting thread. Once all expected threads wait, this thread claims the batch, or the writer is woken.
+     */
     @GuardedBy("lock")
     private void claimOrHasten(long delayNanos, Predicate<Batch> claimable) {
         if (++awaited < expected) {
@@ -247,7 +255,7 @@ final class GroupCommitQueue {
     }
 
     private void lock() {
-        for (int i = 0; i < TRIES; i++) {
+        for (int i = 0; i < LOCK_ATTEMPTS; i++) {
             if (lock.tryLock()) {
                 return;
             }
@@ -307,9 +315,10 @@ final class GroupCommitQueue {
         }
     }
 
+    /** Advances the writer's deadline to at most the given delay from now. A full batch is due immediately. */
     @GuardedBy("lock")
     private void hastenBy(long delayNanos) {
-        if (filling.bytes() >= mostBytes) {
+        if (filling.bytes() >= maxBytes) {
             delayNanos = 0;
         }
         if (delayNanos < delay) {
@@ -358,6 +367,7 @@ final class GroupCommitQueue {
         }
     }
 
+    /** Puts the batch that is being filled in flight, and begins the next one. */
     @GuardedBy("lock")
     private void swap() {
         Batch taken = filling;
@@ -424,20 +434,20 @@ final class GroupCommitQueue {
 
     /** Rejects further records. The queued ones are written, followed by the clean-shutdown marker. */
     void close() {
-        end(true);
+        end(/* isClean= */ true);
     }
 
     /** Rejects further records, and wakes the threads that wait for space. */
     void fail() {
-        end(false);
+        end(/* isClean= */ false);
     }
 
-    private void end(boolean mark) {
+    private void end(boolean isClean) {
         while (!lock.tryLock()) {
             Thread.yield(); // Parking needs heap, and a lack of heap may have failed the log.
         }
         try {
-            if (mark && !closed && unmarked) {
+            if (isClean && !closed && needsShutdownMarker) {
                 filling.add(Frame.CLOSED, buffer -> {});
             }
             closed = true;

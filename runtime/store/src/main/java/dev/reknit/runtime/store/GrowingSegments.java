@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GrowingSegments {
     private static final int SMALLEST = 4 << 10;
+    /** The size of new segments doubles after every four segments, at most this often. */
     private static final int DOUBLINGS = 8;
 
     /** The read-ahead for the records of another process, which are usually few and small. */
@@ -22,6 +23,7 @@ final class GrowingSegments {
     private final Folder folder;
     private final LogSettings settings;
     private final StoreEncryption secrets;
+    /** The first positions of the segments. */
     private final NavigableSet<Long> firsts = new ConcurrentSkipListSet<>();
     private final long id;
 
@@ -33,6 +35,7 @@ final class GrowingSegments {
 
     private @Nullable Segment last;
 
+    /** The position of the last record in the segments. */
     private long written;
 
     GrowingSegments(Folder folder, LogSettings settings, StoreEncryption secrets) throws IOException {
@@ -43,6 +46,7 @@ final class GrowingSegments {
         id = firsts.isEmpty() ? StoreEncryption.randomId() : resume();
     }
 
+    /** Finds the end of an existing log, repairs a torn write, and returns the id of the log. */
     private long resume() throws IOException {
         LogRecovery recovery =
                 new LogRecovery(folder, settings, secrets, new FolderAccess(folder, secrets), settings.segmentBytes());
@@ -75,7 +79,7 @@ final class GrowingSegments {
         if (lastHeader == null || last == null) {
             throw new IOException("the end of the log is not known");
         }
-        readOn(lastHeader, last.file(), last.end(), last.offsets(), reader);
+        readFrom(lastHeader, last.file(), last.end(), last.offsets(), reader);
         for (long first : Segments.after(folder, firsts.last())) {
             firsts.add(first);
             DataFile file = folder.open(Segments.name(first));
@@ -83,11 +87,11 @@ final class GrowingSegments {
             if (header == null || header.id() != id || first != written + 1) {
                 throw new IOException(Segments.name(first) + " does not continue the log");
             }
-            readOn(header, file, FileHeader.BYTES, new SegmentOffsets(first), reader);
+            readFrom(header, file, FileHeader.BYTES, new SegmentOffsets(first), reader);
         }
     }
 
-    private void readOn(FileHeader header, DataFile file, long from, SegmentOffsets offsets, RecordReader reader)
+    private void readFrom(FileHeader header, DataFile file, long from, SegmentOffsets offsets, RecordReader reader)
             throws IOException {
         Frames frames = new Frames(file, header.extent(), id, header.number(), CATCH_UP_BYTES);
         frames.skipTo(from, written + 1);

@@ -46,7 +46,7 @@ public final class InlineStore implements Store {
     private @Nullable Batch queued;
 
     @GuardedBy("this")
-    private boolean scheduled;
+    private boolean isTimerScheduled;
 
     @GuardedBy("this")
     private boolean isTimerSuspended;
@@ -59,11 +59,11 @@ public final class InlineStore implements Store {
      *
      * @throws StoreException if the store is damaged or cannot be read; the folder stays open
      */
-    public InlineStore(RemoteFolder folder, FolderStoreSettings form) {
+    public InlineStore(RemoteFolder folder, FolderStoreSettings storeSettings) {
         this.folder = folder;
-        settings = form.log();
-        secrets = new StoreEncryption(form.keys());
-        snapshots = Snapshots.open(folder, new SnapshotForm(secrets, form.compression()));
+        settings = storeSettings.log();
+        secrets = new StoreEncryption(storeSettings.keys());
+        snapshots = Snapshots.open(folder, new SnapshotForm(secrets, storeSettings.compression()));
         try {
             segments = new GrowingSegments(folder, settings, secrets);
         } catch (IOException e) {
@@ -131,14 +131,14 @@ public final class InlineStore implements Store {
     }
 
     private synchronized void commitLater(long nanos) {
-        if (!scheduled && !closed && !failure.isSet()) {
+        if (!isTimerScheduled && !closed && !failure.isSet()) {
             var unused = Daemons.schedule(SystemTime.INSTANCE, nanos, this::timerElapsed);
-            scheduled = true;
+            isTimerScheduled = true;
         }
     }
 
     private synchronized void timerElapsed() {
-        scheduled = false;
+        isTimerScheduled = false;
         hasten(appended);
     }
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class IoThread extends Thread {
     private static final long IDLE_SECONDS = 5;
 
-    private static final ThreadPoolExecutor SPARE = new ThreadPoolExecutor(
+    private static final ThreadPoolExecutor ON_DEMAND = new ThreadPoolExecutor(
             0,
             Integer.MAX_VALUE,
             IDLE_SECONDS,
@@ -53,7 +53,7 @@ public final class IoThread extends Thread {
     }
 
     private IoThread(String name, Runnable task) {
-        super(null, task, name, 0, false);
+        super(null, task, name, 0, false); // The default group and stack size; inherits no thread-locals.
         setDaemon(true);
         setContextClassLoader(null);
     }
@@ -89,6 +89,7 @@ public final class IoThread extends Thread {
         @Override
         protected void beforeExecute(Thread thread, Runnable task) {
             ((IoThread) thread).idle(false);
+            // Clears an interrupt that arrived while the thread was idle.
             boolean unused = Thread.interrupted();
         }
 
@@ -106,7 +107,7 @@ public final class IoThread extends Thread {
 
     /** Returns an executor that starts each task immediately, on one of these threads. */
     public static Executor executor() {
-        return SPARE;
+        return ON_DEMAND;
     }
 
     /**
@@ -127,7 +128,7 @@ public final class IoThread extends Thread {
     /** Starts a task on one of these threads. */
     public static <T> FutureTask<T> begin(Task<T> task) {
         FutureTask<T> future = new FutureTask<>(task::run);
-        SPARE.execute(future);
+        ON_DEMAND.execute(future);
         return future;
     }
 

@@ -162,6 +162,7 @@ final class JournalBounds {
         move(oldest, 0);
     }
 
+    /** Raises the bounds to the given positions, and returns whether the name changed. 0 leaves a bound as it is. */
     private synchronized boolean move(long oldest, long newest) throws IOException {
         Range before = stated;
         if (before == null) {

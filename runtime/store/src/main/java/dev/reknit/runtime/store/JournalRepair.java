@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class JournalRepair {
     /** The maximum number of placeholders that fit into a segment. */
-    private static final long MAX_MARKS = 1 << 22;
+    private static final long MAX_PLACEHOLDERS = 1 << 22;
 
     /** A snapshot whose first record has this type is a pack: it replaces the whole journal up to its position. */
     private static final int PACK_HEAD = 16;
@@ -30,20 +30,26 @@ final class JournalRepair {
     private final List<Folder> copies;
     private final StoreEncryption secrets;
     private final boolean writes;
-    private final NavigableSet<Long> own;
+    /** The first positions of the segments that the store's folder has. */
+    private final NavigableSet<Long> present;
 
     /** The first positions of the segments that the journal must contain. */
     private final NavigableSet<Long> segments;
 
+    /**
+     * The {@linkplain #typicalHeader typical header} of the store, or else of its first copy; null if neither has one.
+     */
     private final @Nullable FileHeader typical;
     private final long id;
 
     /** The highest position that a snapshot covers. Positions up to it must not be used again. */
-    private final long reach;
+    private final long snapshotPosition;
 
+    /** The ranges of records that were found nowhere, from the first position of each to its last. */
     private final NavigableMap<Long, Long> lost = new TreeMap<>();
     private final NavigableSet<Long> rewritten = new TreeSet<>();
     private boolean isEndKnown = true;
+    /** The last position of the segment that was examined last. */
     private long last;
 
     /** Creates a repair. If {@code writes} is false, the repair only computes its result, and changes nothing. */
@@ -52,12 +58,12 @@ final class JournalRepair {
         this.copies = copies;
         this.secrets = secrets;
         this.writes = writes;
-        this.own = new TreeSet<>(Segments.in(folder));
-        this.segments = new TreeSet<>(own);
+        this.present = new TreeSet<>(Segments.in(folder));
+        this.segments = new TreeSet<>(present);
         FileHeader found = typicalHeader(folder);
         this.typical = found != null || copies.isEmpty() ? found : typicalHeader(copies.get(0));
         this.id = typical == null ? StoreEncryption.randomId() : typical.id();
-        this.reach = Snapshots.headers(folder).stream()
+        this.snapshotPosition = Snapshots.headers(folder).stream()
                 .mapToLong(Snapshot::position)
                 .max()
                 .orElse(0);
@@ -67,13 +73,13 @@ final class JournalRepair {
     static boolean discardCompactedDamage(Folder folder, StoreEncryption secrets) {
         try {
             long packed = packedUpTo(folder, secrets);
-            JournalRepair trial = new JournalRepair(folder, List.of(), secrets, false);
-            if (packed == 0 || trial.own.isEmpty() || trial.own.first() == 0) {
+            JournalRepair trial = new JournalRepair(folder, List.of(), secrets, /* writes= */ false);
+            if (packed == 0 || trial.present.isEmpty() || trial.present.first() == 0) {
                 return false;
             }
             // An earlier release marks an unfinished repair with a segment numbered far beyond the others; leave such a
             // store alone.
-            if (!StoreLayout.isSegment(Segments.name(trial.own.last())) || hasLaterFormat(folder)) {
+            if (!StoreLayout.isSegment(Segments.name(trial.present.last())) || hasLaterFormat(folder)) {
                 return false;
             }
             trial.run(0);
@@ -83,7 +89,7 @@ final class JournalRepair {
                     || trial.lost.values().stream().anyMatch(each -> each > packed)) {
                 return false;
             }
-            new JournalRepair(folder, List.of(), secrets, true).run(0);
+            new JournalRepair(folder, List.of(), secrets, /* writes= */ true).run(0);
             return true;
         } catch (IOException e) {
             throw StoreException.on("Cannot repair the journal in " + folder, e);
@@ -101,7 +107,7 @@ final class JournalRepair {
         if (first > packed) {
             return false;
         }
-        JournalRepair repair = new JournalRepair(folder, List.of(), secrets, true);
+        JournalRepair repair = new JournalRepair(folder, List.of(), secrets, /* writes= */ true);
         try (SegmentMerge merge = new SegmentMerge(repair.headerFor(first), following, secrets)) {
             repair.addOwn(merge, first);
             if (merge.missing(following - 1).values().stream().anyMatch(each -> each > packed)) {
@@ -187,7 +193,7 @@ final class JournalRepair {
     }
 
     private boolean isIntact(long first) throws IOException {
-        if (!own.contains(first)) {
+        if (!present.contains(first)) {
             return false;
         }
         Long following = segments.higher(first);
@@ -196,9 +202,10 @@ final class JournalRepair {
         last = scan.next() - 1;
         return !scan.isDamaged()
                 && Objects.requireNonNull(scan.header()).id() == id
-                && (following != null || last >= reach);
+                && (following != null || last >= snapshotPosition);
     }
 
+    /** Requires the segment that follows a damaged one in a copy, if it fills a gap or continues an unclean end. */
     private void addSuccessorFromCopies(long first) throws IOException {
         for (Folder each : copies) {
             Long next = new TreeSet<>(Segments.in(each)).higher(first);
@@ -215,7 +222,7 @@ final class JournalRepair {
      */
     private boolean endsCleanly(long first) throws IOException {
         try (SegmentMerge merge = new SegmentMerge(headerFor(first), Long.MAX_VALUE, secrets)) {
-            return addOwn(merge, first) && merge.end() >= reach;
+            return addOwn(merge, first) && merge.end() >= snapshotPosition;
         }
     }
 
@@ -223,7 +230,7 @@ final class JournalRepair {
      * Adds the records of the store's own segment to a merge. Returns whether that file shows where its records end.
      */
     private boolean addOwn(SegmentMerge merge, long first) throws IOException {
-        if (!own.contains(first)) {
+        if (!present.contains(first)) {
             return false;
         }
         boolean endsInZeros = merge.add(folder.open(Segments.name(first)));
@@ -235,17 +242,18 @@ final class JournalRepair {
         Long following = segments.higher(first);
         try (SegmentMerge merge =
                 new SegmentMerge(headerFor(first), following == null ? Long.MAX_VALUE : following, secrets)) {
-            boolean endsCleanly = addOwn(merge, first) && merge.end() >= reach;
+            boolean endsCleanly = addOwn(merge, first) && merge.end() >= snapshotPosition;
+            // The last position that the segment must have. If its end is unknown, all that the copies have is taken.
             long required = following != null ? following - 1 : endsCleanly ? merge.end() : Long.MAX_VALUE - 1;
             for (Folder each : copies) {
                 if (!merge.missing(required).isEmpty()) {
                     addCopy(merge, each, headerFor(first));
                 }
             }
-            last = following != null || endsCleanly ? required : Math.max(merge.end(), reach);
+            last = following != null || endsCleanly ? required : Math.max(merge.end(), snapshotPosition);
             isEndKnown = following != null || endsCleanly;
-            if (last - merge.end() > MAX_MARKS) {
-                last = merge.end() + MAX_MARKS;
+            if (last - merge.end() > MAX_PLACEHOLDERS) {
+                last = merge.end() + MAX_PLACEHOLDERS;
                 segments.add(last + 1);
             }
             lost.putAll(merge.missing(last));
@@ -275,7 +283,7 @@ final class JournalRepair {
             }
         }
         long extent = typical == null ? LogSettings.DEFAULTS.segmentBytes() : typical.extent();
-        if (own.contains(first)) {
+        if (present.contains(first)) {
             try (DataFile file = folder.open(Segments.name(first))) {
                 extent = Math.max(extent, file.size() & -Long.BYTES);
             }

@@ -77,13 +77,13 @@ public final class KeyRing implements KeyProvider {
         if (Files.getFileAttributeView(file, PosixFileAttributeView.class) == null) {
             return; // Windows has no POSIX permissions; the folder's access control applies.
         }
-        boolean isRoots = Integer.valueOf(0).equals(Files.getAttribute(file, "unix:uid"));
+        boolean isOwnedByRoot = Integer.valueOf(0).equals(Files.getAttribute(file, "unix:uid"));
         Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
-        if (isOpenToOthers(isRoots, permissions)) {
+        if (isOpenToOthers(isOwnedByRoot, permissions)) {
             throw new StoreException(
                     "Others have access to the key file " + file + ", which is "
                             + PosixFilePermissions.toString(permissions) + ". Restrict it: chmod "
-                            + (isRoots ? "640" : "600") + " " + file
+                            + (isOwnedByRoot ? "640" : "600") + " " + file
                             + "; for a secret in Kubernetes: defaultMode: 0440. Or pass the keys in an environment"
                             + " variable: reknit.store.<name>.encryption = env:<name>",
                     null);
@@ -94,9 +94,9 @@ public final class KeyRing implements KeyProvider {
      * Returns whether a key file's permissions give too much access to other users. This is the rule that PostgreSQL
      * uses for its private keys.
      */
-    static boolean isOpenToOthers(boolean isRoots, Set<PosixFilePermission> permissions) {
+    static boolean isOpenToOthers(boolean isOwnedByRoot, Set<PosixFilePermission> permissions) {
         return permissions.stream()
-                .anyMatch(each -> OTHERS.contains(each) && !(isRoots && GROUPS_READING.contains(each)));
+                .anyMatch(each -> OTHERS.contains(each) && !(isOwnedByRoot && GROUPS_READING.contains(each)));
     }
 
     /**

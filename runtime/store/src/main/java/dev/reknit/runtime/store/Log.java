@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * A write-ahead log: records numbered from 1 by their position, in the segments of one {@link Folder}. After a crash it
  * has a prefix of the appended records, including all acknowledged ones.
  *
- * <p>Appending encodes the record into a batch in memory. One thread at a time writes the batches, with one fsync each, however
- * many threads wait for it (group commit: DeWitt et al., "Implementation Techniques for Main Memory Database Systems",
- * SIGMOD 1984). Segments are preallocated, so that an fsync writes no metadata.
+ * <p>Appending encodes the record into a batch in memory. One thread at a time writes the batches, with one fsync each,
+ * however many threads wait for it (group commit: DeWitt et al., "Implementation Techniques for Main Memory Database
+ * Systems", SIGMOD 1984). Segments are preallocated, so that an fsync writes no metadata.
  *
  * <p>A failed write or fsync fails the log permanently, since the state of the disk is then unknown
  * ({@link DataFile#force}); every later call throws {@link StoreFailedException}. Positions are consecutive, except
@@ -32,7 +32,7 @@ public final class Log implements AutoCloseable {
     private final Folder folder;
 
     /** The folder that the writer thread uses. For a remote folder, this is a view that waits out outages. */
-    private final Folder written;
+    private final Folder writerFolder;
 
     private final LogSettings settings;
     private final long asyncDelayNanos;
@@ -51,7 +51,7 @@ public final class Log implements AutoCloseable {
 
     private Log(
             Folder folder,
-            Folder written,
+            Folder writerFolder,
             LogSettings settings,
             StoreEncryption secrets,
             LogRecovery.Recovered found,
@@ -61,7 +61,7 @@ public final class Log implements AutoCloseable {
         this.access = access;
         this.bounds = bounds;
         this.folder = folder;
-        this.written = written;
+        this.writerFolder = writerFolder;
         this.settings = settings;
         this.asyncDelayNanos = settings.delayNanos(Durability.ASYNC);
         this.secrets = secrets;
@@ -78,7 +78,7 @@ public final class Log implements AutoCloseable {
                 !found.closed(),
                 () -> outage() != null);
         writer = new LogWriter(
-                written,
+                writerFolder,
                 settings,
                 secrets,
                 found.id(),
@@ -93,7 +93,7 @@ public final class Log implements AutoCloseable {
                 });
         claimable = writer::isClaimable;
         thread = IoThread.create("reknit-log-writer " + folder, writer);
-        if (folder instanceof RemoteFolder remote && written instanceof ResumingFolder resuming) {
+        if (folder instanceof RemoteFolder remote && writerFolder instanceof ResumingFolder resuming) {
             remote.onFailure(writer::fail);
             resuming.startWaiting(() -> {
                 waiters.wakeForOutage();
@@ -150,13 +150,13 @@ public final class Log implements AutoCloseable {
             int firstSegmentBytes) {
         try {
             StoreEncryption secrets = reading.secrets();
-            Folder written = folder instanceof RemoteFolder remote ? new ResumingFolder(remote) : folder;
+            Folder writerFolder = folder instanceof RemoteFolder remote ? new ResumingFolder(remote) : folder;
             FolderAccess access = new FolderAccess(folder, secrets);
             JournalBounds.require(folder);
             LogRecovery.Recovered found =
-                    new LogRecovery(written, settings, secrets, access, firstSegmentBytes).recover(from, reading);
+                    new LogRecovery(writerFolder, settings, secrets, access, firstSegmentBytes).recover(from, reading);
             JournalBounds bounds = Segments.orClose(found.segment().file(), () -> JournalBounds.reset(folder));
-            return new Log(folder, written, settings, secrets, found, access, bounds, preparation);
+            return new Log(folder, writerFolder, settings, secrets, found, access, bounds, preparation);
         } catch (IOException e) {
             throw new StoreException("Cannot open the journal in " + folder + ": " + Advice.on(e) + ".", e);
         }
@@ -300,13 +300,13 @@ public final class Log implements AutoCloseable {
      */
     public synchronized void prune(long before) {
         try {
-            Long kept = firsts.floor(before);
-            if (kept == null || kept.equals(firsts.first())) {
+            Long oldestRetained = firsts.floor(before);
+            if (oldestRetained == null || oldestRetained.equals(firsts.first())) {
                 return;
             }
-            bounds.shrinkTo(kept);
+            bounds.shrinkTo(oldestRetained);
             makeDeletionsDurable();
-            for (long first : firsts.headSet(kept)) {
+            for (long first : firsts.headSet(oldestRetained)) {
                 access.deleteSegment(first);
                 firsts.remove(first);
                 // Fsync each deletion: if a crash undid this one but kept the next, the log would have a gap.
@@ -324,8 +324,9 @@ public final class Log implements AutoCloseable {
      *     usable
      */
     public synchronized void erase(RecordEraser eraser) {
+        // An empty record begins a new segment, because only segments that are no longer written can be rewritten.
         writer.turn();
-        long position = pending.add(Frame.CLOSED, data -> {}, 0, true, claimable);
+        long position = pending.add(Frame.CLOSED, data -> {}, /* delayNanos= */ 0, /* awaited= */ true, claimable);
         if (position < 0) {
             throw ended();
         }
@@ -378,7 +379,7 @@ public final class Log implements AutoCloseable {
     /** Writes the pending records and closes the log. Idempotent; writes nothing if the log has failed. */
     @Override
     public void close() {
-        if (written instanceof ResumingFolder resuming) {
+        if (writerFolder instanceof ResumingFolder resuming) {
             resuming.stopWaiting();
         }
         access.close();

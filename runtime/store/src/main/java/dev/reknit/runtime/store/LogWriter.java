@@ -32,7 +32,7 @@ final class LogWriter implements Runnable {
     private final Waiters waiters;
     private final JournalBounds bounds;
     private final Executor preparation;
-    private final BiConsumer<Long, SegmentOffsets> born;
+    private final BiConsumer<Long, SegmentOffsets> onNewSegment;
 
     /** The environment of the thread that opened the log. */
     private final Environment environment = Environment.current();
@@ -43,13 +43,16 @@ final class LogWriter implements Runnable {
     private final @Nullable StagedRecords staged;
 
     private Segment segment;
+    /** Whether callers may commit batches to the current segment themselves. */
     private boolean allowsDirectCommits;
+    /** The preallocation of the next segment; null if none has been started. */
     private @Nullable FutureTask<DataFile> prepared;
+    /** The position of the last record that was written, which may not be durable yet. */
     private long written;
     private long forceNanos;
 
     /** Whether the next batch is to begin a new segment. */
-    private volatile boolean turning;
+    private volatile boolean wantsNewSegment;
 
     private final LazyFailure failure = new LazyFailure(this::describe);
 
@@ -57,7 +60,7 @@ final class LogWriter implements Runnable {
      * Creates the writer.
      *
      * @param preparation preallocates segments
-     * @param born receives the first position of each new segment
+     * @param onNewSegment receives the first position of each new segment
      */
     LogWriter(
             Folder folder,
@@ -69,7 +72,7 @@ final class LogWriter implements Runnable {
             Waiters waiters,
             JournalBounds bounds,
             Executor preparation,
-            BiConsumer<Long, SegmentOffsets> born) {
+            BiConsumer<Long, SegmentOffsets> onNewSegment) {
         this.folder = folder;
         this.settings = settings;
         this.secrets = secrets;
@@ -79,7 +82,7 @@ final class LogWriter implements Runnable {
         this.waiters = waiters;
         this.bounds = bounds;
         this.preparation = preparation;
-        this.born = born;
+        this.onNewSegment = onNewSegment;
         this.staged = folder instanceof ResumingFolder ? new StagedRecords(segment, waiters) : null;
         this.allowsDirectCommits = segment.prepareDirectCommits();
     }
@@ -96,7 +99,7 @@ final class LogWriter implements Runnable {
                         return;
                     }
                 } else if (staged == null) {
-                    commit(batch, true);
+                    commit(batch, /* mayBeginSegment= */ true);
                 } else {
                     commitAfter(staged, batch);
                 }
@@ -118,7 +121,7 @@ final class LogWriter implements Runnable {
     boolean isClaimable(Batch batch) {
         try {
             return allowsDirectCommits
-                    && !turning
+                    && !wantsNewSegment
                     && batch.bytes() <= Math.min(MAX_DIRECT_BYTES, segment.room())
                     && (IS_VIRTUAL == null || !(boolean) IS_VIRTUAL.invoke(Thread.currentThread()))
                     && StackReserve.isAvailable();
@@ -142,7 +145,7 @@ final class LogWriter implements Runnable {
             return;
         }
         try {
-            commit(batch, false);
+            commit(batch, /* mayBeginSegment= */ false);
             prepareNext();
             pending.finishClaimed();
         } catch (IOException | RuntimeException | VirtualMachineError e) {
@@ -170,8 +173,9 @@ final class LogWriter implements Runnable {
         return true;
     }
 
+    /** Commits the staged records, and then a batch. The batch shares their commit if it can be staged too. */
     private void commitAfter(StagedRecords earlier, Batch batch) throws IOException {
-        boolean isStaged = batch.isEmpty() || (!turning && earlier.add(batch));
+        boolean isStaged = batch.isEmpty() || (!wantsNewSegment && earlier.add(batch));
         LogTail tail = earlier.tail();
         if (tail != null) {
             segment.write(tail);
@@ -181,7 +185,7 @@ final class LogWriter implements Runnable {
             tail.committed(() -> {});
         }
         if (!isStaged) {
-            commit(batch, true);
+            commit(batch, /* mayBeginSegment= */ true);
             earlier.continueIn(segment);
         }
     }
@@ -192,7 +196,7 @@ final class LogWriter implements Runnable {
         if (staged == null || failure.isSet()) {
             return null;
         }
-        pending.offer(batch -> !turning && staged.add(batch));
+        pending.offer(batch -> !wantsNewSegment && staged.add(batch));
         LogTail tail = staged.tail();
         return tail != null && tail.position() >= position ? tail : null;
     }
@@ -201,11 +205,11 @@ final class LogWriter implements Runnable {
      * Writes and fsyncs a batch. That usually takes one write and one fsync, plus one of each for every further segment
      * that the batch needs.
      */
-    private void commit(Batch batch, boolean mayTurn) throws IOException {
+    private void commit(Batch batch, boolean mayBeginSegment) throws IOException {
         batch.beginWriting();
         while (!batch.isWritten()) {
             long before = batch.written();
-            segment.write(batch.cut(mayTurn && takeTurning() ? 0 : segment.room()));
+            segment.write(batch.cut(mayBeginSegment && takeNewSegmentRequest() ? 0 : segment.room()));
             written = batch.written();
             if (written > before) {
                 force();
@@ -222,15 +226,15 @@ final class LogWriter implements Runnable {
      * Returns, and resets, whether a new segment should begin. An empty segment is kept, since its successor would get
      * the same name.
      */
-    private boolean takeTurning() {
-        boolean is = turning && segment.end() > FileHeader.BYTES;
-        turning = false;
+    private boolean takeNewSegmentRequest() {
+        boolean is = wantsNewSegment && segment.end() > FileHeader.BYTES;
+        wantsNewSegment = false;
         return is;
     }
 
     /** Makes the next batch begin a new segment, so that all records that are durable now are in closed segments. */
     void turn() {
-        turning = true;
+        wantsNewSegment = true;
     }
 
     private void force() throws IOException {
@@ -239,6 +243,7 @@ final class LogWriter implements Runnable {
         forceNanos = System.nanoTime() - began;
     }
 
+    /** Announces the end of an fsync ahead of its acknowledgement, so that a single waiting thread wakes early. */
     private void rouse() {
         waiters.soonUpTo(written);
     }
@@ -276,7 +281,7 @@ final class LogWriter implements Runnable {
         segment.close();
         FileHeader header = secrets.header(FileHeader.Kind.SEGMENT, id, first, settings.segmentBytes());
         Segment made = Segments.publish(folder, file, header, secrets.cipher(header));
-        born.accept(first, made.offsets());
+        onNewSegment.accept(first, made.offsets());
         allowsDirectCommits = made.prepareDirectCommits();
         return made;
     }

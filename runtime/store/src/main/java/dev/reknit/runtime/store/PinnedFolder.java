@@ -36,6 +36,7 @@ final class PinnedFolder extends ReadFolder {
     /** The offset from which the newest segment reads as 0. */
     private long end;
 
+    /** The position of the record that would begin at {@link #end}. */
     private long nextRecord;
 
     private PinnedFolder(Folder folder) {

@@ -73,12 +73,12 @@ public final class Repair {
         if (JournalRepair.hasLaterFormat(folder)) {
             throw new IOException("a newer Reknit has written it; repair it with that version");
         }
-        return new JournalRepair(folder, copies, new StoreEncryption(keys), true).run(from);
+        return new JournalRepair(folder, copies, new StoreEncryption(keys), /* writes= */ true).run(from);
     }
 
     /** Returns the result that {@link #journal} would have, and changes nothing. */
     public static Journal planJournal(Folder folder, List<Folder> copies) throws IOException {
-        return new JournalRepair(folder, copies, StoreEncryption.NONE, false).run(0);
+        return new JournalRepair(folder, copies, StoreEncryption.NONE, /* writes= */ false).run(0);
     }
 
     /** Returns whether an older and a newer copy of a store agree on the records that both have. */
@@ -167,8 +167,8 @@ public final class Repair {
             Verification before = Verification.of(folder);
             if (before.isDamaged()) {
                 RecoveryStart.delete(folder);
-                repair.snapshots(before);
-                repair.log(before);
+                repair.setAsideSnapshots(before);
+                repair.repairLog(before);
                 JournalBounds.reset(folder);
             }
             return new Report(before, Verification.of(folder), repair.setAside);
@@ -177,7 +177,7 @@ public final class Repair {
         }
     }
 
-    private void snapshots(Verification found) throws IOException {
+    private void setAsideSnapshots(Verification found) throws IOException {
         for (String each : damagedSnapshots(found)) {
             setAside(each);
         }
@@ -190,7 +190,7 @@ public final class Repair {
                 .toList();
     }
 
-    private void log(Verification found) throws IOException {
+    private void repairLog(Verification found) throws IOException {
         RepairStep step = RepairStep.of(Verification.scans(folder, Reading.NOTHING), found.reach());
         for (int i = step.behind().size() - 1; i >= 0; i--) {
             setAside(step.behind().get(i).name());
@@ -198,7 +198,7 @@ public final class Repair {
         switch (step.kind()) {
             case NOTHING -> {}
             case CUT_OFF -> cutOff(step.useless().get(0));
-            case START_OVER -> begin(step.useless(), step.first());
+            case START_OVER -> startOver(step.useless(), step.first());
             case SET_ASIDE -> {
                 for (SegmentScan each : step.useless()) {
                     setAside(each.name());
@@ -212,12 +212,12 @@ public final class Repair {
      * position. The new segment is created before the old ones are set aside, so that a retry finds it and the folder
      * always has a segment.
      */
-    private void begin(List<SegmentScan> useless, long next) throws IOException {
+    private void startOver(List<SegmentScan> useless, long next) throws IOException {
         boolean replaced = !useless.isEmpty() && useless.get(useless.size() - 1).first() == next;
         if (replaced) {
             String name = Segments.name(next);
             try (DataFile file = folder.open(name)) {
-                copy(file, unused(name + ASIDE));
+                copy(file, unusedName(name + ASIDE));
             }
         }
         Segments.deleteTemporary(folder);
@@ -243,7 +243,7 @@ public final class Repair {
     private void cutOff(SegmentScan cut) throws IOException {
         long bytes = Objects.requireNonNull(cut.header()).extent();
         try (DataFile file = folder.open(cut.name())) {
-            copy(file, unused(cut.name() + ASIDE));
+            copy(file, unusedName(cut.name() + ASIDE));
             Segments.zero(file, cut.end(), bytes);
             file.force();
         }
@@ -265,14 +265,14 @@ public final class Repair {
     }
 
     private void setAside(String name) throws IOException {
-        String aside = unused(name + ASIDE);
+        String aside = unusedName(name + ASIDE);
         folder.rename(name, aside);
         folder.sync();
         setAside.add(aside);
         Environment.current().publish(StoreCode.REPAIR_FILE_QUARANTINED.at(folder, name, aside));
     }
 
-    private String unused(String name) throws IOException {
+    private String unusedName(String name) throws IOException {
         List<String> used = folder.list();
         String unused = name;
         for (int i = 2; used.contains(unused); i++) {

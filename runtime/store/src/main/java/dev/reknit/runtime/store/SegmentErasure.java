@@ -59,7 +59,7 @@ final class SegmentErasure {
                 throw new StoreCorruptException(folder.toString(), Flaw.damaged(name, 0, flaw));
             }
             erasure = new SegmentErasure(folder, header, following, secrets, eraser);
-            if (!erasure.go(file, null)) {
+            if (!erasure.applyEraser(file, null)) {
                 return;
             }
         }
@@ -77,13 +77,13 @@ final class SegmentErasure {
         out = ByteBuffer.allocate((int) Math.min(CHUNK, header.extent()));
         // Both files are closed before the rename, because Windows cannot replace an open file.
         try (DataFile file = folder.open(header.file());
-                DataFile made = folder.create(TEMPORARY)) {
-            made.write(0, header.bytes());
+                DataFile copy = folder.create(TEMPORARY)) {
+            copy.write(0, header.bytes());
             written = FileHeader.BYTES;
-            boolean unused = go(file, made);
-            flush(made);
-            Segments.zero(made, written, header.extent());
-            made.force();
+            boolean unused = applyEraser(file, copy);
+            flush(copy);
+            Segments.zero(copy, written, header.extent());
+            copy.force();
         }
         if (readers == null) {
             folder.rename(TEMPORARY, header.file());
@@ -99,10 +99,10 @@ final class SegmentErasure {
      * @param to receives the remaining records; null for a dry run
      * @return whether any record is erased or replaced
      */
-    private boolean go(DataFile file, @Nullable DataFile to) throws IOException {
+    private boolean applyEraser(DataFile file, @Nullable DataFile to) throws IOException {
         Frames frames = new Frames(file, header.extent(), header.id(), header.number());
         Contents contents = new Contents(header, secrets);
-        boolean any = false;
+        boolean isChanged = false;
         while (frames.nextSequence() < following) {
             long offset = frames.nextOffset();
             if (!frames.next()) {
@@ -110,14 +110,15 @@ final class SegmentErasure {
                         folder.toString(), Flaw.damaged(header.file(), offset, "a record is not valid"));
             }
             ByteBuffer remains = frames.type() == Frame.CLOSED ? null : remains(frames, contents, offset);
-            any |= remains != null;
+            isChanged |= remains != null;
             if (to != null) {
                 write(frames, remains, to);
             }
         }
-        return any;
+        return isChanged;
     }
 
+    /** Returns the record's new data: null if it is unchanged, and empty if it is erased. */
     private @Nullable ByteBuffer remains(Frames frames, Contents contents, long offset) {
         try {
             return eraser.remains(frames.nextSequence() - 1, frames.type(), frames.data(contents));
@@ -129,11 +130,11 @@ final class SegmentErasure {
 
     private void write(Frames frames, @Nullable ByteBuffer remains, DataFile to) throws IOException {
         ByteBuffer stored = frames.stored();
-        int most = Frame.size(
+        int maxBytes = Frame.size(
                 Math.max(stored.remaining(), remains == null ? 0 : remains.remaining()) + FileCipher.OVERHEAD);
-        if (out.remaining() < most) {
+        if (out.remaining() < maxBytes) {
             flush(to);
-            out = out.capacity() < most ? ByteBuffer.allocate(most) : out;
+            out = out.capacity() < maxBytes ? ByteBuffer.allocate(maxBytes) : out;
         }
         int at = out.position();
         if (remains == null) {
@@ -142,11 +143,11 @@ final class SegmentErasure {
                 out.put((byte) 0);
             }
         } else {
-            put(frames, remains, at);
+            putReplacement(frames, remains, at);
         }
     }
 
-    private void put(Frames frames, ByteBuffer remains, int at) {
+    private void putReplacement(Frames frames, ByteBuffer remains, int at) {
         int type = remains.hasRemaining() ? frames.type() : Frame.CLOSED;
         FileCipher cipher = type == Frame.CLOSED ? null : secrets.cipher(header);
         out.position(at + Frame.HEADER + (cipher == null ? 0 : FileCipher.NONCE));

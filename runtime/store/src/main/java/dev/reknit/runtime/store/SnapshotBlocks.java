@@ -16,7 +16,7 @@ final class SnapshotBlocks implements SnapshotOutput, AutoCloseable {
     private static final int BLOCK = 3 << 18;
 
     /** The number of bytes between fsyncs, large enough to amortize the fixed cost of each. */
-    private static final int FORCED = 8 << 20;
+    private static final int BYTES_PER_FSYNC = 8 << 20;
 
     private final DataFile file;
     private final @Nullable FileCipher cipher;
@@ -78,9 +78,12 @@ final class SnapshotBlocks implements SnapshotOutput, AutoCloseable {
         return end + filling.bytes();
     }
 
+    /**
+     * Starts writing the full block in the background, after the previous write has ended, and begins the next block.
+     */
     private void writeBehind() {
         awaitWrite();
-        if (end - forced >= FORCED && (forcing == null || forcing.isDone())) {
+        if (end - forced >= BYTES_PER_FSYNC && (forcing == null || forcing.isDone())) {
             awaitForce();
             forced = end;
             forcing = IoThread.begin(() -> {

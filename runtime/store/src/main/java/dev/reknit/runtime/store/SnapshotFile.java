@@ -131,11 +131,12 @@ final class SnapshotFile {
         String name = header.file();
         int window = extent == Extent.FIRST_RECORD ? HEAD_BYTES : ReadAheadBuffer.BYTES;
         Frames frames = new Frames(file, size, header.id(), 1, window);
-        boolean whole = false;
+        boolean isComplete = false;
         long offset = frames.nextOffset();
-        while (!whole && frames.next()) {
-            whole = frames.type() == Frame.CLOSED || extent == Extent.FIRST_RECORD;
+        while (!isComplete && frames.next()) {
+            isComplete = frames.type() == Frame.CLOSED || extent == Extent.FIRST_RECORD;
             try {
+                // A reading that starts at the maximum position wants no records, so they are not decoded.
                 if (frames.type() != Frame.CLOSED && reading.from() < Long.MAX_VALUE) {
                     reading.reader().read(frames.nextSequence() - 1, frames.type(), frames.data(contents));
                 }
@@ -144,10 +145,10 @@ final class SnapshotFile {
             }
             offset = frames.nextOffset();
         }
-        if (whole && (offset == size || extent == Extent.FIRST_RECORD)) {
+        if (isComplete && (offset == size || extent == Extent.FIRST_RECORD)) {
             return null;
         }
-        String text = whole ? "there is data after its end" : "record " + frames.nextSequence() + " is not valid";
+        String text = isComplete ? "there is data after its end" : "record " + frames.nextSequence() + " is not valid";
         return Flaw.damaged(name, offset, text);
     }
 

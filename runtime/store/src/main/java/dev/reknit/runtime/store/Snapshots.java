@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class Snapshots {
     private final Folder folder;
     private final SnapshotForm form;
+    /** The highest snapshot number that has been used; 0 if none has, or in a view. */
     private long last;
 
     private Snapshots(Folder folder, SnapshotForm form, long last) {

@@ -39,9 +39,9 @@ public final class StoreCopy {
      * How many scans must find the same flaw before it counts as damage. A write in progress may look like damage, but
      * real damage is the same in each scan.
      */
-    private static final int LOOKS = 5;
+    private static final int CONFIRMING_SCANS = 5;
 
-    private static final long BETWEEN_LOOKS_NANOS = 20_000_000;
+    private static final long BETWEEN_SCANS_NANOS = 20_000_000;
 
     private final Folder from;
     private final Folder to;
@@ -117,7 +117,7 @@ public final class StoreCopy {
         }
         return Snapshots.numbers(from).equals(checkpoints)
                 && Segments.in(from).containsAll(firsts)
-                && hasOnly(checkpoints, firsts);
+                && deleteObsolete(checkpoints, firsts);
     }
 
     private void copyAll(String name) throws IOException {
@@ -160,10 +160,10 @@ public final class StoreCopy {
     static SegmentScan last(Folder from, long first) throws IOException {
         SegmentScan scan = SegmentScan.of(from, first, 0, Reading.NOTHING);
         for (int same = 1; scan.flaw() != null && scan.flaw().isDamage(); ) {
-            if (same == LOOKS) {
+            if (same == CONFIRMING_SCANS) {
                 throw new StoreCorruptException(from.toString(), scan.flaw());
             }
-            LockSupport.parkNanos(BETWEEN_LOOKS_NANOS);
+            LockSupport.parkNanos(BETWEEN_SCANS_NANOS);
             SegmentScan again = SegmentScan.of(from, first, 0, Reading.NOTHING);
             same = scan.flaw().equals(again.flaw()) ? same + 1 : 1;
             scan = again;
@@ -171,8 +171,8 @@ public final class StoreCopy {
         return scan;
     }
 
-    /** Deletes from the copy the files that the store has deleted since the copy began. */
-    private boolean hasOnly(List<Long> checkpoints, List<Long> firsts) throws IOException {
+    /** Deletes from the copy the files that the store has deleted since the copy began. Always returns true. */
+    private boolean deleteObsolete(List<Long> checkpoints, List<Long> firsts) throws IOException {
         for (long each : Snapshots.numbers(to)) {
             if (!checkpoints.contains(each)) {
                 to.delete(Segments.name(each, Snapshot.SUFFIX));

@@ -95,6 +95,10 @@ public final class StoreFiles {
         }
     }
 
+    /**
+     * Passes a file to the taker, unless it is unchanged since an earlier pass. {@code last} is the scan of the file if
+     * it is the newest segment, and otherwise null.
+     */
     private static Part take(
             Folder folder, String name, @Nullable SegmentScan last, long next, Map<String, Part> taken, Taker taker)
             throws IOException {

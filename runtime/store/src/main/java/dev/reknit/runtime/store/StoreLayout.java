@@ -54,8 +54,10 @@ public final class StoreLayout {
     public static final String LOST_AND_FOUND = "lost+found";
 
     private static final Pattern NUMBERED = Pattern.compile("(00\\d{18})(\\.[a-z]+)");
+    /** The bookkeeping files that belong to one folder, and that copies of the store leave out. */
     private static final Set<String> LOCAL =
             Set.of(LOCK, TICKET, REPOSITORY, WORKFLOWS, CopyId.FILE, FolderStore.STANDBY);
+    /** The names of temporary files, without their suffix. */
     private static final Set<String> TEMPORARY = Set.of("segment", "next", "snapshot", "restore", "mended");
     private static final String TMP = ".tmp";
     private static final ByteBuffer MAGIC =
@@ -96,8 +98,8 @@ public final class StoreLayout {
     }
 
     /**
-     * Durably deletes the files that state the journal's bounds and the start of recovery. Called before the segments of a closed store are
-     * replaced.
+     * Durably deletes the files that state the journal's bounds and the start of recovery. Called before the segments
+     * of a closed store are replaced.
      */
     public static void deleteBounds(Folder folder) throws IOException {
         RecoveryStart.delete(folder);

@@ -31,16 +31,16 @@ public final class StoreSettings {
 
     /** Reads the properties under {@code reknit.store.<name>.<part>}. The part is empty, or ends with a dot. */
     StoreSettings(
-            String name, String part, Set<String> words, @Nullable ClassLoader loader, Configuration configuration) {
+            String name, String part, Set<String> properties, @Nullable ClassLoader loader, Configuration configuration) {
         this.configuration = configuration;
         this.name = name;
         this.loader = loader;
-        this.settings = Map.copyOf(configuration.named(PREFIX + name + "." + part, words, loader));
+        this.settings = Map.copyOf(configuration.named(PREFIX + name + "." + part, properties, loader));
     }
 
     /** Returns a group of properties: {@code reknit.store.<name>.<part>.<property>}. */
-    public StoreSettings part(String part, Set<String> words) {
-        return new StoreSettings(name, part + ".", words, loader, configuration);
+    public StoreSettings part(String part, Set<String> properties) {
+        return new StoreSettings(name, part + ".", properties, loader, configuration);
     }
 
     /**
@@ -76,31 +76,31 @@ public final class StoreSettings {
      *
      * @hidden Internal; not part of the API.
      */
-    public String nameOrAlias(String word, String alias) {
-        return settings.containsKey(alias) && !settings.containsKey(word) ? alias : word;
+    public String nameOrAlias(String property, String alias) {
+        return settings.containsKey(alias) && !settings.containsKey(property) ? alias : property;
     }
 
     /** Returns a trimmed string. */
-    public String text(String word, String otherwise) {
-        Setting setting = settings.get(word);
+    public String text(String property, String otherwise) {
+        Setting setting = settings.get(property);
         return setting == null ? otherwise : setting.value().strip();
     }
 
     /** Returns a local file or folder, read as {@code docs/reference/configuration.md} specifies for paths. */
-    public Path path(String word, String otherwise) {
+    public Path path(String property, String otherwise) {
         try {
-            return settings.containsKey(word) ? Locations.path(text(word, "")) : Path.of(otherwise);
+            return settings.containsKey(property) ? Locations.path(text(property, "")) : Path.of(otherwise);
         } catch (LocationException e) {
-            throw refused(word, e.reason());
+            throw refused(property, e.reason());
         }
     }
 
     /** Returns the file of a value {@code file:<path>}, or null if the value has another form or is not set. */
-    public @Nullable Path fileReference(String word) {
+    public @Nullable Path fileReference(String property) {
         try {
-            return Locations.fileReference(text(word, ""));
+            return Locations.fileReference(text(property, ""));
         } catch (LocationException e) {
-            throw refused(word, e.reason());
+            throw refused(property, e.reason());
         }
     }
 
@@ -117,38 +117,38 @@ public final class StoreSettings {
     }
 
     /** Returns a boolean. */
-    public boolean flag(String word, boolean otherwise) {
-        Setting setting = settings.get(word);
+    public boolean flag(String property, boolean otherwise) {
+        Setting setting = settings.get(property);
         return setting == null ? otherwise : Values.flag(setting);
     }
 
     /** Returns an integer within a range. */
-    public int number(String word, int least, int most, int otherwise) {
-        Setting setting = settings.get(word);
-        return setting == null ? otherwise : Values.number(setting, least, most);
+    public int number(String property, int min, int max, int otherwise) {
+        Setting setting = settings.get(property);
+        return setting == null ? otherwise : Values.number(setting, min, max);
     }
 
-    /** Returns a number of bytes, which has to be at least {@code least}. */
-    public long bytes(String word, long least, long otherwise) {
-        if (!settings.containsKey(word)) {
+    /** Returns a number of bytes, which has to be at least {@code min}. */
+    public long bytes(String property, long min, long otherwise) {
+        if (!settings.containsKey(property)) {
             return otherwise;
         }
-        String text = text(word, "");
-        if (!text.matches("\\d{1,18}") || Long.parseLong(text) < least) {
-            throw refused(word, "allowed: a number of bytes, " + least + " or more");
+        String text = text(property, "");
+        if (!text.matches("\\d{1,18}") || Long.parseLong(text) < min) {
+            throw refused(property, "allowed: a number of bytes, " + min + " or more");
         }
         return Long.parseLong(text);
     }
 
     /** Returns a duration. */
-    public Duration duration(String word, Duration otherwise) {
-        Setting setting = settings.get(word);
+    public Duration duration(String property, Duration otherwise) {
+        Setting setting = settings.get(property);
         return setting == null ? otherwise : Values.duration(setting);
     }
 
     /** Returns an enum constant. */
-    public <E extends Enum<E>> E choice(String word, E otherwise) {
-        Setting setting = settings.get(word);
+    public <E extends Enum<E>> E choice(String property, E otherwise) {
+        Setting setting = settings.get(property);
         return setting == null ? otherwise : Values.choice(setting, otherwise.getDeclaringClass());
     }
 
@@ -157,8 +157,8 @@ public final class StoreSettings {
      *
      * @param reason what is wrong with it, and what is allowed
      */
-    public IllegalArgumentException refused(String word, String reason) {
-        Setting setting = settings.get(word);
+    public IllegalArgumentException refused(String property, String reason) {
+        Setting setting = settings.get(property);
         return setting == null ? new IllegalArgumentException(reason) : new SettingException(setting, reason);
     }
 }

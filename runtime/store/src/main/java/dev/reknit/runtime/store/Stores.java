@@ -47,12 +47,15 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     private final Environment environment;
     private final UnusedSettings unusedSettings;
     private final Map<String, Store> open = new LinkedHashMap<>();
+    /** The results of {@link #shared(String, ClassLoader)}, by name; empty for a store that is not shared. */
     private final Map<String, Optional<SharedStore>> shared = new HashMap<>();
     private final Map<String, OnFailure> sharedOnFailure = new ConcurrentHashMap<>();
+    /** The setting {@code joinTransactions} of each store. */
     private final Map<String, Boolean> joining = new ConcurrentHashMap<>();
     private final Map<String, Optional<ReplicatedStore>> replicated = new HashMap<>();
     private final List<Runnable> beforeClosing = new ArrayList<>();
     private final List<Runnable> atEnd = new ArrayList<>();
+    /** The names of the open stores that the application has bound. */
     private final Set<String> bound = new HashSet<>();
 
     /**
@@ -160,6 +163,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         }
     }
 
+    /** Returns the decorators on the class path. Rejects shipping settings if the decorator for shipping is missing. */
     private static List<StoreDecorator> decorators(StoreSettings settings) {
         List<StoreDecorator> found = Parts.of(StoreDecorator.class, settings.loader());
         List<String> shipping = Providers.bundled(StoreDecorator.class.getSimpleName());
@@ -254,15 +258,15 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      * {@link #close(String)}.
      *
      * @param name the name of the shared store, whose {@code onFailure} setting applies
-     * @param own the name under which the object's store is registered
+     * @param objectStoreName the name under which the object's store is registered
      * @hidden Internal; not part of the API.
      */
-    public Store add(String name, String own, Store store, @Nullable ClassLoader loader) {
+    public Store add(String name, String objectStoreName, Store store, @Nullable ClassLoader loader) {
         OnFailure onFailure = sharedOnFailure.computeIfAbsent(
                 name, any -> settings(name, loader).choice(ON_FAILURE, OnFailure.FAIL));
-        NamedStore named = new NamedStore(own, store, onFailure, environment);
+        NamedStore named = new NamedStore(objectStoreName, store, onFailure, environment);
         synchronized (this) {
-            return add(own, named);
+            return add(objectStoreName, named);
         }
     }
 
@@ -272,8 +276,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      *
      * @hidden Internal; not part of the API.
      */
-    public synchronized Store addMovable(String own, Store store) {
-        return add(own, movable(own, store));
+    public synchronized Store addMovable(String objectStoreName, Store store) {
+        return add(objectStoreName, movable(objectStoreName, store));
     }
 
     /**
@@ -281,8 +285,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      *
      * @hidden Internal; not part of the API.
      */
-    public Store movable(String own, Store store) {
-        return new NamedStore(own, store, OnFailure.FAIL, environment);
+    public Store movable(String objectStoreName, Store store) {
+        return new NamedStore(objectStoreName, store, OnFailure.FAIL, environment);
     }
 
     /** Closes one store; does nothing if there is none of that name. */
@@ -499,11 +503,11 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         for (Runnable each : tasks(beforeClosing)) {
             attempt(StoreCode.STORE_SHUTDOWN_TASK_FAILED, "stores", each);
         }
-        for (Map.Entry<String, Store> each : taken().entrySet()) {
+        for (Map.Entry<String, Store> each : removeOpen().entrySet()) {
             attempt(StoreCode.STORE_CLOSE_FAILED, "store " + each.getKey(), each.getValue()::close);
         }
-        takenShared().forEach(each -> attempt(StoreCode.STORE_CLOSE_FAILED, "shared store", each::close));
-        takenReplicated().forEach(each -> attempt(StoreCode.STORE_CLOSE_FAILED, "replicated store", each::close));
+        removeShared().forEach(each -> attempt(StoreCode.STORE_CLOSE_FAILED, "shared store", each::close));
+        removeReplicated().forEach(each -> attempt(StoreCode.STORE_CLOSE_FAILED, "replicated store", each::close));
         removeHook();
     }
 
@@ -557,18 +561,19 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         return closedAtEnd;
     }
 
-    private synchronized List<Runnable> tasks(List<Runnable> asked) {
-        return open.isEmpty() && shared.values().stream().allMatch(Optional::isEmpty) ? List.of() : List.copyOf(asked);
+    /** Returns a copy of the tasks, or none if no ordinary or shared store is open. */
+    private synchronized List<Runnable> tasks(List<Runnable> registered) {
+        return open.isEmpty() && shared.values().stream().allMatch(Optional::isEmpty) ? List.of() : List.copyOf(registered);
     }
 
-    private synchronized Map<String, Store> taken() {
+    private synchronized Map<String, Store> removeOpen() {
         Map<String, Store> all = new LinkedHashMap<>(open);
         open.clear();
         bound.clear();
         return all;
     }
 
-    private synchronized List<SharedStore> takenShared() {
+    private synchronized List<SharedStore> removeShared() {
         List<SharedStore> all =
                 shared.values().stream().flatMap(Optional::stream).toList();
         shared.clear();
@@ -576,7 +581,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         return all;
     }
 
-    private synchronized List<ReplicatedStore> takenReplicated() {
+    private synchronized List<ReplicatedStore> removeReplicated() {
         List<ReplicatedStore> all =
                 replicated.values().stream().flatMap(Optional::stream).toList();
         replicated.clear();

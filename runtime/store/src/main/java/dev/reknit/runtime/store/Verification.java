@@ -33,7 +33,7 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
                 ? Reading.NOTHING
                 : new Reading(0, (position, type, data) -> {}, new StoreEncryption(keys));
         try {
-            long promised = reach(whole(folder, SnapshotFile.Extent.HEADER, Reading.NOTHING, new ArrayList<>()));
+            long promised = reach(intactSnapshots(folder, SnapshotFile.Extent.HEADER, Reading.NOTHING, new ArrayList<>()));
             return of(promised, scans(folder, reading), folder, reading);
         } catch (IOException e) {
             throw new StoreException("Cannot read the store in " + folder + ": " + Advice.on(e) + ".", e);
@@ -60,12 +60,12 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
         if (last < promised && scans.stream().noneMatch(SegmentScan::isDamaged)) {
             flaws.add(tooShort(scans, last, promised));
         }
-        List<Snapshot> whole = whole(folder, SnapshotFile.Extent.ALL, reading, flaws);
+        List<Snapshot> intact = intactSnapshots(folder, SnapshotFile.Extent.ALL, reading, flaws);
         long first = scans.isEmpty() ? 0 : scans.get(0).first();
-        if (reach(whole) < first - 1 && !showsErasure(folder, scans)) {
+        if (reach(intact) < first - 1 && !showsErasure(folder, scans)) {
             flaws.add(uncovered(first));
         }
-        return new Verification(first, last, whole, flaws);
+        return new Verification(first, last, intact, flaws);
     }
 
     private static Flaw uncovered(long first) {
@@ -120,23 +120,23 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
                 "the journal ends at position " + last + ", and a checkpoint is at position " + promised + gone);
     }
 
-    /** Returns the snapshots that have no flaw. */
-    private static List<Snapshot> whole(Folder folder, SnapshotFile.Extent extent, Reading reading, List<Flaw> flaws)
+    /** Returns the snapshots that have no flaw, and adds the flaws of the others to the list. */
+    private static List<Snapshot> intactSnapshots(Folder folder, SnapshotFile.Extent extent, Reading reading, List<Flaw> flaws)
             throws IOException {
-        List<Snapshot> whole = new ArrayList<>();
+        List<Snapshot> intact = new ArrayList<>();
         for (long number : Snapshots.numbers(folder)) {
             try {
                 SnapshotFile.Read read = SnapshotFile.read(folder, number, extent, reading);
                 if (read.flaw() != null) {
                     flaws.add(read.flaw());
                 } else if (read.snapshot() != null) {
-                    whole.add(read.snapshot());
+                    intact.add(read.snapshot());
                 }
             } catch (NoSuchFileException gone) {
                 // The process that has the store open has deleted the snapshot.
             }
         }
-        return whole;
+        return intact;
     }
 
     /** Returns the highest position that a snapshot covers; 0 if there is none. */

@@ -33,15 +33,18 @@ import org.jspecify.annotations.Nullable;
 public final class StagedFolder implements Folder {
     private static final String STEPS = "0".repeat(20) + ".log";
     private static final String ASIDE = ".damaged";
+    /** The prefix of a discarded file that is deleted once the commit has finished. */
     private static final String REPLACED = StoreLayout.STAGED + "replaced-";
     private static final int CHUNK = 1 << 20;
 
     private final Folder store;
     private final Folder staging;
 
+    /** The names of the files that the store had when this view was created. */
     @GuardedBy("this")
     private final Set<String> original = new TreeSet<>();
 
+    /** The files of this view, by name. */
     private final SortedMap<String, Source> files = new TreeMap<>();
 
     @GuardedBy("this")
@@ -119,12 +122,12 @@ public final class StagedFolder implements Folder {
 
     /** Applies the changes to the store. Returns the new names of the {@link #discarded} files. */
     public synchronized List<String> commit() throws IOException {
-        return commit(true);
+        return commit(/* keepsDiscarded= */ true);
     }
 
     /** Applies the changes to the store, and deletes the {@link #discarded} files. */
     public synchronized void commitAndDelete() throws IOException {
-        commit(false);
+        commit(/* keepsDiscarded= */ false);
     }
 
     private synchronized List<String> commit(boolean keepsDiscarded) throws IOException {
@@ -133,6 +136,7 @@ public final class StagedFolder implements Folder {
         }
         deleteReplaced(store);
         List<String> setAside = new ArrayList<>();
+        // Each line is one rename: the old name, a space, and the new name.
         StringBuilder steps = new StringBuilder();
         for (String each : discarded()) {
             String aside = keepsDiscarded ? each + ASIDE : REPLACED + each;
