@@ -30,7 +30,9 @@ public final class FailureLists {
 
     private final Subject at;
     private final Problems problems;
+    /** The name of the attribute that includes failures, such as {@code retryOn}. */
     private final String on;
+    /** The name of the attribute that excludes failures. */
     private final String except;
 
     public FailureLists(Subject at, Problems problems, String on, String except) {
@@ -80,35 +82,35 @@ public final class FailureLists {
         if (!values().isWritten(except)) {
             return;
         }
-        List<Type> taken = values().types(on);
-        List<Type> skipped = values().types(except);
-        if (taken.isEmpty() || skipped.isEmpty()) {
+        List<Type> included = values().types(on);
+        List<Type> excluded = values().types(except);
+        if (included.isEmpty() || excluded.isEmpty()) {
             return;
         }
-        if (isAllCovered(taken, skipped)) {
+        if (isAllCovered(included, excluded)) {
             problems.error(
                     at.declaration(),
                     except,
-                    skipped,
+                    excluded,
                     null,
-                    "covers everything in " + on + " = " + Display.value(taken)
+                    "covers everything in " + on + " = " + Display.value(included)
                             + " and takes precedence, so the policy never applies; narrow it or remove it");
             return;
         }
-        for (Type each : taken) {
-            if (skipped.contains(each)) {
+        for (Type each : included) {
+            if (excluded.contains(each)) {
                 problems.error(
                         at.declaration(),
                         except,
                         each,
                         null,
                         "is in " + on + " too, and " + except + " takes precedence; keep it in one of the two");
-            } else if (Namesakes.covers(at, skipped, each)) {
+            } else if (Namesakes.covers(at, excluded, each)) {
                 problems.warning(
                         at.declaration(),
                         on,
                         each,
-                        "has no effect, since " + except + " = " + Display.value(skipped)
+                        "has no effect, since " + except + " = " + Display.value(excluded)
                                 + " covers it and takes precedence; remove it");
             }
         }
@@ -149,7 +151,7 @@ public final class FailureLists {
      * Warns of listed checked exceptions that the method does not declare. Skips class-level annotations, whose lists
      * serve all methods, and asynchronous methods, whose stages may fail with anything.
      */
-    public void checkOccurrence(Collection<MethodModel> run) {
+    public void checkOccurrence(Collection<MethodModel> invoked) {
         MethodModel method = at.guarded();
         if (!problems.wantsHints()
                 || !at.isOwn()
@@ -159,7 +161,7 @@ public final class FailureLists {
             return;
         }
         Set<String> declared = new TreeSet<>();
-        for (MethodModel each : run) {
+        for (MethodModel each : invoked) {
             declared.addAll(each.exceptions());
         }
         for (String list : List.of(on, except)) {

@@ -40,9 +40,9 @@ public final class Hierarchy {
 
     private void addInterfaces(ClassModel type, ClassIndex index) {
         for (String name : type.interfaces()) {
-            ClassModel above = found(name, index);
-            if (above != null && types.putIfAbsent(name, above) == null) {
-                addInterfaces(above, index);
+            ClassModel supertype = found(name, index);
+            if (supertype != null && types.putIfAbsent(name, supertype) == null) {
+                addInterfaces(supertype, index);
             }
         }
     }
@@ -121,9 +121,9 @@ public final class Hierarchy {
             known = new HashMap<>();
             for (ClassModel each : types.values()) {
                 Map<String, TypeUse> own = known.getOrDefault(each.name(), Map.of());
-                for (TypeUse.Named above : Signatures.of(each).supertypes()) {
-                    ClassModel type = types.get(above.name());
-                    if (type != null && above.bind(own) instanceof TypeUse.Named use) {
+                for (TypeUse.Named supertype : Signatures.of(each).supertypes()) {
+                    ClassModel type = types.get(supertype.name());
+                    if (type != null && supertype.bind(own) instanceof TypeUse.Named use) {
                         known.putIfAbsent(type.name(), Signatures.of(type).arguments(use));
                     }
                 }

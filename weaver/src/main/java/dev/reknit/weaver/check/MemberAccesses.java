@@ -29,10 +29,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberAccesses extends MethodVisitor {
     private final List<Access> accesses = new ArrayList<>();
+    /** The {@linkplain Access#origin origins} of the values on the stack, where they are known, by slot. */
     private final NavigableMap<Integer, Object> origins = new TreeMap<>();
-    private final Map<Label, Integer> heights = new HashMap<>();
-    private final Set<Label> passed = new HashSet<>();
+    /** The height of the stack at each jump target and exception handler that is known so far. */
+    private final Map<Label, Integer> heightsAtTargets = new HashMap<>();
+    private final Set<Label> visitedLabels = new HashSet<>();
     private final List<Handler> handlers = new ArrayList<>();
+    /** The current height of the operand stack, in slots. */
     private int height;
 
     /** One instruction that names a member. A lambda or method reference has the opcode {@code INVOKEDYNAMIC}. */
@@ -91,13 +94,14 @@ public final class MemberAccesses extends MethodVisitor {
         return methods;
     }
 
+    /** Records an access that pops {@code taken} slots from the stack, and pushes {@code left} slots. */
     private void add(int opcode, Use use, int taken, int left) {
         Access access = new Access(opcode, use);
         access.origin = origins.get(height - taken);
-        access.unconditional = heights.isEmpty();
+        access.unconditional = heightsAtTargets.isEmpty();
         access.resultUsed = left > 0;
         for (Handler each : handlers) {
-            if (passed.contains(each.start) && !passed.contains(each.end)) {
+            if (visitedLabels.contains(each.start) && !visitedLabels.contains(each.end)) {
                 access.isUnderHandler |= HandledCalls.catchesErrors(each.type);
                 if (each.type != null) {
                     access.caught.add(each.type);
@@ -114,6 +118,7 @@ public final class MemberAccesses extends MethodVisitor {
         }
     }
 
+    /** Pops {@code taken} slots, and pushes {@code left} slots of unknown origin. */
     private void move(int taken, int left) {
         origins.tailMap(height - taken).clear();
         height += left - taken;
@@ -123,11 +128,13 @@ public final class MemberAccesses extends MethodVisitor {
     public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
         int size = Type.getType(descriptor).getSize();
         int read = opcode == Opcodes.GETFIELD || opcode == Opcodes.GETSTATIC ? size : 0;
-        add(opcode, new Use(true, owner, name, descriptor), size - read + (opcode >= Opcodes.GETFIELD ? 1 : 0), read);
+        // A write pops the value. GETFIELD and PUTFIELD, the two higher opcodes, also pop the receiver.
+        add(opcode, new Use(/* isField= */ true, owner, name, descriptor), size - read + (opcode >= Opcodes.GETFIELD ? 1 : 0), read);
     }
 
     @Override
     public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
+        // The sizes are packed: the argument slots plus 1 for a receiver, then two bits for the result.
         int sizes = Type.getArgumentsAndReturnSizes(descriptor);
         int taken = (sizes >> 2) - (opcode == Opcodes.INVOKESTATIC ? 1 : 0);
         add(opcode, new Use(false, owner, name, descriptor), taken, sizes & 3);
@@ -156,6 +163,7 @@ public final class MemberAccesses extends MethodVisitor {
             }
             move(size, 0);
         } else if (opcode >= Opcodes.DUP && opcode <= Opcodes.DUP2_X2) {
+            // The three variants of DUP add one slot, and those of DUP2 add two.
             move(0, opcode < Opcodes.DUP2 ? 1 : 2);
         } else {
             move(StackEffects.taken(opcode), StackEffects.left(opcode));
@@ -198,8 +206,9 @@ public final class MemberAccesses extends MethodVisitor {
 
     @Override
     public void visitJumpInsn(int opcode, Label target) {
+        // A comparison of two values pops both; any other conditional jump pops one.
         move(opcode == Opcodes.GOTO ? 0 : opcode >= Opcodes.IF_ICMPEQ && opcode <= Opcodes.IF_ACMPNE ? 2 : 1, 0);
-        heights.put(target, height);
+        heightsAtTargets.put(target, height);
     }
 
     @Override
@@ -209,19 +218,20 @@ public final class MemberAccesses extends MethodVisitor {
 
     @Override
     public void visitLookupSwitchInsn(Label otherwise, int[] keys, Label[] cases) {
+        // A switch pops one value, as IFEQ does.
         visitJumpInsn(Opcodes.IFEQ, otherwise);
-        Stream.of(cases).forEach(each -> heights.put(each, height));
+        Stream.of(cases).forEach(each -> heightsAtTargets.put(each, height));
     }
 
     @Override
     public void visitTryCatchBlock(Label start, Label end, Label handler, @Nullable String type) {
-        heights.put(handler, 1);
+        heightsAtTargets.put(handler, 1);
         handlers.add(new Handler(start, end, type));
     }
 
     @Override
     public void visitLabel(Label label) {
-        passed.add(label);
-        move(height - heights.getOrDefault(label, height), 0);
+        visitedLabels.add(label);
+        move(height - heightsAtTargets.getOrDefault(label, height), 0);
     }
 }

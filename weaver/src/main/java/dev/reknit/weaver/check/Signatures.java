@@ -16,11 +16,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Signatures {
     /** The maximum nesting depth: the JVM's limit for array dimensions, and far more than real type arguments need. */
-    private static final int DEEPEST = 255;
+    private static final int MAX_DEPTH = 255;
 
     private final String text;
     private int at;
     private int depth;
+    /** Whether {@code ? super T} is read as {@code T} in the type arguments of a parameter, instead of as unknown. */
     private boolean keepsLowerBounds;
 
     private Signatures(String text) {
@@ -177,7 +178,7 @@ public final class Signatures {
     }
 
     private TypeUse type() {
-        if (++depth > DEEPEST) {
+        if (++depth > MAX_DEPTH) {
             throw new IllegalArgumentException("nested too deeply");
         }
         TypeUse type = nestedType();

@@ -16,19 +16,20 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Finds the other durable objects that a journaled method uses. It traverses the method and the methods that it calls
- * in its own class and nest, including lambdas; {@code StaticInputs} searches further.
+ * Traverses a method and the methods that it calls in its own class and nest, including lambdas. It finds their fields,
+ * their calls of the JDK, and the other durable objects that a journaled method uses. {@code StaticInputs} searches
+ * further.
  */
 public final class Surroundings {
     private static final String CHECKPOINTED = "Ldev/reknit/Checkpointed;";
     private static final String KEY = "Ldev/reknit/Key;";
-    private static final PlatformCalls NOBODY = (owner, name, descriptor) -> {};
+    private static final PlatformCalls IGNORE_CALLS = (owner, name, descriptor) -> {};
 
     private final Subject subject;
     private final CodeUses code;
-    private final Queue<Use> ahead = new ArrayDeque<>();
+    private final Queue<Use> pending = new ArrayDeque<>();
     private final Set<Use> seen = new HashSet<>();
-    private final Map<String, WeaveCode> found = new LinkedHashMap<>();
+    private final Map<String, WeaveCode> warnings = new LinkedHashMap<>();
 
     /** Receives calls of JDK methods. */
     @FunctionalInterface
@@ -48,7 +49,7 @@ public final class Surroundings {
 
     /** Enumerates the fields that the subject's method uses, directly or through calls within its class and nest. */
     public static void forEachField(Subject subject, Consumer<FieldModel> to) {
-        new Surroundings(subject, NOBODY, to).walk();
+        new Surroundings(subject, IGNORE_CALLS, to).walk();
     }
 
     /**
@@ -63,7 +64,7 @@ public final class Surroundings {
      * class.
      */
     public static Map<String, Set<String>> methods(Subject subject) {
-        Surroundings of = new Surroundings(subject, NOBODY, field -> {});
+        Surroundings of = new Surroundings(subject, IGNORE_CALLS, field -> {});
         of.walk();
         Map<String, Set<String>> methods = new HashMap<>();
         of.seen.forEach(each ->
@@ -73,18 +74,18 @@ public final class Surroundings {
 
     /** Warns of the other durable objects that the subject's journaled method uses. */
     public static void check(Subject subject, Problems problems) {
-        Surroundings of = new Surroundings(subject, NOBODY, field -> {});
+        Surroundings of = new Surroundings(subject, IGNORE_CALLS, field -> {});
         of.walk();
-        of.found.forEach((message, code) -> problems.warning(code, subject, message));
+        of.warnings.forEach((message, code) -> problems.warning(code, subject, message));
     }
 
     private void walk() {
-        ahead.add(new Use(
+        pending.add(new Use(
                 false,
                 subject.type().name(),
                 subject.guarded().name(),
                 subject.guarded().descriptor()));
-        for (Use next = ahead.poll(); next != null; next = ahead.poll()) {
+        for (Use next = pending.poll(); next != null; next = pending.poll()) {
             if (seen.add(next)) {
                 String from = next.owner();
                 code.of(next).forEach(each -> visit(each, from));
@@ -102,7 +103,7 @@ public final class Surroundings {
         if (use.isField()) {
             visitField(use);
         } else if (outermost(use.owner()).equals(outermost(subject.type().name()))) {
-            ahead.add(use);
+            pending.add(use);
         }
         if (!use.owner().equals(from)) {
             visitOwner(use);
@@ -121,12 +122,12 @@ public final class Surroundings {
 
     private void visitOwner(Use use) {
         ClassModel owner = subject.index().find(use.owner()).orElse(null);
-        if (owner == null || !isOfAnother(use)) {
+        if (owner == null || !isOfAnotherDurable(use)) {
             return;
         }
         String name = simpleName(use.owner());
         if (use.name().equals("<init>")) {
-            found.put(
+            warnings.put(
                     "constructs a " + name
                             + ", another durable object, which may already exist, or be deleted, when the call is"
                             + " replayed; let the caller construct it, or use an @Atomic method",
@@ -135,7 +136,7 @@ public final class Surroundings {
                 || owner.field(use.name())
                         .filter(each -> !each.isStatic() && each.annotation(KEY).isEmpty())
                         .isPresent()) {
-            found.put(
+            warnings.put(
                     (use.isField() ? "uses " : "calls ") + name + "." + use.name() + (use.isField() ? "" : "(…)")
                             + ", of another durable object, which may return a different value, or change twice,"
                             + " when the call is replayed; read the value in the caller, and pass it as an"
@@ -144,7 +145,7 @@ public final class Surroundings {
         }
     }
 
-    private boolean isOfAnother(Use use) {
+    private boolean isOfAnotherDurable(Use use) {
         return subject.index()
                 .find(use.owner())
                 .filter(each -> !each.isInterface() && !isOwn(each))

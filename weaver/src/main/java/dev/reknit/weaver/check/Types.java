@@ -47,7 +47,7 @@ public record Types(ClassIndex index) {
                     || primitive == sort
                     || WIDER.getOrDefault(primitive, Set.of()).contains(sort);
         }
-        return holds(parameter, value);
+        return mayBeAssignable(parameter, value);
     }
 
     /**
@@ -60,10 +60,10 @@ public record Types(ClassIndex index) {
                     || value instanceof TypeUse.Unknown
                     || primitive(value) == wanted.type().getSort();
         }
-        return holds(result, value);
+        return mayBeAssignable(result, value);
     }
 
-    private boolean holds(TypeUse target, TypeUse value) {
+    private boolean mayBeAssignable(TypeUse target, TypeUse value) {
         if (target instanceof TypeUse.Named to) {
             if (value instanceof TypeUse.Named from) {
                 return mayBe(from.name(), to.name());
@@ -79,12 +79,13 @@ public record Types(ClassIndex index) {
             return value instanceof TypeUse.Array from
                     ? from.element() instanceof TypeUse.Primitive || to.element() instanceof TypeUse.Primitive
                             ? from.element().equals(to.element())
-                            : holds(to.element(), from.element())
+                            : mayBeAssignable(to.element(), from.element())
                     : !(value instanceof TypeUse.Named || value instanceof TypeUse.Primitive);
         }
         return !(value instanceof TypeUse.Primitive from && from.type() == Type.VOID_TYPE);
     }
 
+    /** Returns the ASM sort of a primitive type or its wrapper class; -1 for any other type. */
     private static int primitive(TypeUse use) {
         if (use instanceof TypeUse.Primitive itself) {
             return itself.type().getSort();
@@ -168,9 +169,9 @@ public record Types(ClassIndex index) {
         }
         Signatures.Declaration declaration = Signatures.of(type);
         Map<String, TypeUse> variables = declaration.arguments(named);
-        for (TypeUse.Named above : declaration.supertypes()) {
-            if (is(above.name(), supertype)) {
-                return argument(above.bind(variables), supertype, steps - 1);
+        for (TypeUse.Named parent : declaration.supertypes()) {
+            if (is(parent.name(), supertype)) {
+                return argument(parent.bind(variables), supertype, steps - 1);
             }
         }
         return TypeUse.UNKNOWN;

@@ -63,6 +63,9 @@ final class FallbackMethods {
         }
     }
 
+    /**
+     * Returns the methods that take the parameters of a method, or if there are none, those that take only a failure.
+     */
     private List<MethodModel> fitting(List<Located> named, MethodModel method) {
         List<MethodModel> fitting = new ArrayList<>();
         for (Located each : named) {
@@ -169,29 +172,30 @@ final class FallbackMethods {
 
     /** Rejects a cycle of fallbacks, which would recurse without end if all of them failed. */
     private void checkCycle() {
-        Map<String, MethodModel> way = new LinkedHashMap<>();
-        List<String> cycle = cycle(at.guarded(), way);
+        Map<String, MethodModel> path = new LinkedHashMap<>();
+        List<String> cycle = cycle(at.guarded(), path);
         if (cycle != null) {
             error(null, "forms a cycle: " + String.join(" > ", cycle) + "; remove @Fallback from one of them");
         }
     }
 
-    private @Nullable List<String> cycle(MethodModel from, Map<String, MethodModel> way) {
-        way.put(key(from), from);
+    /** Searches depth-first for a chain of fallbacks that leads back to the guarded method; null if there is none. */
+    private @Nullable List<String> cycle(MethodModel from, Map<String, MethodModel> path) {
+        path.put(key(from), from);
         for (MethodModel next : fallbacks(from)) {
-            boolean back = key(next).equals(key(at.guarded()));
-            if (back && way.size() > 1) {
+            boolean closesCycle = key(next).equals(key(at.guarded()));
+            if (closesCycle && path.size() > 1) {
                 List<String> cycle = new ArrayList<>();
-                way.values().forEach(each -> cycle.add(each.display()));
+                path.values().forEach(each -> cycle.add(each.display()));
                 cycle.add(next.display());
                 return cycle;
             }
-            List<String> found = way.containsKey(key(next)) ? null : cycle(next, way);
+            List<String> found = path.containsKey(key(next)) ? null : cycle(next, path);
             if (found != null) {
                 return found;
             }
         }
-        way.remove(key(from));
+        path.remove(key(from));
         return null;
     }
 

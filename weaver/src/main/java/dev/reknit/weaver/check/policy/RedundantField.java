@@ -95,12 +95,12 @@ final class RedundantField {
         for (ClassModel type : at.hierarchy().classes()) {
             MethodModel method = getter(type);
             if (method != null) {
-                checkSource(Signatures.result(method), method.isStatic(), true);
+                checkSource(Signatures.result(method), method.isStatic(), /* isMethod= */ true);
                 return;
             }
             FieldModel other = type.field(from).orElse(null);
             if (other != null) {
-                checkSource(Signatures.of(other), other.isStatic(), false);
+                checkSource(Signatures.of(other), other.isStatic(), /* isMethod= */ false);
                 return;
             }
         }

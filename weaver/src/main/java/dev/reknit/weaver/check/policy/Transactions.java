@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * transaction surrounds all attempts and belongs to the caller's thread.
  */
 final class Transactions {
-    private static final Set<String> BEGIN = Set.of(
+    private static final Set<String> TRANSACTIONAL = Set.of(
             "Lorg/springframework/transaction/annotation/Transactional;",
             "Ljakarta/transaction/Transactional;",
             "Ljavax/transaction/Transactional;",
@@ -173,16 +173,19 @@ final class Transactions {
 
     private @Nullable AnnotationModel find(AnnotationModel annotation) {
         String descriptor = annotation.descriptor();
-        if (BEGIN.contains(descriptor)) {
+        if (TRANSACTIONAL.contains(descriptor)) {
             return annotation;
         }
         String type = descriptor.substring(1, descriptor.length() - 1);
-        boolean mayCarry = !type.startsWith("java/") && !Marks.isOurs(type) && seen.add(type);
-        return mayCarry
+        boolean mayBeComposed = !type.startsWith("java/") && !Marks.isOurs(type) && seen.add(type);
+        return mayBeComposed
                 ? index.find(type).flatMap(each -> find(each.annotations())).orElse(null)
                 : null;
     }
 
+    /**
+     * Returns the simple name of an annotation, with its {@code @}; empty if its propagation excludes a transaction.
+     */
     private static Optional<String> name(AnnotationModel annotation) {
         boolean none = annotation.values().values().stream()
                 .anyMatch(each -> each instanceof EnumValue constant && NONE.contains(constant.name()));

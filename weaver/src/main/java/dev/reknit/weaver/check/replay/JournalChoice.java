@@ -26,7 +26,8 @@ import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The journal mode of a durable class.
+ * The journal mode of a durable class. It either logs <em>effects</em>, the changed values, in redo records, or logs
+ * <em>calls</em>, which recovery replays.
  *
  * @param reason why the class logs calls; null if it logs effects
  * @param inferred whether the reason was inferred from code or from other classes, rather than stated by an annotation
@@ -116,13 +117,14 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
                         !type.isWoven());
             }
         }
-        String dependence = declared(durable) == JournalMode.AUTO ? dependence(durable, journaled, state) : null;
-        if (dependence != null) {
-            return new JournalChoice(dependence, true, !type.isWoven(), List.of());
+        String replayReason = declared(durable) == JournalMode.AUTO ? replayReason(durable, journaled, state) : null;
+        if (replayReason != null) {
+            return new JournalChoice(replayReason, true, !type.isWoven(), List.of());
         }
         return type.isWoven() ? new JournalChoice("it was woven to log calls", false) : EFFECTS;
     }
 
+    /** Returns the reason for logging calls that an annotation states, or null if none does. */
     private static @Nullable String stated(Subject durable) {
         if (declared(durable) == JournalMode.CALLS) {
             return "journal = CALLS is set";
@@ -153,8 +155,8 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
             return EFFECTS;
         }
         AnnotationValues values = new AnnotationValues(Checkpointed.class, annotation.annotation());
-        Subject above = new Subject(parent, null, null, values, index);
-        JournalChoice choice = Shape.fits(above, new Problems()) ? choose(above, List.of()) : EFFECTS;
+        Subject superclass = new Subject(parent, null, null, values, index);
+        JournalChoice choice = Shape.fits(superclass, new Problems()) ? choose(superclass, List.of()) : EFFECTS;
         return choice.logsEffects()
                 ? EFFECTS
                 : new JournalChoice(
@@ -165,7 +167,7 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
     }
 
     /** Describes the state that only replay could restore, or returns null if there is none. */
-    private static @Nullable String dependence(Subject durable, List<MethodModel> journaled, List<ClassModel> state) {
+    private static @Nullable String replayReason(Subject durable, List<MethodModel> journaled, List<ClassModel> state) {
         Set<String> filled = TransientFills.of(durable, journaled);
         if (!filled.isEmpty()) {
             return "journaled methods fill transient fields (" + String.join(", ", filled)

@@ -46,8 +46,9 @@ final class TransientFills {
             "merge",
             "compute");
 
+    /** The durable class and its superclasses. */
     private final Set<String> owners = new HashSet<>();
-    private final Set<String> candidates = new HashSet<>();
+    private final Set<String> transientFields = new HashSet<>();
     private final Set<String> filled = new TreeSet<>();
     private final Set<String> caches = new HashSet<>();
 
@@ -64,7 +65,7 @@ final class TransientFills {
             fills.owners.add(type.name());
             for (FieldModel each : type.fields()) {
                 if (each.isTransient()) {
-                    fills.candidates.add(each.name());
+                    fills.transientFields.add(each.name());
                 }
             }
             for (MethodModel each : type.methods()) {
@@ -76,7 +77,7 @@ final class TransientFills {
                 }
             }
         }
-        return fills.candidates.isEmpty() ? Set.of() : fills.find(durable, roots);
+        return fills.transientFields.isEmpty() ? Set.of() : fills.find(durable, roots);
     }
 
     private Set<String> find(Subject durable, List<Use> roots) {
@@ -156,6 +157,7 @@ final class TransientFills {
 
         @Override
         public void visitJumpInsn(int opcode, Label label) {
+            // IFEQ, IFNE, IFNULL or IFNONNULL.
             if (top != null && (opcode <= Opcodes.IFNE || opcode >= Opcodes.IFNULL)) {
                 tested.add(top);
             }
@@ -169,8 +171,8 @@ final class TransientFills {
 
         @Override
         public void visitEnd() {
-            written.retainAll(candidates);
-            added.retainAll(candidates);
+            written.retainAll(transientFields);
+            added.retainAll(transientFields);
             if (journaled) {
                 filled.addAll(added);
             }

@@ -42,12 +42,13 @@ final class BoundFields extends MethodVisitor {
     private static final Value OTHER = new Value("", false);
 
     private final Subject at;
+    /** The names of the fields whose initial values a constructor retains. */
     private final Set<String> bound;
     private final List<Value> stack = new ArrayList<>();
 
     /** A stack value, with the name of the field whose object it refers to; the name is empty for other values. */
     private record Value(String field, boolean isFunction) {
-        boolean leads() {
+        boolean refersToField() {
             return !field.isEmpty();
         }
     }
@@ -83,15 +84,16 @@ final class BoundFields extends MethodVisitor {
         Value found = OTHER;
         for (int i = Type.getArgumentCount(descriptor); i > 0; i--) {
             Value each = pop();
-            found = each.leads() ? each : found;
+            found = each.refersToField() ? each : found;
         }
         return found;
     }
 
-    private @Nullable FieldModel own(String owner, String name) {
+    private @Nullable FieldModel declaredField(String owner, String name) {
         return owner.equals(at.type().name()) ? at.type().field(name).orElse(null) : null;
     }
 
+    /** Returns whether a field is non-final state that may hold a mutable object, which recovery replaces. */
     private boolean isReplaced(@Nullable FieldModel field) {
         if (field == null || field.isFinal() || !State.has(field)) {
             return false;
@@ -105,14 +107,14 @@ final class BoundFields extends MethodVisitor {
 
     @Override
     public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-        FieldModel field = own(owner, name);
+        FieldModel field = declaredField(owner, name);
         Value written = opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC ? pop() : null;
         if (opcode == Opcodes.GETFIELD || opcode == Opcodes.PUTFIELD) {
             Value unused = pop();
         }
         if (written == null) {
             stack.add(isReplaced(field) ? new Value(name, false) : OTHER);
-        } else if (written.leads() && (opcode == Opcodes.PUTSTATIC || (field != null && !State.has(field)))) {
+        } else if (written.refersToField() && (opcode == Opcodes.PUTSTATIC || (field != null && !State.has(field)))) {
             bound.add(written.field());
         }
     }
@@ -129,7 +131,7 @@ final class BoundFields extends MethodVisitor {
             return;
         }
         Pattern keeps = argument.isFunction() ? KEEP_FUNCTIONS : KEEP_OBJECTS;
-        if (argument.leads() && keeps.matcher(name).matches()) {
+        if (argument.refersToField() && keeps.matcher(name).matches()) {
             bound.add(argument.field());
         }
         if (!descriptor.endsWith(")V")) {

@@ -20,7 +20,7 @@ import net.bytebuddy.jar.asm.Type;
 /** Validates uses of {@link dev.reknit.Checkpointed}. */
 public final class CheckpointedCheck implements Check {
     /** The attributes that configure durable objects rather than individual calls. */
-    private static final List<String> OF_OBJECTS = List.of(
+    private static final List<String> OBJECT_ATTRIBUTES = List.of(
             "name",
             "store",
             "every",
@@ -48,6 +48,7 @@ public final class CheckpointedCheck implements Check {
         failures.checkNotEmpty();
         failures.checkContradictions();
         failures.checkOccurrence(List.of(method));
+        // Whether the annotation is not declared on the method itself; usually, it is on the class.
         boolean ofClass = subject.declaration() != subject;
         if (method.isStatic()) {
             problems.error(
@@ -71,11 +72,11 @@ public final class CheckpointedCheck implements Check {
                             checkOnlyAboutCalls(subject, each.annotation().values(), problems));
             checkJournal(subject, method, problems);
         } else {
-            checkOwn(subject, method, problems);
+            checkMethodAnnotation(subject, method, problems);
         }
     }
 
-    private static void checkOwn(Subject subject, MethodModel method, Problems problems) {
+    private static void checkMethodAnnotation(Subject subject, MethodModel method, Problems problems) {
         boolean arguments = subject.annotation().flag("arguments");
         if (arguments && method.parameters().length == 0) {
             problems.warning(
@@ -115,7 +116,7 @@ public final class CheckpointedCheck implements Check {
      * than the class's value.
      */
     private static void checkOnlyAboutCalls(Subject subject, Map<String, Object> ofClass, Problems problems) {
-        for (String each : OF_OBJECTS) {
+        for (String each : OBJECT_ATTRIBUTES) {
             if (subject.annotation().isWritten(each)
                     && !subject.annotation().value(each).equals(ofClass.get(each))) {
                 problems.error(
@@ -159,10 +160,10 @@ public final class CheckpointedCheck implements Check {
         for (StateWalk.Obstacle each : walk.obstacles()) {
             each.report(subject, problems);
         }
-        checkMarks(subject, problems);
+        checkEphemeralFields(subject, problems);
     }
 
-    private static void checkMarks(Subject subject, Problems problems) {
+    private static void checkEphemeralFields(Subject subject, Problems problems) {
         for (FieldModel field : subject.type().fields()) {
             Optional<AnnotationModel> mark = field.annotation(Type.getDescriptor(Ephemeral.class));
             if (mark.isPresent()) {

@@ -44,10 +44,13 @@ public final class StateWalk {
     private static final int MAX_USES = 10_000;
 
     private final Types types;
+    /** Whether the state must also be written to a store, and not only be rolled back. */
     private final boolean saved;
+    /** Whether the roots are values that a workflow records. Implies {@link #saved}. */
     private final boolean recorded;
-    private final Queue<Step> ahead = new ArrayDeque<>();
+    private final Queue<Step> pending = new ArrayDeque<>();
     private final Set<TypeUse> seen = new HashSet<>();
+    /** The uses that were inspected as internals of a library. They are inspected again if they also occur openly. */
     private final Set<TypeUse> seenHidden = new HashSet<>();
     private final Set<String> reported = new HashSet<>();
     private final List<Obstacle> obstacles = new ArrayList<>();
@@ -109,18 +112,18 @@ public final class StateWalk {
 
     /** Creates a search for state that cannot be captured. */
     static StateWalk captured(Types types) {
-        return new StateWalk(types, false, false);
+        return new StateWalk(types, /* saved= */ false, /* recorded= */ false);
     }
 
     /** Creates a search for state that cannot be captured, or cannot be written to a store. */
     static StateWalk saved(Types types) {
-        return new StateWalk(types, true, false);
+        return new StateWalk(types, /* saved= */ true, /* recorded= */ false);
     }
 
     /** Returns the reasons why a workflow cannot record values of a type. */
     public static List<Obstacle> recorded(Types types, String path, TypeUse value) {
-        StateWalk walk = new StateWalk(types, true, true);
-        walk.ahead.add(
+        StateWalk walk = new StateWalk(types, /* saved= */ true, /* recorded= */ true);
+        walk.pending.add(
                 new Step(path, value.bind(Map.of()), value.display(), "; use data, such as an id, a record or a list"));
         return walk.obstacles().stream().filter(Obstacle::certain).toList();
     }
@@ -153,7 +156,7 @@ public final class StateWalk {
                 continue; // The check of @Journaled rejects this parameter.
             }
             String remedy = "; change parameter " + (i + 1) + orElse;
-            ahead.add(new Step("argument " + (i + 1), type, type.display(), remedy));
+            pending.add(new Step("argument " + (i + 1), type, type.display(), remedy));
         }
     }
 
@@ -213,7 +216,7 @@ public final class StateWalk {
 
     /** Runs the search, and returns the obstacles. */
     List<Obstacle> obstacles() {
-        for (Step step = ahead.poll(); step != null; step = ahead.poll()) {
+        for (Step step = pending.poll(); step != null; step = pending.poll()) {
             visit(step);
         }
         return obstacles;
@@ -221,7 +224,7 @@ public final class StateWalk {
 
     private void visit(Step step) {
         if (step.type() instanceof TypeUse.Array array) {
-            ahead.add(step.inside(step.path() + "[]", array.element()));
+            pending.add(step.inside(step.path() + "[]", array.element()));
         } else if (step.type() instanceof TypeUse.Named use) {
             if (recorded && hasCodec(use.name())) {
                 return;
@@ -233,7 +236,7 @@ public final class StateWalk {
             }
             if (saved && Lambdas.mayBe(use.name())) {
                 if (!step.above()) {
-                    warn(step);
+                    warnOfLambda(step);
                 }
                 return;
             }
@@ -271,6 +274,7 @@ public final class StateWalk {
         });
     }
 
+    /** Returns why a workflow cannot record values of a class, as a relative clause; null if no reason is known. */
     private @Nullable String notRecorded(Step step, String name) {
         if (!step.above() && Lambdas.isTask(name) && seen.isEmpty()) {
             return "which is code";
@@ -295,6 +299,7 @@ public final class StateWalk {
         return notSaved(name);
     }
 
+    /** Returns why objects of a class cannot be saved, as a relative clause; null if no reason is known. */
     private @Nullable String notSaved(String name) {
         if (name.startsWith("com/google/common/cache/") || name.startsWith("com/github/benmanes/caffeine/cache/")) {
             return name.endsWith("Cache") ? "which is a cache" : null;
@@ -338,7 +343,7 @@ public final class StateWalk {
             return;
         }
         ClassModel type = types.index().find(use.name()).orElse(null);
-        if (type != null && !step.above() && isForeign(type)) {
+        if (type != null && !step.above() && isNotWovenWithApplication(type)) {
             // The fields of a library's container class may not reveal the type of its elements.
             boolean isContainer = types.is(use.name(), "java/lang/Iterable") || types.is(use.name(), "java/util/Map");
             elements(step.hiddenIf(!isContainer), use);
@@ -353,7 +358,7 @@ public final class StateWalk {
         }
     }
 
-    private boolean isForeign(ClassModel type) {
+    private boolean isNotWovenWithApplication(ClassModel type) {
         return !type.name().startsWith("dev/reknit/") && (application == null || !application.weaves(type));
     }
 
@@ -363,7 +368,7 @@ public final class StateWalk {
                 && types.index().withSuperclasses(type).stream()
                         .anyMatch(each -> !Application.isWovenAsState(each)
                                 && SerialForms.isDefined(each, types.index())
-                                && isForeign(each));
+                                && isNotWovenWithApplication(each));
     }
 
     /** Records an obstacle, unless the same field was already reported on a shorter path. */
@@ -380,7 +385,7 @@ public final class StateWalk {
         }
     }
 
-    private void warn(Step step) {
+    private void warnOfLambda(Step step) {
         if (!step.hidden() && reported.add(step.declared() + step.remedy())) {
             obstacles.add(new Obstacle(
                     step.path() + " is a " + step.declared()
@@ -394,10 +399,11 @@ public final class StateWalk {
         boolean keyed = types.is(use.name(), "java/util/Map") && use.arguments().size() == 2;
         for (int i = 0; i < use.arguments().size(); i++) {
             String path = step.path() + (keyed && i == 0 ? ".key()" : "[]");
-            ahead.add(step.inside(path, use.arguments().get(i)));
+            pending.add(step.inside(path, use.arguments().get(i)));
         }
     }
 
+    /** Adds the supertypes and the state fields of a class to the search, unless this use was already inspected. */
     private void supertypesAndFields(Step step, TypeUse.Named use, ClassModel type) {
         if (seen.size() + seenHidden.size() >= MAX_USES
                 || seen.contains(use)
@@ -411,10 +417,10 @@ public final class StateWalk {
             if (verdict.kind() == Kind.SHARED) {
                 return;
             }
-            ahead.add(step.as(above.bind(variables))
-                    .hiddenIf(!isPlatform(above.name()) && isSavedByForm(type) && !extendsMore(above.name())));
+            pending.add(step.as(above.bind(variables))
+                    .hiddenIf(!isPlatform(above.name()) && isSavedByForm(type) && !extendsPlatformState(above.name())));
         }
-        if (saved && extendsMore(type)) {
+        if (saved && extendsPlatformState(type)) {
             String base = Display.dotted(String.valueOf(type.superName()));
             refuse(
                     step,
@@ -445,19 +451,19 @@ public final class StateWalk {
                         of,
                         of.display(),
                         recorded || isLibrary ? step.remedy() : remedy);
-                ahead.add(next.hiddenIf(step.hidden() || byForm));
+                pending.add(next.hiddenIf(step.hidden() || byForm));
             }
         }
     }
 
-    private boolean extendsMore(String name) {
+    private boolean extendsPlatformState(String name) {
         return types.index().find(name).stream()
                 .flatMap(each -> types.index().withSuperclasses(each).stream())
-                .anyMatch(each -> extendsMore(each));
+                .anyMatch(each -> extendsPlatformState(each));
     }
 
     /** Returns whether a class extends a platform class that has state of its own. */
-    private static boolean extendsMore(ClassModel type) {
+    private static boolean extendsPlatformState(ClassModel type) {
         String parent = type.superName();
         return parent != null && isPlatform(parent) && !CapturableTypes.holdsNothing(Display.dotted(parent));
     }

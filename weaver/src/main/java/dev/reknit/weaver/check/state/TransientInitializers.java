@@ -45,6 +45,7 @@ public final class TransientInitializers {
 
     private final ClassModel type;
     private final ClassIndex index;
+    /** The initializers by field, for each constructor that does not call {@code this(…)}. */
     private final List<Map<String, Initializer>> constructors = new ArrayList<>();
     private final Set<String> excluded = new HashSet<>();
 
@@ -67,7 +68,7 @@ public final class TransientInitializers {
     public static Map<String, Initializer> of(ClassModel type, ClassIndex index) {
         for (FieldModel each : type.fields()) {
             if (each.isTransient()) {
-                return new TransientInitializers(type, index, false).find();
+                return new TransientInitializers(type, index, /* ofSaved= */ false).find();
             }
         }
         return Map.of();
@@ -75,7 +76,7 @@ public final class TransientInitializers {
 
     /** Returns the initializers of saved fields that need neither the object nor an argument, by field. */
     public static Map<String, Initializer> ofSaved(ClassModel type, ClassIndex index) {
-        return new TransientInitializers(type, index, true).find();
+        return new TransientInitializers(type, index, /* ofSaved= */ true).find();
     }
 
     /**
@@ -85,7 +86,7 @@ public final class TransientInitializers {
      */
     public static Map<String, Initializer> ofSaved(
             ClassModel type, ClassIndex index, Map<String, Initializer> defaults) {
-        TransientInitializers search = new TransientInitializers(type, index, true);
+        TransientInitializers search = new TransientInitializers(type, index, /* ofSaved= */ true);
         Map<String, Initializer> found = search.find();
         search.excluded.removeAll(search.assignedOnce);
         defaults.putAll(search.common());
@@ -104,6 +105,9 @@ public final class TransientInitializers {
         return common();
     }
 
+    /**
+     * Returns the initializers on which all constructors agree, and which read only fields that have an earlier one.
+     */
     private Map<String, Initializer> common() {
         Map<String, Initializer> found = new LinkedHashMap<>();
         if (!constructors.isEmpty()) {
@@ -170,8 +174,8 @@ public final class TransientInitializers {
         private final Map<String, Initializer> assigned = new LinkedHashMap<>();
         private final Set<String> overwritten = new HashSet<>();
         private final List<Instruction> code = new ArrayList<>();
-        private final Set<Label> skippedTo = new HashSet<>();
-        private final Set<Label> passed = new HashSet<>();
+        private final Set<Label> jumpTargets = new HashSet<>();
+        private final Set<Label> visitedLabels = new HashSet<>();
 
         /**
          * The number of stack slots above the object whose field is assigned; negative outside a candidate initializer.
@@ -183,12 +187,16 @@ public final class TransientInitializers {
 
         private boolean mayHaveReturned;
         private boolean delegates;
+        /** The number of objects created by {@code new} whose constructors are yet to be called. */
         private int unconstructed;
 
         Constructor() {
             super(OpenedClassReader.ASM_API);
         }
 
+        /**
+         * Appends an instruction that pops {@code taken} and pushes {@code left} slots to the candidate initializer.
+         */
         private void add(int opcode, Object operand, int taken, int left) {
             code.add(new Instruction(opcode, operand));
             if (depth < taken || hasThis) {
@@ -198,6 +206,9 @@ public final class TransientInitializers {
             }
         }
 
+        /**
+         * Abandons the candidate initializer. The fields that it reads are used in another way, and so are excluded.
+         */
         private void reject() {
             excluded.addAll(fieldsRead(new Initializer(code)));
             reset();
@@ -248,7 +259,7 @@ public final class TransientInitializers {
             return !hasThis
                     && !delegates
                     && !mayHaveReturned
-                    && passed.containsAll(skippedTo)
+                    && visitedLabels.containsAll(jumpTargets)
                     && !assigned.containsKey(field);
         }
 
@@ -267,6 +278,7 @@ public final class TransientInitializers {
                 delegates = owner.equals(type.name());
             }
             if (isAllowed(owner)) {
+                // The sizes are packed: the argument slots plus 1 for a receiver, then two bits for the result.
                 int sizes = Type.getArgumentsAndReturnSizes(descriptor);
                 int taken = (sizes >> 2) - (opcode == Opcodes.INVOKESTATIC ? 1 : 0);
                 add(opcode, new Member(owner, name, descriptor, isInterface), taken, sizes & 3);
@@ -343,14 +355,14 @@ public final class TransientInitializers {
         }
 
         private void branch(Label target, Label... others) {
-            skippedTo.add(target);
-            skippedTo.addAll(List.of(others));
+            jumpTargets.add(target);
+            jumpTargets.addAll(List.of(others));
             reject();
         }
 
         @Override
         public void visitLabel(Label label) {
-            passed.add(label);
+            visitedLabels.add(label);
             reject();
         }
 

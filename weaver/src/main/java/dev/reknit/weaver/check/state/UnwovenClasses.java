@@ -173,6 +173,7 @@ public final class UnwovenClasses {
                         .anyMatch(each -> each.field().equals(field.name()));
     }
 
+    /** Returns a class and its superclasses, except those of the platform and those that are woven as state. */
     private static List<ClassModel> levels(ClassModel type, ClassIndex index) {
         return index.withSuperclasses(type).stream()
                 .filter(each -> !RawClassFile.isPlatform(each.name()) && !Application.isWovenAsState(each))

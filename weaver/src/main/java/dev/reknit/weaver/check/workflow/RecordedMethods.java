@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * determine the stored name and key. Not thread-safe.
  */
 public final class RecordedMethods {
+    /** Stands for the annotation of an undo method, which has none. Compared by identity. */
     private static final AnnotationModel UNDO = new AnnotationModel(WorkflowMethods.STEP, Map.of());
 
     private final ClassModel type;
@@ -136,22 +137,23 @@ public final class RecordedMethods {
         }
     }
 
-    private @Nullable String loss(Inherited above, MethodModel method, boolean nearest) {
-        if (isWorkflow(above.method) && !isWorkflow(method)) {
+    /** Describes the guarantee that an override loses, with the remedy; null if it loses none. */
+    private @Nullable String loss(Inherited ancestor, MethodModel method, boolean nearest) {
+        if (isWorkflow(ancestor.method) && !isWorkflow(method)) {
             return "would not be resumed; annotate it with @Workflow, too";
         }
-        if (isWorkflow(above.method)
-                && !above.method.keys().isEmpty()
+        if (isWorkflow(ancestor.method)
+                && !ancestor.method.keys().isEmpty()
                 && method.keys().isEmpty()) {
             return "would start a new run for each call; repeat its @Key";
         }
-        if (above.step == null) {
+        if (ancestor.step == null) {
             return null;
         }
-        if (isAtomic(new Declarations(above.owner, index), above.method) && !isAtomic(declarations, method)) {
+        if (isAtomic(new Declarations(ancestor.owner, index), ancestor.method) && !isAtomic(declarations, method)) {
             return "would not commit with its record; annotate it with @Atomic or @Journaled, too";
         }
-        Object undo = above.step.values().getOrDefault("undo", "");
+        Object undo = ancestor.step.values().getOrDefault("undo", "");
         AnnotationModel own = method.annotation(WorkflowMethods.STEP).orElse(null);
         return nearest && own != null && !undo.equals("") && !own.values().containsKey("undo")
                 ? "would not be compensated; write undo = \"" + undo + "\", or undo = \"\" if that is intended"
@@ -167,16 +169,16 @@ public final class RecordedMethods {
         }
     }
 
-    private void checkImplementation(Inherited above, Problems problems) {
+    private void checkImplementation(Inherited ancestor, Problems problems) {
         for (ClassModel owner : index.withSuperclasses(type)) {
             for (MethodModel each : owner.methods()) {
-                if (overrides(owner, each, above)) {
+                if (overrides(owner, each, ancestor)) {
                     AnnotationModel step = new RecordedMethods(owner, index).step(each);
-                    boolean recorded = isWorkflow(above.method) ? isWorkflow(each) : step != null;
+                    boolean recorded = isWorkflow(ancestor.method) ? isWorkflow(each) : step != null;
                     if (owner != type && !recorded && !each.has(Opcodes.ACC_ABSTRACT)) {
                         problems.error(
-                                subject(null, above),
-                                "implements " + above.display() + " by a method of "
+                                subject(null, ancestor),
+                                "implements " + ancestor.display() + " by a method of "
                                         + Surroundings.simpleName(owner.name())
                                         + ", which is not recorded; override it here");
                     }
@@ -186,8 +188,8 @@ public final class RecordedMethods {
         }
     }
 
-    private Subject subject(@Nullable MethodModel method, Inherited above) {
-        Optional<AnnotationModel> workflow = above.method.annotation(WorkflowMethods.WORKFLOW);
+    private Subject subject(@Nullable MethodModel method, Inherited ancestor) {
+        Optional<AnnotationModel> workflow = ancestor.method.annotation(WorkflowMethods.WORKFLOW);
         AnnotationValues values =
                 new AnnotationValues(workflow.isPresent() ? Workflow.class : Step.class, workflow.orElse(UNDO));
         return new Subject(type, method, null, values, index);
@@ -226,15 +228,15 @@ public final class RecordedMethods {
      * Returns whether a method overrides an inherited method. Inspecting bridge methods is not enough: they may be in a
      * superclass, and the code of other classes is not read.
      */
-    private boolean overrides(ClassModel owner, MethodModel method, Inherited above) {
-        if (!method.name().equals(above.method.name()) || !isVirtual(method)) {
+    private boolean overrides(ClassModel owner, MethodModel method, Inherited ancestor) {
+        if (!method.name().equals(ancestor.method.name()) || !isVirtual(method)) {
             return false;
         }
         Hierarchy hierarchy = new Hierarchy(type, index);
-        return declarations.isImplementedBy(above.method, method)
+        return declarations.isImplementedBy(ancestor.method, method)
                 || Arrays.equals(
                         hierarchy.inherited(owner, method).parameters(),
-                        hierarchy.inherited(above.owner, above.method).parameters());
+                        hierarchy.inherited(ancestor.owner, ancestor.method).parameters());
     }
 
     private boolean isVisible(ClassModel owner, MethodModel method) {

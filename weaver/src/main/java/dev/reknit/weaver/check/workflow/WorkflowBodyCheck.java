@@ -37,6 +37,7 @@ final class WorkflowBodyCheck {
     private final Subject subject;
     private final Problems problems;
     private final WorkflowCalls calls;
+    /** The accesses of the workflow method and of the methods that it reaches. */
     private final List<Access> body;
 
     WorkflowBodyCheck(Subject subject, Problems problems) {
@@ -86,6 +87,7 @@ final class WorkflowBodyCheck {
                                 + " after a bug too; list the exceptions that fail a run in failOn"));
     }
 
+    /** Warns of a wait that keeps its thread, because a monitor, a {@code finally} or a handler of errors covers it. */
     private void checkWaits() {
         for (Access each :
                 calls.reach(body.stream().filter(call -> call.isUnderHandler).toList())) {
@@ -104,7 +106,10 @@ final class WorkflowBodyCheck {
         }
     }
 
-    /** Release 965233e2 advised a handler that now runs only for the failures which that release has recorded. */
+    /**
+     * Warns of a step call whose only handler catches {@code StepFailedException}. Release 965233e2 advised such a
+     * handler, but it now runs only for the failures which that release has recorded.
+     */
     private void checkHandlers() {
         List<String> substitute = List.of("dev/reknit/workflow/StepFailedException");
         for (Access each : calls.reach(
@@ -131,6 +136,7 @@ final class WorkflowBodyCheck {
         }
         double delay = retry.number("delay");
         if (!retry.constant("backoff").equals("FIXED")) {
+            // Fibonacci delays grow by about the golden ratio.
             double factor =
                     retry.constant("backoff").equals("EXPONENTIAL") ? retry.real("factor") : (1 + Math.sqrt(5)) / 2;
             long retries = retry.number("maxRetries") < 0 ? Integer.MAX_VALUE : retry.number("maxRetries");
@@ -140,6 +146,7 @@ final class WorkflowBodyCheck {
         return delay * (unit.getSeconds() + unit.getNano() / 1e9) > MAX_THREAD_WAIT_SECONDS;
     }
 
+    /** Warns of a field that the body reads and a step changes, because a replay skips the step. */
     private void checkFields() {
         Set<Access> reads = new HashSet<>(body);
         for (Access each : body) {
