@@ -24,12 +24,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class Accesses {
     private final ClassIndex index;
+    /** The field references of each class, until {@link #finish} resolves them. */
     private final Map<String, List<MemberReference>> named = new TreeMap<>();
     private final Set<String> byHandles = new HashSet<>();
+    /** For each class, another class that is already woven and calls its write barrier. */
     private final Map<String, String> touched = new ConcurrentHashMap<>();
     private final Map<String, Map<MemberReference, MemberReference>> byAccessor = new ConcurrentHashMap<>();
     private final Map<MemberReference, Set<String>> byField = new ConcurrentHashMap<>();
-    private volatile boolean known;
+    private volatile boolean isFinished;
 
     Accesses(ClassIndex index) {
         this.index = index;
@@ -51,15 +53,15 @@ final class Accesses {
     /** Resolves the field references. Call this after all classes were added. */
     void finish() {
         named.forEach((name, references) -> {
-            byHandles.addAll(unknown(references));
-            Map<MemberReference, MemberReference> others = others(name, references);
-            byte[] classFile = others.isEmpty() ? null : index.tryRead(name);
+            byHandles.addAll(unresolvedNames(references));
+            Map<MemberReference, MemberReference> foreignFields = foreignFields(name, references);
+            byte[] classFile = foreignFields.isEmpty() ? null : index.tryRead(name);
             if (classFile != null) {
-                add(name, new FieldUses(index, others).in(classFile));
+                add(name, new FieldUses(index, foreignFields).in(classFile));
             }
         });
         named.clear();
-        known = true;
+        isFinished = true;
     }
 
     private void add(String name, FieldUses uses) {
@@ -73,22 +75,23 @@ final class Accesses {
         }
     }
 
-    private Set<String> unknown(List<MemberReference> references) {
+    private Set<String> unresolvedNames(List<MemberReference> references) {
         return references.stream()
                 .filter(each -> declared(each) == null)
                 .map(MemberReference::name)
                 .collect(Collectors.toSet());
     }
 
-    private Map<MemberReference, MemberReference> others(String name, List<MemberReference> references) {
-        Map<MemberReference, MemberReference> others = new HashMap<>();
+    /** Maps the references to other classes' package-private or protected state fields to their declarations. */
+    private Map<MemberReference, MemberReference> foreignFields(String name, List<MemberReference> references) {
+        Map<MemberReference, MemberReference> foreignFields = new HashMap<>();
         for (MemberReference each : references) {
             MemberReference declared = declared(each);
             if (declared != null && !declared.owner().equals(name) && isNear(declared)) {
-                others.put(each, declared);
+                foreignFields.put(each, declared);
             }
         }
-        return others;
+        return foreignFields;
     }
 
     /**
@@ -128,7 +131,7 @@ final class Accesses {
 
     /** Returns whether {@link #finish} has been called. */
     boolean isKnown() {
-        return known;
+        return isFinished;
     }
 
     /**
@@ -150,7 +153,7 @@ final class Accesses {
      */
     Map<MemberReference, MemberReference> by(ClassModel type, byte[] classFile) {
         String name = type.name();
-        if (known) {
+        if (isFinished) {
             return byAccessor.getOrDefault(name, Map.of());
         }
         RawClassFile pool = RawClassFile.of(classFile).orElse(null);
@@ -160,10 +163,10 @@ final class Accesses {
         List<MemberReference> references = named(pool);
         // Drop references to the class's own fields, because resolving them would read its class file again.
         references.removeIf(each -> each.owner().equals(name) && field(type, each) != null);
-        Map<MemberReference, MemberReference> others = others(name, references);
-        return others.isEmpty()
+        Map<MemberReference, MemberReference> foreignFields = foreignFields(name, references);
+        return foreignFields.isEmpty()
                 ? Map.of()
-                : new FieldUses(index, others).in(classFile).found();
+                : new FieldUses(index, foreignFields).in(classFile).found();
     }
 
     private static List<MemberReference> named(RawClassFile pool) {

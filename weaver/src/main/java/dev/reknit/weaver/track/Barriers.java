@@ -125,40 +125,41 @@ final class Barriers extends Operands {
             store(declaring, owner, Type.getType(descriptor).getSize());
         }
         if (open.isUsed(opcode, owner, name, descriptor)) {
-            useOpen(opcode, owner, name, descriptor);
+            accessOpenField(opcode, owner, name, descriptor);
             return;
         }
         if (opcode == Opcodes.PUTFIELD
                 && escapes.touches().isEnabled()
                 && open.isStateOutsideNest(owner, name, descriptor)
-                && fetchObject(Type.getType(descriptor).getSize())) {
+                && copyTargetToTop(Type.getType(descriptor).getSize())) {
             new TouchBarriers(mv, body.log()).writing();
             written++;
         }
-        boolean reaches = opcode == Opcodes.GETFIELD
+        boolean mayYieldUntracked = opcode == Opcodes.GETFIELD
                 && declaring != null
                 && declaring.uncertain().contains(name)
                 && !isNew(operand(0));
         super.visitFieldInsn(opcode, owner, name, descriptor);
-        if (reaches) {
+        if (mayYieldUntracked) {
             mv.visitInsn(Opcodes.DUP);
             call(Names.LOG, "reach", "Ljava/lang/Object;");
         }
     }
 
     private void storeArray(String owner, String name, String descriptor) {
-        if (escapes.isOpen(owner, name, descriptor) && lets(Type.getType(descriptor), operand(0))) {
+        if (escapes.isOpen(owner, name, descriptor) && mustSave(Type.getType(descriptor), operand(0))) {
             letOut();
         }
     }
 
-    private void useOpen(int opcode, String owner, String name, String descriptor) {
+    /** Emits an access to one of the {@link OpenFields}, with a barrier unless this method has created the object. */
+    private void accessOpenField(int opcode, String owner, String name, String descriptor) {
         if (opcode == Opcodes.PUTFIELD) {
-            if (fetchObject(Type.getType(descriptor).getSize())) {
+            if (copyTargetToTop(Type.getType(descriptor).getSize())) {
                 call(Names.OPEN_FIELDS, "writing", "Ljava/lang/Object;");
             }
             super.visitFieldInsn(opcode, owner, name, descriptor);
-        } else if (isOld(operand(0))) {
+        } else if (mayPreexist(operand(0))) {
             mv.visitInsn(Opcodes.DUP);
             super.visitFieldInsn(opcode, owner, name, descriptor);
             mv.visitInsn(Opcodes.DUP_X1);
@@ -173,13 +174,14 @@ final class Barriers extends Operands {
      * called through the owner that the instruction names, which inherits the field.
      */
     private void store(TrackedClass declaring, String owner, int slots) {
-        if (fetchObject(slots)) {
-            String seen = nest.find(declaring.name()) == null ? owner : declaring.name();
-            call(seen, Names.TOUCH, "L" + declaring.name() + ";");
+        if (copyTargetToTop(slots)) {
+            String accessibleOwner = nest.find(declaring.name()) == null ? owner : declaring.name();
+            call(accessibleOwner, Names.TOUCH, "L" + declaring.name() + ";");
         }
     }
 
-    private boolean isOld(Kind object) {
+    /** Returns whether an operand is certainly initialized, and is not known to have been created by this method. */
+    private boolean mayPreexist(Kind object) {
         return !isNew(object) && (object != Kind.UNKNOWN || construction.isComplete());
     }
 
@@ -187,8 +189,8 @@ final class Barriers extends Operands {
      * Emits code that copies the target object of a field write from below the value to the top of the stack, unless
      * the running method has created that object. Returns whether code was emitted.
      */
-    private boolean fetchObject(int slots) {
-        if (!isOld(operand(slots))) {
+    private boolean copyTargetToTop(int slots) {
+        if (!mayPreexist(operand(slots))) {
             return false;
         }
         if (slots == 1) {
@@ -203,7 +205,7 @@ final class Barriers extends Operands {
     }
 
     /** Returns whether an array must be saved before it is passed to code outside the nest. */
-    private boolean lets(Type array, Kind kind) {
+    private boolean mustSave(Type array, Kind kind) {
         return kind != Kind.FRESH && !(kind == Kind.OWN && escapes.holdsValues(array));
     }
 
@@ -223,6 +225,7 @@ final class Barriers extends Operands {
         }
     }
 
+    /** Emits the barrier for an array store, given the size of the value. It receives copies of the array and index. */
     private void storeElement(int slots) {
         if (isNew(operand(slots + 1))) {
             return;
@@ -241,11 +244,12 @@ final class Barriers extends Operands {
 
     private void returned() {
         Type result = Type.getReturnType(body.descriptor());
-        if (result.getSort() == Type.ARRAY && Escapes.isOpen(body.access(), body.name()) && lets(result, operand(0))) {
+        if (result.getSort() == Type.ARRAY && Escapes.isOpen(body.access(), body.name()) && mustSave(result, operand(0))) {
             letOut();
         }
     }
 
+    /** Emits code that saves the whole array on top of the stack, because code without barriers may write to it. */
     private void letOut() {
         mv.visitInsn(Opcodes.DUP);
         call(Names.ARRAYS, "all", "Ljava/lang/Object;");
@@ -274,6 +278,7 @@ final class Barriers extends Operands {
             letOut(arguments, firstArray(arguments));
         }
         if (name.equals("<init>")) {
+            // Called for its effect: it records that a constructor call has happened.
             construction.isOwn();
         }
         int slots = (Type.getArgumentsAndReturnSizes(descriptor) >> 2) - 1;
@@ -287,6 +292,7 @@ final class Barriers extends Operands {
         }
     }
 
+    /** Emits the barriers that {@link TouchRules} requires before a call whose arguments take {@code slots} slots. */
     private void touch(int opcode, String owner, String name, String descriptor, int slots) {
         Barrier[] barriers = escapes.touches().of(opcode, owner, name, descriptor);
         if (barriers == null) {
@@ -336,7 +342,7 @@ final class Barriers extends Operands {
         int first = arguments.length;
         int above = 0;
         for (int i = arguments.length - 1; i >= 0; i--) {
-            if (arguments[i].getSort() == Type.ARRAY && lets(arguments[i], operand(above))) {
+            if (arguments[i].getSort() == Type.ARRAY && mustSave(arguments[i], operand(above))) {
                 first = i;
             }
             above += arguments[i].getSize();
@@ -349,29 +355,30 @@ final class Barriers extends Operands {
      * meanwhile.
      */
     private void letOut(Type[] arguments, int first) {
-        int aside = body.locals();
+        int spillLocal = body.locals();
         for (int i = arguments.length - 1; i >= first; i--) {
             if (i == first || arguments[i].getSort() == Type.ARRAY) {
                 letOut();
             }
             if (i > first) {
-                mv.visitVarInsn(arguments[i].getOpcode(Opcodes.ISTORE), aside);
-                aside += arguments[i].getSize();
+                mv.visitVarInsn(arguments[i].getOpcode(Opcodes.ISTORE), spillLocal);
+                spillLocal += arguments[i].getSize();
             }
         }
-        locals = Math.max(locals, aside);
+        locals = Math.max(locals, spillLocal);
         for (int i = first + 1; i < arguments.length; i++) {
-            aside -= arguments[i].getSize();
-            mv.visitVarInsn(arguments[i].getOpcode(Opcodes.ILOAD), aside);
+            spillLocal -= arguments[i].getSize();
+            mv.visitVarInsn(arguments[i].getOpcode(Opcodes.ILOAD), spillLocal);
         }
     }
 
+    /** Emits a call of a static barrier method, and passes the undo log as the last argument if a local has it. */
     private void call(String owner, String name, String parameters) {
-        boolean atHand = body.log() >= 0;
-        if (atHand) {
+        boolean hasLogLocal = body.log() >= 0;
+        if (hasLogLocal) {
             mv.visitVarInsn(Opcodes.ALOAD, body.log());
         }
-        String descriptor = "(" + parameters + (atHand ? Names.LOG_DESCRIPTOR : "") + ")V";
+        String descriptor = "(" + parameters + (hasLogLocal ? Names.LOG_DESCRIPTOR : "") + ")V";
         mv.visitMethodInsn(Opcodes.INVOKESTATIC, owner, name, descriptor, false);
         written++;
         writesArrays |= owner.equals(Names.ARRAYS);

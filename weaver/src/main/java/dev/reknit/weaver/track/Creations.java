@@ -50,6 +50,7 @@ final class Creations extends MethodVisitor {
 
     private static final String NEW_COLLECTIONS = COLLECTIONS + "NewCollections";
 
+    /** The lowest Java version that the class will run on. */
     private final int java;
     private final Construction construction;
 
@@ -57,7 +58,7 @@ final class Creations extends MethodVisitor {
      * For each object that is allocated but not yet constructed, whether a reference to it stays on the stack after its
      * constructor call.
      */
-    private final Deque<Boolean> kept = new ArrayDeque<>();
+    private final Deque<Boolean> staysOnStack = new ArrayDeque<>();
 
     /** Whether the last instruction was a {@code new}. */
     private boolean created;
@@ -101,7 +102,7 @@ final class Creations extends MethodVisitor {
         boolean creates = opcode == Opcodes.NEW;
         if (creates) {
             construction.created();
-            kept.push(false);
+            staysOnStack.push(false);
         }
         super.visitTypeInsn(opcode, creates ? twin(name) : name);
         created = creates;
@@ -110,8 +111,8 @@ final class Creations extends MethodVisitor {
     @Override
     public void visitInsn(int opcode) {
         if (created && opcode == Opcodes.DUP) {
-            kept.pop();
-            kept.push(true);
+            staysOnStack.pop();
+            staysOnStack.push(true);
         }
         created = false;
         super.visitInsn(opcode);
@@ -150,8 +151,8 @@ final class Creations extends MethodVisitor {
         }
         boolean ofCreated = name.equals("<init>") && !construction.isOwn();
         super.visitMethodInsn(opcode, ofCreated ? twin(owner) : owner, name, descriptor, isInterface);
-        boolean isKept = ofCreated && !kept.isEmpty() && kept.pop();
-        if (isKept && mayNotFit(owner)) {
+        boolean isOnStack = ofCreated && !staysOnStack.isEmpty() && staysOnStack.pop();
+        if (isOnStack && mayNotFit(owner)) {
             String type = "L" + twin(owner) + ";";
             super.visitMethodInsn(Opcodes.INVOKESTATIC, NEW_COLLECTIONS, "fitting", "(" + type + ")" + type, false);
         }

@@ -64,7 +64,7 @@ final class DirtyChecks extends Operands {
     @Override
     public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
         if (code != Code.IN_SCOPES && open.isUsedOfAnother(opcode, owner, name, descriptor)) {
-            useOpen(opcode, owner, name, descriptor);
+            accessOpenField(opcode, owner, name, descriptor);
         } else if (opcode == Opcodes.PUTFIELD) {
             put(owner, name, descriptor);
         } else if (opcode == Opcodes.GETFIELD) {
@@ -78,10 +78,10 @@ final class DirtyChecks extends Operands {
      * Emits an access to a field that is not logged, followed by a call into the runtime, because only the runtime
      * knows whether the object has a mark.
      */
-    private void useOpen(int opcode, String owner, String name, String descriptor) {
+    private void accessOpenField(int opcode, String owner, String name, String descriptor) {
         int slots = opcode == Opcodes.PUTFIELD ? Type.getType(descriptor).getSize() : 0;
         Kind object = operand(slots);
-        if (isNew(object) || !isWhole(object)) {
+        if (isNew(object) || !isInitialized(object)) {
             super.visitFieldInsn(opcode, owner, name, descriptor);
         } else if (opcode == Opcodes.PUTFIELD) {
             putAndKeep(owner, name, descriptor);
@@ -93,13 +93,14 @@ final class DirtyChecks extends Operands {
         }
     }
 
+    /** Emits a field write, followed by the test of the mark if the undo log may miss the write. */
     private void put(String owner, String name, String descriptor) {
         TrackedClass declaring = nest.writing(owner, name, descriptor);
         int slots = Type.getType(descriptor).getSize();
         Kind object = operand(slots);
         if (declaring == null
                 || !declaring.marked()
-                || !isWhole(object)
+                || !isInitialized(object)
                 || (object == Kind.SELF && isSelfHidden())
                 || (code == Code.IN_SCOPES && !isNew(object))) {
             super.visitFieldInsn(Opcodes.PUTFIELD, owner, name, descriptor);
@@ -134,12 +135,13 @@ final class DirtyChecks extends Operands {
         mv.visitInsn(Opcodes.DUP_X1);
     }
 
+    /** Emits a field read, and notifies the holder if the value may be an untracked part that the code can change. */
     private void handOut(String owner, String name, String descriptor) {
         boolean isArray = descriptor.startsWith("[");
         boolean always = isArray ? ofArrays : code == Code.OUTSIDE_OF_SCOPES;
         boolean toOthers = code == Code.IN_SCOPES && (!isArray || writesArrays);
         TrackedClass declaring = always || toOthers ? nest.holding(owner, name, descriptor) : null;
-        if (declaring == null || !declaring.met() || !declaring.parts().contains(name) || !isWhole(operand(0))) {
+        if (declaring == null || !declaring.met() || !declaring.parts().contains(name) || !isInitialized(operand(0))) {
             super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
             return;
         }
@@ -157,16 +159,16 @@ final class DirtyChecks extends Operands {
      * may be inaccessible, so the method is called through the owner that the instruction names.
      */
     private void call(TrackedClass declaring, String owner, String name, String parameters) {
-        String seen = nest.find(declaring.name()) == null ? owner : declaring.name();
+        String accessibleOwner = nest.find(declaring.name()) == null ? owner : declaring.name();
         String descriptor = "(L" + declaring.name() + ";" + parameters + ")V";
-        mv.visitMethodInsn(Opcodes.INVOKESTATIC, seen, name, descriptor, false);
+        mv.visitMethodInsn(Opcodes.INVOKESTATIC, accessibleOwner, name, descriptor, false);
     }
 
     /**
      * Returns whether an operand is certainly initialized. Returns false for a {@code this} that may be uninitialized,
      * which no other code can have seen.
      */
-    private boolean isWhole(Kind object) {
+    private boolean isInitialized(Kind object) {
         return construction.isComplete() || (object != Kind.SELF && object != Kind.UNKNOWN);
     }
 

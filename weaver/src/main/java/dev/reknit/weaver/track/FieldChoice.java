@@ -23,7 +23,7 @@ import net.bytebuddy.jar.asm.Type;
  */
 record FieldChoice(ClassIndex index, boolean handles, BiPredicate<ClassModel, FieldModel> closed) {
     /** The constant pool entries that reveal field writes by reflection, handles, updaters or {@code Unsafe}. */
-    private static final List<String> WAYS = List.of(
+    private static final List<String> INDIRECT_WRITES = List.of(
             "findSetter",
             "unreflectSetter",
             "findVarHandle",
@@ -43,7 +43,7 @@ record FieldChoice(ClassIndex index, boolean handles, BiPredicate<ClassModel, Fi
 
     /** Returns whether a class may write fields other than by {@code putfield}. */
     static boolean usesHandles(byte[] classFile) {
-        return new RawClassFile(classFile).hasTextBeginning(WAYS);
+        return new RawClassFile(classFile).hasTextBeginning(INDIRECT_WRITES);
     }
 
     /** Returns the state fields of a class that are logged, including final ones. */
@@ -62,12 +62,12 @@ record FieldChoice(ClassIndex index, boolean handles, BiPredicate<ClassModel, Fi
 
     private boolean isLogged(ClassModel type, FieldModel field) {
         if (field.isFinal()) {
-            return isShared(field.descriptor()) || isOwn(type, field);
+            return isShared(field.descriptor()) || hasOnlyWovenUsers(type, field);
         }
-        return !handles && isOwn(type, field);
+        return !handles && hasOnlyWovenUsers(type, field);
     }
 
-    private boolean isOwn(ClassModel type, FieldModel field) {
+    private boolean hasOnlyWovenUsers(ClassModel type, FieldModel field) {
         return isPrivate(field) || (isNear(field) && closed.test(type, field));
     }
 

@@ -63,6 +63,7 @@ final class GeneratedFields {
     }
 
     private Set<String> find() {
+        // Repeats until nothing is added, because constructors pass values to each other.
         int before;
         do {
             before = fields.size() + parameters.size();
@@ -107,6 +108,7 @@ final class GeneratedFields {
         /** The descriptor of the constructor; empty for another method. */
         private final String constructor;
 
+        /** The local variables that hold a generated value. */
         private final Set<Integer> locals = new HashSet<>();
 
         /**
@@ -121,7 +123,9 @@ final class GeneratedFields {
         /** The declared local variables that the current statement reads as objects. */
         private final Set<Integer> receivers = new HashSet<>();
 
+        /** Whether the last call may be a null check, whose result is dropped in the middle of a statement. */
         private boolean isNullCheck;
+        /** Whether the current statement has read a generated value, which is one from a clock or a random source. */
         private boolean generated;
         private boolean returnsGenerated;
         private int unconstructed;
@@ -216,6 +220,7 @@ final class GeneratedFields {
             boolean unused = take();
         }
 
+        /** Resets the state of the current statement, and returns whether its value is generated. */
         private boolean take() {
             boolean was = generated;
             receivers.clear();

@@ -26,11 +26,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the classes outside the state that journaled methods may use and that read the time, random values, or the
- * default locale or time zone, such as an {@code Ids.next()} or the factory of a record. They are
- * {@linkplain HelperRewriter rewritten} to read these through the journal. For time and randomness, all classes of the
- * module, of the same jar and of class folders are covered, since no analysis knows every implementation of an interface. For the locale and
- * zone, which nearly every class reads through {@code String.format}, only the classes that the {@link CallGraph}
- * reaches are covered. Thread-safe.
+ * default locale or time zone, such as an {@code Ids.next()} or the factory of a record. They are {@linkplain
+ * HelperRewriter rewritten} to read these through the journal.
+ *
+ * <p>For time and randomness, all classes of the module, of the same jar and of class folders are covered, since no
+ * analysis knows every implementation of an interface. For the locale and zone, which nearly every class reads through
+ * {@code String.format}, only the classes that the {@link CallGraph} reaches are covered. Thread-safe.
  */
 final class Helpers {
     private static final String JOURNALED = "Ldev/reknit/Journaled;";
@@ -64,13 +65,13 @@ final class Helpers {
         origins.add(index.origin(durable.name()));
         applications.add(Application.of(index, durable.name()));
         CodeUses code = new CodeUses(index);
-        List<String> made = Stream.of(state.get().replace('.', '/').split(",")).toList();
+        List<String> stateClasses = Stream.of(state.get().replace('.', '/').split(",")).toList();
         Map<String, Problem> problems = new LinkedHashMap<>();
-        for (Use method : CallGraph.reach(index, code, durable, roots, made)) {
-            List<Use> asked =
+        for (Use method : CallGraph.reach(index, code, durable, roots, stateClasses)) {
+            List<Use> inputs =
                     code.of(method).stream().filter(RecordedCalls::replaces).toList();
-            String why = asked.isEmpty() ? null : record(method.owner(), durable);
-            for (Use each : asked) {
+            String why = inputs.isEmpty() ? null : record(method.owner(), durable);
+            for (Use each : inputs) {
                 if (why != null && !RecordedCalls.isOfRegion(each)) {
                     problems.putIfAbsent(method.owner(), warning(durable, method, each, why));
                 }

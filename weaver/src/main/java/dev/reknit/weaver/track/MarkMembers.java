@@ -18,6 +18,7 @@ final class MarkMembers {
     private static final int VISIBLE_TO_SUBCLASSES =
             Opcodes.ACC_PROTECTED | Opcodes.ACC_VOLATILE | Opcodes.ACC_TRANSIENT | Opcodes.ACC_SYNTHETIC;
     private static final int CALLED_BY_KEEPER = Opcodes.ACC_PUBLIC | Opcodes.ACC_SYNTHETIC;
+    /** The bit of a mark that asks for the keeper to be notified when one of the object's untracked parts is read. */
     private static final int ASKED_BIT = 62;
     private static final String VAR_HANDLE = "java/lang/invoke/VarHandle";
     private static final Handle FIELD_HANDLE = new Handle(
@@ -48,10 +49,10 @@ final class MarkMembers {
      * Writes the members.
      *
      * @param tracked null if objects of the class do not log their changes
-     * @param isHeir whether a superclass has the mark
+     * @param inheritsMark whether a superclass has the mark
      */
-    void write(@Nullable TrackedClass tracked, boolean isHeir) {
-        if (!isHeir) {
+    void write(@Nullable TrackedClass tracked, boolean inheritsMark) {
+        if (!inheritsMark) {
             FieldVisitor field = into.visitField(VISIBLE_TO_SUBCLASSES, Names.MARK, "J", null, null);
             if (field != null) {
                 field.visitEnd();
@@ -68,6 +69,7 @@ final class MarkMembers {
         }
     }
 
+    /** Begins a method, and loads its receiver or first parameter. */
     private MethodVisitor method(int access, String name, String descriptor) {
         MethodVisitor code = into.visitMethod(access, name, descriptor, null, null);
         code.visitCode();

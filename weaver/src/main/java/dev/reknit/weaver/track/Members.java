@@ -138,6 +138,7 @@ final class Members {
         code.visitMethodInsn(Opcodes.INVOKESTATIC, in, name, descriptor, false);
     }
 
+    /** Generates the method that passes the value of each field that may hold an untracked object to the undo log. */
     private void reach() {
         String descriptor = "(" + Names.LOG_DESCRIPTOR + ")V";
         MethodVisitor code = method(CALLED_BY_LOG, Names.REACH, descriptor);
@@ -212,6 +213,7 @@ final class Members {
         code.visitMethodInsn(Opcodes.INVOKEVIRTUAL, Names.LOG, "isSaved", "(J)Z", false);
         code.visitJumpInsn(Opcodes.IFNE, saved);
         code.visitVarInsn(Opcodes.ALOAD, 1);
+        // Besides the fields, the entry has one reference, the object, and two numbers: its level and old stamp.
         code.visitLdcInsn(references + 1);
         code.visitLdcInsn(numbers + 2);
         code.visitMethodInsn(Opcodes.INVOKEVIRTUAL, Names.LOG, "begin", "(II)V", false);

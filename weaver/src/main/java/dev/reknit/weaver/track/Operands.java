@@ -82,7 +82,7 @@ abstract class Operands extends MethodVisitor {
     }
 
     /** Notes that the top slots are passed to other code, or stored. */
-    private void give(int slots) {
+    private void escape(int slots) {
         for (int i = 0; i < slots; i++) {
             selfHidden &= operand(i) != Kind.SELF && operand(i) != Kind.UNKNOWN;
         }
@@ -150,7 +150,7 @@ abstract class Operands extends MethodVisitor {
                     Opcodes.RETURN,
                     Opcodes.ATHROW -> forget();
             default -> {
-                give(StackEffects.taken(opcode));
+                escape(StackEffects.taken(opcode));
                 pop(StackEffects.taken(opcode));
                 push(StackEffects.left(opcode));
             }
@@ -184,7 +184,7 @@ abstract class Operands extends MethodVisitor {
     }
 
     private void store(int local, Kind kind, int slots) {
-        give(slots);
+        escape(slots);
         pop(slots);
         locals.put(local, kind);
         if (slots == 2) {
@@ -222,7 +222,7 @@ abstract class Operands extends MethodVisitor {
         int slots = Type.getType(descriptor).getSize();
         boolean writes = opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC;
         boolean ofObject = opcode == Opcodes.PUTFIELD || opcode == Opcodes.GETFIELD;
-        give(writes ? slots : 0);
+        escape(writes ? slots : 0);
         pop((writes ? slots : 0) + (ofObject ? 1 : 0));
         push(writes ? 0 : slots);
     }
@@ -246,8 +246,9 @@ abstract class Operands extends MethodVisitor {
     /** Updates the simulated stack for a call: pops the arguments and pushes the result. */
     final void called(String descriptor, boolean onObject) {
         int sizes = Type.getArgumentsAndReturnSizes(descriptor);
+        // The sizes are packed: the argument slots plus 1 for a receiver, then two bits for the result.
         int taken = (sizes >> 2) - (onObject ? 0 : 1);
-        give(taken);
+        escape(taken);
         pop(taken);
         push(sizes & 3);
     }

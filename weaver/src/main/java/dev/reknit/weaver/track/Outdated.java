@@ -30,7 +30,7 @@ import net.bytebuddy.jar.asm.Opcodes;
  */
 record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed, Predicate<String> library) {
 
-    private static final int NOT_MADE_SO =
+    private static final int NOT_SAVED_BY_WEAVING =
             Opcodes.ACC_INTERFACE | Opcodes.ACC_ABSTRACT | Opcodes.ACC_ENUM | Opcodes.ACC_RECORD;
 
     /**
@@ -165,7 +165,7 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed, Pre
     }
 
     private boolean isUnsaved(ClassModel part) {
-        if ((part.access() & NOT_MADE_SO) != 0) {
+        if ((part.access() & NOT_SAVED_BY_WEAVING) != 0) {
             return false;
         }
         return part.isWoven() ? !Names.isSaveable(part) && !library.test(part.name()) : passed.test(part.name());

@@ -83,20 +83,20 @@ final class OutsideFieldAccess {
 
     /** Returns a class outside the nest that has barriers for a member which is now unwoven, or null. */
     @Nullable
-    String wovenFor(ClassModel member, NestMembers kin) {
+    String wovenFor(ClassModel member, NestMembers nestMembers) {
         String other = member.isWoven() ? null : accesses.wovenFor(member.name());
-        return other == null || kin.members().containsKey(other) ? null : other;
+        return other == null || nestMembers.members().containsKey(other) ? null : other;
     }
 
     /**
      * Returns whether all code outside a nest that accesses a package-private or protected field can get barriers for
      * it.
      */
-    boolean isClosed(ClassModel type, FieldModel field, NestMembers kin, TrackingDecisions.Plans plans) {
+    boolean isClosed(ClassModel type, FieldModel field, NestMembers nestMembers, TrackingDecisions.Plans plans) {
         if (!scope.isClosed() || !accesses.isKnown() || accesses.isByHandles(field.name())) {
             return false;
         }
-        for (String each : accessors(type.name(), field, kin)) {
+        for (String each : accessors(type.name(), field, nestMembers)) {
             if (decisions.isDone(each) || !isWeavable(each, plans)) {
                 return false;
             }
@@ -104,17 +104,17 @@ final class OutsideFieldAccess {
         return true;
     }
 
-    private Set<String> accessors(String type, FieldModel field, NestMembers kin) {
+    private Set<String> accessors(String type, FieldModel field, NestMembers nestMembers) {
         Set<String> all = new TreeSet<>(accesses.of(new MemberReference(type, field.name(), field.descriptor())));
-        all.removeAll(kin.members().keySet());
+        all.removeAll(nestMembers.members().keySet());
         return all;
     }
 
     /** Returns the outside classes that need barriers for a nest. */
-    Set<String> accessors(TrackedNest nest, NestMembers kin) {
+    Set<String> accessors(TrackedNest nest, NestMembers nestMembers) {
         Set<String> all = new TreeSet<>();
         for (TrackedClass type : nest.members().values()) {
-            type.near().forEach(field -> all.addAll(accessors(type.name(), field, kin)));
+            type.near().forEach(field -> all.addAll(accessors(type.name(), field, nestMembers)));
         }
         return all;
     }
@@ -155,27 +155,28 @@ final class OutsideFieldAccess {
                 && !plans.isLeft(classFile);
     }
 
-    private TrackedNest alone(Map<MemberReference, TrackedClass> others) {
-        return new TrackedNest(Map.of(), Map.of(), Set.of(), scope.java(), others);
+    /** Returns a nest without members, for a class that needs barriers only for the fields of other classes. */
+    private TrackedNest alone(Map<MemberReference, TrackedClass> foreignFields) {
+        return new TrackedNest(Map.of(), Map.of(), Set.of(), scope.java(), foreignFields);
     }
 
     /** Returns the fields of other classes for which a class would need barriers if all those classes were tracked. */
     Map<MemberReference, TrackedClass> maxBarriers(ClassModel type, byte[] classFile) {
         FieldChoice all = new FieldChoice(index, false, (owner, field) -> true);
-        return others(type, classFile, other -> NestChoice.make(all, other, null, 1));
+        return foreignFields(type, classFile, other -> NestChoice.make(all, other, null, 1));
     }
 
-    private Map<MemberReference, TrackedClass> others(
+    private Map<MemberReference, TrackedClass> foreignFields(
             ClassModel type, byte[] classFile, Function<ClassModel, @Nullable TrackedClass> tracked) {
-        Map<MemberReference, TrackedClass> others = new HashMap<>();
+        Map<MemberReference, TrackedClass> foreignFields = new HashMap<>();
         accesses.by(type, classFile).forEach((named, declared) -> {
             ClassModel owner = index.find(declared.owner()).orElse(null);
             TrackedClass other = owner == null ? null : tracked.apply(owner);
             if (other != null && other.field(declared.name(), declared.descriptor()) != null) {
-                others.put(named, other);
+                foreignFields.put(named, other);
             }
         });
-        return others;
+        return foreignFields;
     }
 
     /**
@@ -192,15 +193,15 @@ final class OutsideFieldAccess {
             @Nullable TrackedNest own,
             TrackingDecisions.Plans plans,
             Function<ClassModel, @Nullable TrackedNest> decide) {
-        Map<MemberReference, TrackedClass> others = others(type, classFile, other -> tracked(other, decide));
-        others.values().removeIf(each -> own != null && own.find(each.name()) != null);
-        if (others.isEmpty() || own != null) {
-            return own == null ? null : own.near(others);
+        Map<MemberReference, TrackedClass> foreignFields = foreignFields(type, classFile, other -> tracked(other, decide));
+        foreignFields.values().removeIf(each -> own != null && own.find(each.name()) != null);
+        if (foreignFields.isEmpty() || own != null) {
+            return own == null ? null : own.near(foreignFields);
         }
         if (isWeavable(type.name(), plans)) {
-            return alone(others);
+            return alone(foreignFields);
         }
-        String written = others.values().iterator().next().name().replace('/', '.');
+        String written = foreignFields.values().iterator().next().name().replace('/', '.');
         decisions.fail(
                 List.of(type.name()),
                 Severity.ERROR,

@@ -29,22 +29,24 @@ final class OwnedTypes {
     private static final int LIMIT = 20_000;
 
     private final ClassIndex index;
-    private final String mark;
+    private final String wovenInterface;
     private final LibraryClasses libraries;
     private final Set<String> owned = ConcurrentHashMap.newKeySet();
     private final Set<String> inherited = ConcurrentHashMap.newKeySet();
+    /** The owned types, their superclasses, and the nestmates of both, which {@link #mayConcern} accepts by name. */
     private final Set<String> watched = ConcurrentHashMap.newKeySet();
+    /** A cache of the direct supertypes of each class, without those of the platform. */
     private final Map<String, List<String>> above = new ConcurrentHashMap<>();
 
     /**
      * Creates an empty set.
      *
-     * @param mark the interface that identifies classes which are already woven
+     * @param wovenInterface the interface that identifies classes which are already woven
      */
-    OwnedTypes(ClassIndex index, String mark, LibraryClasses libraries) {
+    OwnedTypes(ClassIndex index, String wovenInterface, LibraryClasses libraries) {
         this.libraries = libraries;
         this.index = index;
-        this.mark = mark;
+        this.wovenInterface = wovenInterface;
     }
 
     /** Adds the types in an object's state. */
@@ -107,14 +109,14 @@ final class OwnedTypes {
 
     private boolean isAnyOwned(List<String> names, ClassIndex.ClassFiles near) {
         Set<String> seen = new HashSet<>(names);
-        Deque<String> ahead = new ArrayDeque<>(seen);
-        for (String next = ahead.poll(); next != null; next = ahead.poll()) {
-            if (next.equals(mark) || owned.contains(next)) {
+        Deque<String> pending = new ArrayDeque<>(seen);
+        for (String next = pending.poll(); next != null; next = pending.poll()) {
+            if (next.equals(wovenInterface) || owned.contains(next)) {
                 return true;
             }
             for (String each : above(next, near)) {
                 if (seen.add(each)) {
-                    ahead.add(each);
+                    pending.add(each);
                 }
             }
         }

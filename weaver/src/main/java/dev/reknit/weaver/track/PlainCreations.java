@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class PlainCreations extends ClassVisitor {
     private final ClassModel type;
     private final TrackedNest nest;
+    /** The numbers of the creations that stay plain, by method name and descriptor. */
     private final Map<String, BitSet> found = new HashMap<>();
 
     /**
@@ -107,7 +108,9 @@ final class PlainCreations extends ClassVisitor {
     /** Finds the constructor calls whose result is assigned directly to a field outside the state. */
     private final class Finder extends Numbered {
         private final String key;
+        /** The number of the creation that the previous instruction has completed; negative if there is none. */
         private int last = -1;
+        /** The number of the latest {@code newKeySet} call in the method. */
         private int keySet = -1;
         private boolean isAfterKeySet;
 
@@ -118,7 +121,7 @@ final class PlainCreations extends ClassVisitor {
 
         @Override
         public void visitTypeInsn(int opcode, String name) {
-            passed();
+            forgetLastCall();
             if (opcode == Opcodes.NEW) {
                 created();
             }
@@ -131,7 +134,7 @@ final class PlainCreations extends ClassVisitor {
             keySet += isAfterKeySet ? 1 : 0;
         }
 
-        private void passed() {
+        private void forgetLastCall() {
             last = -1;
             isAfterKeySet = false;
         }
@@ -157,7 +160,7 @@ final class PlainCreations extends ClassVisitor {
             if (isAfterKeySet && opcode == Opcodes.PUTFIELD && KeySets.fits(descriptor) && !isNoState(owner, name)) {
                 trackKeySet();
             }
-            passed();
+            forgetLastCall();
         }
 
         @Override
@@ -165,32 +168,32 @@ final class PlainCreations extends ClassVisitor {
             if (isAfterKeySet && opcode == Opcodes.ARETURN && key.startsWith("lambda$") && KeySets.fits(key)) {
                 trackKeySet();
             }
-            passed();
+            forgetLastCall();
         }
 
         @Override
         public void visitIntInsn(int opcode, int operand) {
-            passed();
+            forgetLastCall();
         }
 
         @Override
         public void visitVarInsn(int opcode, int variable) {
-            passed();
+            forgetLastCall();
         }
 
         @Override
         public void visitLdcInsn(Object value) {
-            passed();
+            forgetLastCall();
         }
 
         @Override
         public void visitJumpInsn(int opcode, Label label) {
-            passed();
+            forgetLastCall();
         }
 
         @Override
         public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
-            passed();
+            forgetLastCall();
         }
     }
 

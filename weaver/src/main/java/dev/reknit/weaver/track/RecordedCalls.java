@@ -24,6 +24,7 @@ final class RecordedCalls extends MethodVisitor {
     private static final String CLOCK = "java/time/Clock";
     private static final Set<String> REGION =
             Set.of("java/lang/String", "java/time/ZoneId", "java/util/TimeZone", "java/util/Locale");
+    /** The static methods to replace, by owner, name and descriptor, with the names of their replacements. */
     private static final Map<String, String> STATIC = new HashMap<>();
 
     /** The instance methods to replace. A replacement takes the receiver as its first argument. */

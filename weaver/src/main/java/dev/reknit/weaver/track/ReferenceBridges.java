@@ -58,7 +58,7 @@ final class ReferenceBridges {
                 if (keepsViews && isVirtual && rules.returnsView(owner, name)) {
                     int tag = isInterface ? Opcodes.H_INVOKEINTERFACE : Opcodes.H_INVOKEVIRTUAL;
                     Handle bridge =
-                            bridge(new Handle(tag, owner, name, descriptor, isInterface), new Type[0], line, true);
+                            bridge(new Handle(tag, owner, name, descriptor, isInterface), new Type[0], line, /* registersView= */ true);
                     super.visitMethodInsn(Opcodes.INVOKESTATIC, type.name(), bridge.getName(), bridge.getDesc(), false);
                 } else {
                     super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
@@ -73,7 +73,7 @@ final class ReferenceBridges {
                         && arguments[1] instanceof Handle target
                         && barriers(target) != null) {
                     replaced = arguments.clone();
-                    replaced[1] = bridge(target, Type.getArgumentTypes(descriptor), line, false);
+                    replaced[1] = bridge(target, Type.getArgumentTypes(descriptor), line, /* registersView= */ false);
                 }
                 super.visitInvokeDynamicInsn(name, descriptor, bootstrap, replaced);
             }
@@ -166,7 +166,7 @@ final class ReferenceBridges {
             slots += each.getSize();
         }
         TouchRules.Barrier[] barriers = Objects.requireNonNull(barriers(target));
-        int locals = new TouchBarriers(code, -1)
+        int locals = new TouchBarriers(code, /* log= */ -1)
                 .before(opcode(target), target.getOwner(), target.getName(), target.getDesc(), barriers, slots);
         code.visitMethodInsn(
                 opcode(target), target.getOwner(), target.getName(), target.getDesc(), target.isInterface());

@@ -30,8 +30,8 @@ final class SavedMembers {
     private static final int CALLED_BY_SUBCLASSES = Opcodes.ACC_PROTECTED | Opcodes.ACC_SYNTHETIC;
     private static final int CONSTANT =
             Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_FINAL | Opcodes.ACC_SYNTHETIC;
-    private static final String TO = "(L" + Names.WRITER + ";)V";
-    private static final String FROM = "(L" + Names.READER + ";)V";
+    private static final String TAKES_WRITER = "(L" + Names.WRITER + ";)V";
+    private static final String TAKES_READER = "(L" + Names.READER + ";)V";
 
     /** The stack slots for the object, a writer, and a two-slot number. */
     private static final int STACK = 4;
@@ -73,8 +73,8 @@ final class SavedMembers {
         if (saved.made()) {
             constructor();
         }
-        save(Names.SAVE_FINAL, true);
-        save(Names.SAVE, false);
+        save(Names.SAVE_FINAL, /* finals= */ true);
+        save(Names.SAVE, /* finals= */ false);
         load();
         refill();
     }
@@ -85,14 +85,14 @@ final class SavedMembers {
      */
     private void shape() {
         StringBuilder lines = new StringBuilder(type.binaryName());
-        former(lines, type.annotations());
+        appendFormerNames(lines, type.annotations());
         for (FieldModel each : saved.fields()) {
             lines.append('\n')
                     .append(each.isFinal() ? '=' : '~')
                     .append(each.name())
                     .append(' ')
                     .append(each.descriptor());
-            former(lines, each.annotations());
+            appendFormerNames(lines, each.annotations());
         }
         Limits.checkText(lines);
         constant(Marks.STATE, "Ljava/lang/String;", lines.toString());
@@ -105,7 +105,7 @@ final class SavedMembers {
         }
     }
 
-    private static void former(StringBuilder line, List<AnnotationModel> annotations) {
+    private static void appendFormerNames(StringBuilder line, List<AnnotationModel> annotations) {
         Object names = AnnotationModel.find(annotations, Names.FORMER_NAMES)
                 .map(each -> each.values().get("value"))
                 .orElse(null);
@@ -130,21 +130,22 @@ final class SavedMembers {
         code.visitEnd();
     }
 
-    private void above(MethodVisitor code, String name, String descriptor) {
+    private void callSuper(MethodVisitor code, String name, String descriptor) {
         code.visitVarInsn(Opcodes.ALOAD, 0);
         code.visitVarInsn(Opcodes.ALOAD, 1);
         code.visitMethodInsn(Opcodes.INVOKESPECIAL, type.superName(), name, descriptor, false);
     }
 
+    /** Generates the constructor for recovery, which reads the final fields and initializes the transient ones. */
     private void constructor() {
-        MethodVisitor code = method(CALLED_BY_SUBCLASSES, "<init>", FROM);
+        MethodVisitor code = method(CALLED_BY_SUBCLASSES, "<init>", TAKES_READER);
         if (saved.chained()) {
-            above(code, "<init>", FROM);
+            callSuper(code, "<init>", TAKES_READER);
         } else {
             code.visitVarInsn(Opcodes.ALOAD, 0);
             code.visitMethodInsn(Opcodes.INVOKESPECIAL, type.superName(), "<init>", "()V", false);
         }
-        take(code, true);
+        take(code, /* finals= */ true);
         int stack = STACK;
         for (Initializer each : TransientInitializers.of(type, index).values()) {
             each.write(code);
@@ -205,9 +206,9 @@ final class SavedMembers {
     }
 
     private void save(String name, boolean finals) {
-        MethodVisitor code = method(CALLED_BY_RUNTIME, name, TO);
+        MethodVisitor code = method(CALLED_BY_RUNTIME, name, TAKES_WRITER);
         if (saved.chained()) {
-            above(code, name, TO);
+            callSuper(code, name, TAKES_WRITER);
         }
         for (FieldModel each : saved.fields()) {
             if (each.isFinal() == finals) {
@@ -220,11 +221,11 @@ final class SavedMembers {
     }
 
     private void load() {
-        MethodVisitor code = method(CALLED_BY_RUNTIME, Names.LOAD, FROM);
+        MethodVisitor code = method(CALLED_BY_RUNTIME, Names.LOAD, TAKES_READER);
         if (saved.chained()) {
-            above(code, Names.LOAD, FROM);
+            callSuper(code, Names.LOAD, TAKES_READER);
         }
-        take(code, false);
+        take(code, /* finals= */ false);
         end(code);
     }
 
@@ -239,10 +240,14 @@ final class SavedMembers {
         }
     }
 
+    /**
+     * Generates the method that reads the final fields of an existing object. It refills the objects that they refer
+     * to, and skips primitive values.
+     */
     private void refill() {
-        MethodVisitor code = method(CALLED_BY_RUNTIME, Names.REFILL, FROM);
+        MethodVisitor code = method(CALLED_BY_RUNTIME, Names.REFILL, TAKES_READER);
         if (saved.chained()) {
-            above(code, Names.REFILL, FROM);
+            callSuper(code, Names.REFILL, TAKES_READER);
         }
         for (FieldModel each : saved.fields()) {
             if (each.isFinal()) {

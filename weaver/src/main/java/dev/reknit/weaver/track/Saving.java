@@ -72,8 +72,8 @@ final class Saving {
      *
      * @param tracked tests whether a superclass is tracked, and makes that decision if it is still open
      */
-    TrackedNest choose(TrackedNest nest, NestMembers kin, Superclasses.Known tracked, TrackingDecisions.Plans plans) {
-        for (Member each : kin.members().values()) {
+    TrackedNest choose(TrackedNest nest, NestMembers nestMembers, Superclasses.Known tracked, TrackingDecisions.Plans plans) {
+        for (Member each : nestMembers.members().values()) {
             for (String parent : each.type().supertypes()) {
                 if (!RawClassFile.isPlatform(parent)) {
                     subtypes.add(parent, each.type().name());
@@ -82,7 +82,7 @@ final class Saving {
         }
         Superclasses.Known known = (name, subclass) -> tracked.is(name, subclass) == null ? null : isSaved(name);
         return nest.with(
-                new SavedChoice(kin, index, known, type -> allowed(type, kin, plans), types.libraries()).choose());
+                new SavedChoice(nestMembers, index, known, type -> allowlist(type, nestMembers, plans), types.libraries()).choose());
     }
 
     private boolean isSaved(String name) {
@@ -92,13 +92,17 @@ final class Saving {
                 : index.find(name).filter(Names::isSaveable).isPresent();
     }
 
-    private @Nullable String allowed(ClassModel type, NestMembers kin, TrackingDecisions.Plans plans) {
-        Member member = kin.members().get(type.name());
+    /**
+     * Returns the names of the classes that the state of a durable class may contain, and of the renamed classes,
+     * separated by commas. Returns null unless the class is a durable member of the nest.
+     */
+    private @Nullable String allowlist(ClassModel type, NestMembers nestMembers, TrackingDecisions.Plans plans) {
+        Member member = nestMembers.members().get(type.name());
         if (member == null || !plans.isDurable(type)) {
             return null;
         }
         List<String> names =
-                new ArrayList<>(List.of(allowed(type, member.classFile(), plans).split(",", -1)));
+                new ArrayList<>(List.of(allowlist(type, member.classFile(), plans).split(",", -1)));
         for (String each : renamed) {
             if (!names.contains(each)) {
                 names.add(RenamedClasses.PREFIX + each);
@@ -107,13 +111,13 @@ final class Saving {
         return String.join(",", names);
     }
 
-    private String allowed(ClassModel type, byte[] classFile, TrackingDecisions.Plans plans) {
+    private String allowlist(ClassModel type, byte[] classFile, TrackingDecisions.Plans plans) {
         return AllowedClasses.of(type, Roots.withArguments(plans.checkpointed(type, classFile)), index, subtypes);
     }
 
     /** As {@link TrackingDecisions#recordHelpers}. */
     List<Problem> recordHelpers(ClassModel durable, byte[] classFile, TrackingDecisions.Plans plans) {
-        return helpers.record(durable, () -> allowed(durable, classFile, plans));
+        return helpers.record(durable, () -> allowlist(durable, classFile, plans));
     }
 
     Helpers helpers() {

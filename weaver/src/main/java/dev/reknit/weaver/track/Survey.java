@@ -21,7 +21,7 @@ import java.util.function.Predicate;
 public final class Survey {
     private final OwnedTypes types;
     private final Saving saving;
-    private final OutsideFieldAccess neighbours;
+    private final OutsideFieldAccess outsideAccess;
     private final TrackingDecisions.Plans plans;
     private final ClassIndex index;
     private final Predicate<byte[]> mayBeCheckpointed;
@@ -32,13 +32,13 @@ public final class Survey {
     Survey(
             OwnedTypes types,
             Saving saving,
-            OutsideFieldAccess neighbours,
+            OutsideFieldAccess outsideAccess,
             TrackingDecisions.Plans plans,
             ClassIndex index,
             Predicate<byte[]> mayBeCheckpointed) {
         this.types = types;
         this.saving = saving;
-        this.neighbours = neighbours;
+        this.outsideAccess = outsideAccess;
         this.plans = plans;
         this.index = index;
         this.mayBeCheckpointed = mayBeCheckpointed;
@@ -57,7 +57,7 @@ public final class Survey {
                 index.find(name).ifPresent(type -> saving.addRecorded(type, types));
             }
         }
-        neighbours.add(name, pool.get(), classFile);
+        outsideAccess.add(name, pool.get(), classFile);
         saving.addIfRenamed(classFile);
         return mayBeCheckpointed.test(classFile) && addIfCheckpointed(classFile);
     }
@@ -83,7 +83,7 @@ public final class Survey {
         RawClassFile.of(classFile).ifPresent(pool -> {
             String name = pool.name();
             if (name != null) {
-                neighbours.add(name, pool, classFile);
+                outsideAccess.add(name, pool, classFile);
             }
         });
     }
@@ -96,10 +96,10 @@ public final class Survey {
             saving.addRecorded(type, types);
             if (durable || !methods.isEmpty()) {
                 types.libraries().addApplication(type.name());
-                StateTypes made = StateTypes.of(type, Roots.withArguments(methods), index);
-                types.add(made);
+                StateTypes stateTypes = StateTypes.of(type, Roots.withArguments(methods), index);
+                types.add(stateTypes);
                 if (durable) {
-                    saving.types().add(made);
+                    saving.types().add(stateTypes);
                     helpers.add(() -> saving.recordHelpers(type, classFile, plans));
                 }
             }
@@ -120,12 +120,13 @@ public final class Survey {
         follow(saving.types());
         Set<String> all = types.names();
         all.addAll(types.inherited());
-        all.addAll(neighbours.finish());
+        all.addAll(outsideAccess.finish());
         helpers.forEach(Runnable::run);
         all.addAll(saving.helpers().found());
         return all;
     }
 
+    /** Adds the state of the subtypes of owned types, and the superclasses of their nests, until nothing is added. */
     private void follow(OwnedTypes owned) {
         Set<String> followed = new HashSet<>();
         boolean more = true;
@@ -161,13 +162,13 @@ public final class Survey {
                 type == null || type.nest().host() == null ? name : type.nest().host();
         Set<String> mates = new TreeSet<>(List.of(name, host));
         index.find(host).ifPresent(each -> mates.addAll(each.nest().members()));
-        Set<String> above = new TreeSet<>();
+        Set<String> superclasses = new TreeSet<>();
         for (String mate : mates) {
             List<String> names = index.find(mate)
                     .map(new Superclasses(index, (parent, subclass) -> null)::of)
                     .orElse(null);
-            above.addAll(names == null ? List.of() : names);
+            superclasses.addAll(names == null ? List.of() : names);
         }
-        owned.add(StateTypes.ofNames(Set.of(), above));
+        owned.add(StateTypes.ofNames(Set.of(), superclasses));
     }
 }

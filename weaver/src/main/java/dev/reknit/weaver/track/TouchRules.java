@@ -190,6 +190,7 @@ final class TouchRules {
         } else if (!escapes.isLogged(opcode, owner, name, descriptor)) {
             ofApplication(owner, name, descriptor, barriers);
         }
+        // A constructor has no receiver yet. A static call needs a barrier only if its class has static state.
         if (name.equals("<init>")
                 || (opcode == Opcodes.INVOKESTATIC && !(barriers[0] == Barrier.CALLING && hasStaticState(owner)))) {
             barriers[0] = Barrier.NONE;
@@ -208,6 +209,7 @@ final class TouchRules {
         return any ? barriers : null;
     }
 
+    /** Returns the barrier of a call that starts or awaits work on another thread; {@code NONE} for any other call. */
     private static Barrier ofThreads(String owner, String name) {
         boolean isTask = owner.equals("java/lang/Thread")
                 || owner.endsWith("Future")
@@ -337,9 +339,9 @@ final class TouchRules {
                         && !method.has(Opcodes.ACC_ABSTRACT)
                         && !host(each).equals(host(type));
             }
-            for (String face : each.interfaces()) {
-                ClassModel parent = !face.startsWith("java/") && seen.add(face)
-                        ? index.find(face).orElse(null)
+            for (String interfaceName : each.interfaces()) {
+                ClassModel parent = !interfaceName.startsWith("java/") && seen.add(interfaceName)
+                        ? index.find(interfaceName).orElse(null)
                         : null;
                 if (parent != null) {
                     types.add(parent);

@@ -50,7 +50,7 @@ public final class TrackingDecisions {
     private final Accounts accounts;
     private final Set<String> reportedPatterns = ConcurrentHashMap.newKeySet();
     private final Saving saving;
-    private final OutsideFieldAccess neighbours;
+    private final OutsideFieldAccess outsideAccess;
 
     /** The set of classes that the decisions cover. */
     public interface Scope {
@@ -126,7 +126,7 @@ public final class TrackingDecisions {
         this.types = new OwnedTypes(index, OwnedTypes.TRACKED, libraries);
         this.accounts = new Accounts(index, scope, decisions);
         this.saving = new Saving(index, scope, decisions, libraries);
-        this.neighbours = new OutsideFieldAccess(index, scope, decisions);
+        this.outsideAccess = new OutsideFieldAccess(index, scope, decisions);
     }
 
     /** Creates decisions that cover all classes that an index finds. */
@@ -142,7 +142,7 @@ public final class TrackingDecisions {
      */
     public boolean mayConcern(byte[] classFile, ClassIndex.ClassFiles near) {
         return types.mayConcern(classFile, near)
-                || neighbours.mayConcern(classFile)
+                || outsideAccess.mayConcern(classFile)
                 || saving.helpers().offer(classFile);
     }
 
@@ -177,11 +177,12 @@ public final class TrackingDecisions {
             return;
         }
         types.add(StateTypes.ofNames(Set.of(type.name()), Set.of()));
-        ClassModel above = type;
-        for (int steps = 0; above != null && above.superName() != null && steps < 100; steps++) {
-            String name = above.superName();
-            above = RawClassFile.isPlatform(name) ? null : index.find(name).orElse(null);
-            if (above != null && !Names.isTracked(above)) {
+        ClassModel ancestor = type;
+        // The limit ends a cycle of damaged class files.
+        for (int steps = 0; ancestor != null && ancestor.superName() != null && steps < 100; steps++) {
+            String name = ancestor.superName();
+            ancestor = RawClassFile.isPlatform(name) ? null : index.find(name).orElse(null);
+            if (ancestor != null && !Names.isTracked(ancestor)) {
                 letPass(name);
             }
         }
@@ -193,7 +194,7 @@ public final class TrackingDecisions {
      * @param mayBeCheckpointed a quick test of whether a class file may have a checkpointed method
      */
     public Survey survey(Plans plans, Predicate<byte[]> mayBeCheckpointed) {
-        return new Survey(types, saving, neighbours, plans, index, mayBeCheckpointed);
+        return new Survey(types, saving, outsideAccess, plans, index, mayBeCheckpointed);
     }
 
     /**
@@ -205,12 +206,13 @@ public final class TrackingDecisions {
         saving.addRecorded(type, types);
         TrackedNest nest = decisions.given(type.name());
         boolean given = nest != null;
+        // Repeats if the decisions have changed meanwhile, so that the class needs further barriers.
         while (!given) {
             int bonds = decisions.bonds(type.name());
             TrackedNest own = nest(type, classFile, plans, new HashSet<>());
             nest = own == null && decisions.hasPassed(type.name())
                     ? null
-                    : neighbours.around(type, classFile, own, plans, each -> nest(each.name(), plans, new HashSet<>()));
+                    : outsideAccess.around(type, classFile, own, plans, each -> nest(each.name(), plans, new HashSet<>()));
             given = nest == null || decisions.give(type.name(), nest, own != null, bonds);
         }
         return nest;
@@ -218,40 +220,41 @@ public final class TrackingDecisions {
 
     /**
      * Returns the tracked nest of a class, without the other nests whose fields it accesses; null if the nest is not
-     * tracked.
+     * tracked. {@code underway} has the hosts of the nests that this request has begun to decide, which ends cycles.
      */
     private @Nullable TrackedNest nest(ClassModel type, byte[] classFile, Plans plans, Set<String> underway) {
         TrackedNest known = decisions.nest(type.name());
         if (known != null || decisions.hasPassed(type.name())) {
             return known;
         }
-        NestMembers whole = NestMembers.of(type, classFile, index);
-        if (whole == null || !underway.add(whole.host())) {
+        NestMembers wholeNest = NestMembers.of(type, classFile, index);
+        if (wholeNest == null || !underway.add(wholeNest.host())) {
             return null;
         }
-        NestMembers kin = whole.without(each -> isStranger(each, whole));
-        String torn = tornFrom(kin);
+        NestMembers nestMembers = wholeNest.without(each -> isDetached(each, wholeNest));
+        String torn = partlyRecompiled(nestMembers);
         if (torn != null) {
             decisions.fail(List.of(type.name()), Severity.ERROR, torn);
             return null;
         }
         // Register the workflow types of every nest member here, because the agent may decide on a nest, for a nestmate
         // or a subclass, before the class that declares the steps is loaded.
-        for (Member each : kin.members().values()) {
+        for (Member each : nestMembers.members().values()) {
             saving.addRecorded(each.type(), types);
         }
-        Roots roots = Roots.of(kin, plans, types, saving.types());
-        if (roots.isEmpty() || !isWhole(kin, plans)) {
+        Roots roots = Roots.of(nestMembers, plans, types, saving.types());
+        if (roots.isEmpty() || !areAllEligible(nestMembers, plans)) {
             return null;
         }
+        // Chooses again if an outside class that the choice relies on can no longer get barriers.
         TrackedNest nest;
         do {
-            nest = choose(kin, roots, plans, underway);
-        } while (!decisions.bind(neighbours.accessors(nest, kin)));
-        if ((nest.members().isEmpty() && nest.saved().isEmpty()) || !isSound(kin, nest, plans)) {
+            nest = choose(nestMembers, roots, plans, underway);
+        } while (!decisions.bind(outsideAccess.accessors(nest, nestMembers)));
+        if ((nest.members().isEmpty() && nest.saved().isEmpty()) || !passesTrial(nestMembers, nest, plans)) {
             return null;
         }
-        TrackedNest agreed = decisions.agree(kin, nest);
+        TrackedNest agreed = decisions.agree(nestMembers, nest);
         if (agreed == nest) {
             for (StateTypes each : roots.ownedBy(index)) {
                 types.add(each);
@@ -263,22 +266,22 @@ public final class TrackingDecisions {
         return agreed;
     }
 
-    private TrackedNest choose(NestMembers kin, Roots roots, Plans plans, Set<String> underway) {
+    private TrackedNest choose(NestMembers nestMembers, Roots roots, Plans plans, Set<String> underway) {
         Superclasses.Known tracked = (name, subclass) -> isTracked(name, subclass, roots.durable(), plans, underway);
         Superclasses superclasses = new Superclasses(index, tracked);
-        boolean handles = kin.members().values().stream().anyMatch(each -> FieldChoice.usesHandles(each.classFile()));
+        boolean handles = nestMembers.members().values().stream().anyMatch(each -> FieldChoice.usesHandles(each.classFile()));
         FieldChoice fields =
-                new FieldChoice(index, handles, (type, field) -> neighbours.isClosed(type, field, kin, plans));
-        TrackedNest nest = new NestChoice(kin, fields, superclasses, types::isInherited, scope.java()).choose();
-        TrackedNest whole = roots.durable() ? saving.choose(nest, kin, tracked, plans) : nest;
-        return whole.subclasses(new MarkSubclasses(whole, kin, index, tracked, decisions).find());
+                new FieldChoice(index, handles, (type, field) -> outsideAccess.isClosed(type, field, nestMembers, plans));
+        TrackedNest nest = new NestChoice(nestMembers, fields, superclasses, types::isInherited, scope.java()).choose();
+        TrackedNest chosen = roots.durable() ? saving.choose(nest, nestMembers, tracked, plans) : nest;
+        return chosen.subclasses(new MarkSubclasses(chosen, nestMembers, index, tracked, decisions).find());
     }
 
     /** Returns the problem if a class has barriers for members of the nest that are now unwoven; otherwise null. */
-    private @Nullable String tornFrom(NestMembers kin) {
-        for (Member each : kin.members().values()) {
+    private @Nullable String partlyRecompiled(NestMembers nestMembers) {
+        for (Member each : nestMembers.members().values()) {
             boolean woven = each.type().isWoven() && new RawClassFile(each.classFile()).hasTextBeginning(LOG);
-            String other = woven ? each.type().name() : neighbours.wovenFor(each.type(), kin);
+            String other = woven ? each.type().name() : outsideAccess.wovenFor(each.type(), nestMembers);
             if (other != null) {
                 return "was compiled again without " + other.replace('/', '.')
                         + ", which is woven together with it; compile both again, as mvn clean does";
@@ -291,14 +294,14 @@ public final class TrackingDecisions {
      * Returns whether a nest member was left unwoven and is {@linkplain NestIndependence independent} of the other
      * members, so that they can treat it as outside the nest.
      */
-    private boolean isStranger(Member member, NestMembers kin) {
+    private boolean isDetached(Member member, NestMembers nestMembers) {
         return decisions.hasPassed(member.type().name())
                 && !member.type().isWoven()
-                && NestIndependence.contain(member, kin.members().keySet());
+                && NestIndependence.contain(member, nestMembers.members().keySet());
     }
 
-    private boolean isWhole(NestMembers kin, Plans plans) {
-        for (Member each : kin.members().values()) {
+    private boolean areAllEligible(NestMembers nestMembers, Plans plans) {
+        for (Member each : nestMembers.members().values()) {
             if (decisions.hasPassed(each.type().name())
                     || !OutsideFieldAccess.canBe(each.type(), each.classFile(), scope, plans)) {
                 return false;
@@ -307,14 +310,15 @@ public final class TrackingDecisions {
         return true;
     }
 
-    private boolean isSound(NestMembers kin, TrackedNest nest, Plans plans) {
-        for (Member each : kin.members().values()) {
+    /** Weaves each member on trial. Records a warning for the nest, and returns false, if one cannot be woven. */
+    private boolean passesTrial(NestMembers nestMembers, TrackedNest nest, Plans plans) {
+        for (Member each : nestMembers.members().values()) {
             try {
-                neighbours.tryOut(each, nest, plans);
+                outsideAccess.tryOut(each, nest, plans);
             } catch (ClassFileException failure) {
                 String why = "does not log its changes and is copied, because adding write barriers to "
                         + each.type().binaryName() + " failed: " + failure.getMessage();
-                decisions.fail(kin.members().keySet(), Severity.WARNING, why);
+                decisions.fail(nestMembers.members().keySet(), Severity.WARNING, why);
                 return false;
             }
         }
@@ -331,7 +335,10 @@ public final class TrackingDecisions {
         return saving.outdated(type, classFile, nest, plans, scope, logsEffects);
     }
 
-    /** Returns the warnings about unwoven classes in the state of a class that has checkpointed methods, but is not durable. */
+    /**
+     * Returns the warnings about unwoven classes in the state of a class that has checkpointed methods, but is not
+     * durable.
+     */
     public List<Failure> unwoven(ClassModel type, byte[] classFile, Plans plans) {
         return plans.checkpointed(type, classFile).isEmpty()
                 ? List.of()

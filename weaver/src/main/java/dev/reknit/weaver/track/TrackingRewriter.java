@@ -53,6 +53,7 @@ public final class TrackingRewriter extends ClassVisitor {
     private final PlainCreations plain;
     private final CollectorSites collectors;
     private final @Nullable Long serialVersion;
+    /** The fields whose comparators or clocks a constructor names; filled while the constructors are visited. */
     private final Set<String> named = new HashSet<>();
 
     /**
@@ -124,30 +125,31 @@ public final class TrackingRewriter extends ClassVisitor {
             @Nullable String signature,
             @Nullable String superName,
             String @Nullable [] interfaces) {
-        List<String> faces = new ArrayList<>(interfaces == null ? List.of() : List.of(interfaces));
+        List<String> allInterfaces = new ArrayList<>(interfaces == null ? List.of() : List.of(interfaces));
         StringBuilder generic = new StringBuilder(signature == null ? "" : signature);
         if (tracked != null) {
-            add(Names.TRACKED_FACE, faces, generic);
+            add(Names.TRACKED_FACE, allInterfaces, generic);
         }
         if (saved != null) {
-            add(Names.SAVEABLE_FACE, faces, generic);
+            add(Names.SAVEABLE_FACE, allInterfaces, generic);
         }
         if (nest.marks(name)) {
-            add(Names.MARKED_FACE, faces, generic);
+            add(Names.MARKED_FACE, allInterfaces, generic);
         }
         String all = signature == null ? null : generic.toString();
-        super.visit(version, access, name, all, superName, faces.toArray(String[]::new));
+        super.visit(version, access, name, all, superName, allInterfaces.toArray(String[]::new));
     }
 
-    private static void add(String face, List<String> faces, StringBuilder generic) {
-        faces.add(face);
-        generic.append('L').append(face).append(';');
+    private static void add(String interfaceName, List<String> allInterfaces, StringBuilder generic) {
+        allInterfaces.add(interfaceName);
+        generic.append('L').append(interfaceName).append(';');
     }
 
     @Override
     public @Nullable MethodVisitor visitMethod(
             int access, String name, String descriptor, @Nullable String signature, String @Nullable [] exceptions) {
         boolean isConstructor = name.equals("<init>");
+        // The chain of visitors is built from its end: the instructions pass the last one created first.
         MethodVisitor written = collectors.around(
                 new Limits(super.visitMethod(access, name, descriptor, signature, exceptions)),
                 name + descriptor,
@@ -163,7 +165,7 @@ public final class TrackingRewriter extends ClassVisitor {
             MethodVisitor guarded = found == null
                     ? code
                     : new Barriers(
-                            code, nest, escapes, open, body(access, name, descriptor, -1, found.locals(), false));
+                            code, nest, escapes, open, body(access, name, descriptor, /* log= */ -1, found.locals(), /* checkpointed= */ false));
             return saved == null ? guarded : new ConstructorFields(guarded, saved, named);
         }
         if (found == null) {
@@ -274,12 +276,12 @@ public final class TrackingRewriter extends ClassVisitor {
             if (found == null || name.equals("<init>")) {
                 return null;
             }
-            int kept = access & (Opcodes.ACC_STATIC | Opcodes.ACC_STRICT);
+            int retainedFlags = access & (Opcodes.ACC_STATIC | Opcodes.ACC_STRICT);
             int log = (access & Opcodes.ACC_STATIC) != 0 ? 0 : 1;
             String scoped = Names.scoped(name);
             Limits.checkName(scoped);
             MethodVisitor next = TrackingRewriter.this.cv.visitMethod(
-                    Opcodes.ACC_PRIVATE | Opcodes.ACC_SYNTHETIC | kept,
+                    Opcodes.ACC_PRIVATE | Opcodes.ACC_SYNTHETIC | retainedFlags,
                     scoped,
                     Names.scopedDescriptor(descriptor),
                     null,

@@ -182,7 +182,10 @@ public final class WorkflowRewriter extends ClassVisitor {
             super.visitInvokeDynamicInsn(name, descriptor, bootstrap, arguments);
         }
 
-        /** The arguments wait in new local variables. No frame knows those, because the inserted code has no branch. */
+        /**
+         * Emits code that passes the receiver of a step through the runtime. Meanwhile, the arguments are in new local
+         * variables. No frame knows those, because the inserted code has no branch.
+         */
         private void replaceReceiver(String owner, Type[] arguments) {
             int local = firstFreeLocal;
             for (int i = arguments.length - 1; i >= 0; i--) {
