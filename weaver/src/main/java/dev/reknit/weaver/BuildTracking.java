@@ -33,7 +33,7 @@ final class BuildTracking implements TrackingDecisions.Scope {
     private final List<byte[]> added = new ArrayList<>();
 
     private final ClassIndex index;
-    private final TrackingDecisions ownership;
+    private final TrackingDecisions decisions;
     private final Weaver weaver;
     private final @Nullable Path folder;
     private @Nullable Survey survey;
@@ -57,8 +57,8 @@ final class BuildTracking implements TrackingDecisions.Scope {
                 return names.contains(name) ? Origin.OWN : Origin.DEPENDENCY;
             }
         });
-        this.ownership = new TrackingDecisions(index, this);
-        this.weaver = Weaver.standard().with(ownership);
+        this.decisions = new TrackingDecisions(index, this);
+        this.weaver = Weaver.standard().with(decisions);
         this.survey = weaver.survey(index);
     }
 
@@ -88,7 +88,7 @@ final class BuildTracking implements TrackingDecisions.Scope {
     /** Returns the message of a tracking error that must fail the build for this class, or null if there is none. */
     @Nullable
     String error(ClassModel type) {
-        TrackingDecisions.Failure failure = ownership.failure(type.name());
+        TrackingDecisions.Failure failure = decisions.failure(type.name());
         return failure == null || failure.severity() != Severity.ERROR
                 ? null
                 : Problem.at(type.binaryName(), failure.severity(), failure.why())

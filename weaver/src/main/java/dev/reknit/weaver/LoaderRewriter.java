@@ -81,7 +81,7 @@ public final class LoaderRewriter {
     }
 
     private final class Overrides extends ClassVisitor {
-        private boolean frames;
+        private boolean hasFrames;
         private boolean found;
 
         Overrides(ClassVisitor next) {
@@ -96,7 +96,7 @@ public final class LoaderRewriter {
                 @Nullable String signature,
                 @Nullable String superName,
                 String @Nullable [] interfaces) {
-            frames = (version & 0xFFFF) >= Opcodes.V1_6;
+            hasFrames = (version & 0xFFFF) >= Opcodes.V1_6;
             super.visit(version, access, name, signature, superName, interfaces);
         }
 
@@ -113,7 +113,7 @@ public final class LoaderRewriter {
                             || descriptor.equals("(Ljava/lang/String;Z)Ljava/lang/Class;"))
                     && (access & (Opcodes.ACC_STATIC | Opcodes.ACC_ABSTRACT | Opcodes.ACC_NATIVE)) == 0;
             found |= overrides;
-            return overrides ? new AskHomeFirst(new Limits(next), frames) : next;
+            return overrides ? new AskHomeFirst(new Limits(next), hasFrames) : next;
         }
     }
 
@@ -121,28 +121,28 @@ public final class LoaderRewriter {
         /** The stack slots for the arguments of {@code Class.forName}. */
         private static final int STACK = 3;
 
-        private final boolean frames;
+        private final boolean hasFrames;
 
-        AskHomeFirst(MethodVisitor next, boolean frames) {
+        AskHomeFirst(MethodVisitor next, boolean hasFrames) {
             super(OpenedClassReader.ASM_API, next);
-            this.frames = frames;
+            this.hasFrames = hasFrames;
         }
 
         @Override
         public void visitCode() {
             super.visitCode();
-            Label asked = new Label();
-            Label answered = new Label();
-            Label missing = new Label();
-            Label own = new Label();
-            super.visitTryCatchBlock(asked, answered, missing, "java/lang/ClassNotFoundException");
+            Label tryStart = new Label();
+            Label tryEnd = new Label();
+            Label handler = new Label();
+            Label originalCode = new Label();
+            super.visitTryCatchBlock(tryStart, tryEnd, handler, "java/lang/ClassNotFoundException");
             super.visitVarInsn(Opcodes.ALOAD, 1);
             super.visitLdcInsn("dev.reknit.");
             super.visitMethodInsn(
                     Opcodes.INVOKEVIRTUAL, "java/lang/String", "startsWith", "(Ljava/lang/String;)Z", false);
-            super.visitJumpInsn(Opcodes.IFEQ, own);
-            unlessHome(own);
-            super.visitLabel(asked);
+            super.visitJumpInsn(Opcodes.IFEQ, originalCode);
+            unlessHome(originalCode);
+            super.visitLabel(tryStart);
             super.visitVarInsn(Opcodes.ALOAD, 1);
             super.visitInsn(Opcodes.ICONST_0);
             pushHome();
@@ -152,12 +152,12 @@ public final class LoaderRewriter {
                     "forName",
                     "(Ljava/lang/String;ZLjava/lang/ClassLoader;)Ljava/lang/Class;",
                     false);
-            super.visitLabel(answered);
+            super.visitLabel(tryEnd);
             super.visitInsn(Opcodes.ARETURN);
-            super.visitLabel(missing);
+            super.visitLabel(handler);
             frame(Opcodes.F_SAME1, "java/lang/ClassNotFoundException");
             super.visitInsn(Opcodes.POP);
-            super.visitLabel(own);
+            super.visitLabel(originalCode);
             frame(Opcodes.F_SAME);
             // separates this stack map frame from a frame at the start of the original code
             super.visitInsn(Opcodes.NOP);
@@ -172,11 +172,11 @@ public final class LoaderRewriter {
          * Emits a jump past the delegation for the loader that holds Reknit's classes, which would otherwise delegate
          * to itself endlessly.
          */
-        private void unlessHome(Label own) {
+        private void unlessHome(Label originalCode) {
             if (home == Home.SYSTEM) {
                 super.visitVarInsn(Opcodes.ALOAD, 0);
                 pushHome();
-                super.visitJumpInsn(Opcodes.IF_ACMPEQ, own);
+                super.visitJumpInsn(Opcodes.IF_ACMPEQ, originalCode);
             }
         }
 
@@ -194,7 +194,7 @@ public final class LoaderRewriter {
         }
 
         private void frame(int kind, Object... stack) {
-            if (frames) {
+            if (hasFrames) {
                 super.visitFrame(kind, 0, null, stack.length, stack);
             }
         }

@@ -165,14 +165,16 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
             throw new IllegalStateException("the class file of " + type.getName() + " was not found");
         }
         ClassModel model = ClassModelReader.whole(classFile);
-        ClassPlan planned = weaver.plan(model, classFile, index);
-        failOnErrors(planned.problems());
+        ClassPlan requested = weaver.plan(model, classFile, index);
+        failOnErrors(requested.problems());
+        // A woven class is not woven again, but the classes of its state may have changed since.
         if (model.isWoven()) {
-            failOnErrors(weaver.outdated(planned, classFile, null, index));
+            failOnErrors(weaver.outdated(requested, classFile, /* nest= */ null, index));
             return builder;
         }
         TrackedNest nest = weaver.nest(model, classFile, index);
-        ClassPlan plan = weaver.possible(planned, nest, index);
+        // Whether durable objects can be saved is known only once the tracking of the class is decided.
+        ClassPlan plan = weaver.possible(requested, nest, index);
         failOnErrors(plan.problems());
         failOnErrors(weaver.outdated(plan, classFile, nest, index));
         String error = tracking == null ? null : tracking.error(model);
@@ -214,7 +216,11 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
     @Override
     public void close() {}
 
-    /** Puts the rewriters into Byte Buddy's chain of visitors. The steps are null unless it needs that of workflows. */
+    /**
+     * Puts the rewriters into Byte Buddy's chain of visitors. The class passes those for tracking, policies, helpers
+     * and workflows in this order, each only if it needs it. {@code steps} is null if it needs no {@link
+     * WorkflowRewriter}.
+     */
     @SuppressWarnings("ArrayRecordComponent") // the array is only passed on, never compared
     private record Rewrite(
             byte[] classFile,
@@ -226,12 +232,12 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
             implements ChainedVisitor {
         @Override
         public ClassVisitor before(ClassVisitor next) {
-            ClassVisitor end = steps == null ? next : WorkflowRewriter.before(next, plan.type(), index, steps);
-            ClassVisitor last = isHelper ? new HelperRewriter(end) : end;
+            ClassVisitor afterHelpers = steps == null ? next : WorkflowRewriter.before(next, plan.type(), index, steps);
+            ClassVisitor afterPolicies = isHelper ? new HelperRewriter(afterHelpers) : afterHelpers;
             if (nest == null && plan.isEmpty()) {
-                return last;
+                return afterPolicies;
             }
-            ClassRewriter rewriter = new ClassRewriter(last, plan, index);
+            ClassRewriter rewriter = new ClassRewriter(afterPolicies, plan, index);
             rewriter.takeMonitorsAs(OpenedClassReader.of(classFile));
             return nest == null
                     ? rewriter

@@ -43,18 +43,20 @@ import org.jspecify.annotations.Nullable;
  * {@link ClassRewriter} change the bytecode. Finally, a {@link ClassReport} describes the result.
  */
 public final class Weaver {
-    private static final Weaver STANDARD = new Weaver(Rules.NONE, Configured.NONE, null, true);
+    private static final Weaver STANDARD = new Weaver(Rules.NONE, Configured.NONE, /* tracking= */ null, /* hints= */ true);
 
     private final Rules rules;
     private final Configured configured;
-    private final @Nullable TrackingDecisions ownership;
+    /** Null if change tracking is switched off. */
+    private final @Nullable TrackingDecisions tracking;
+    /** Whether to compute the warnings that {@link #withoutHints} skips. */
     private final boolean hints;
 
-    private Weaver(Rules rules, Configured configured, @Nullable TrackingDecisions ownership, boolean hints) {
+    private Weaver(Rules rules, Configured configured, @Nullable TrackingDecisions tracking, boolean hints) {
         this.hints = hints;
         this.rules = rules;
         this.configured = configured;
-        this.ownership = ownership;
+        this.tracking = tracking;
     }
 
     /** Returns a weaver that uses only annotations and tracks no changes, so checkpointed calls copy the state. */
@@ -64,20 +66,20 @@ public final class Weaver {
 
     /** Returns a copy of this weaver with different rules. */
     public Weaver with(Rules other) {
-        return new Weaver(other, configured, ownership, hints);
+        return new Weaver(other, configured, tracking, hints);
     }
 
     /** Returns a copy that also validates the classes' configuration. Configuration does not affect the woven code. */
     public Weaver with(Configured configured) {
-        return new Weaver(rules, configured, ownership, hints);
+        return new Weaver(rules, configured, tracking, hints);
     }
 
     /**
      * Returns a copy that tracks changes according to the given decisions. The caller must pass every class that it
      * does not weave to {@link #letPass}.
      */
-    public Weaver with(TrackingDecisions ownership) {
-        return new Weaver(rules, configured, ownership, hints);
+    public Weaver with(TrackingDecisions tracking) {
+        return new Weaver(rules, configured, tracking, hints);
     }
 
     /**
@@ -85,7 +87,7 @@ public final class Weaver {
      * warnings about state, and the woven code are the same.
      */
     public Weaver withoutHints() {
-        return new Weaver(rules, configured, ownership, false);
+        return new Weaver(rules, configured, tracking, false);
     }
 
     /**
@@ -114,7 +116,7 @@ public final class Weaver {
         return Prefilter.of(raw).mayHaveAnnotations(passesOn)
                 || rules.mayConcern(classFile, near)
                 || servesWorkflows(raw)
-                || (ownership != null && (ownership.mayConcern(classFile, near) || StartClass.mayConcern(raw, near)));
+                || (tracking != null && (tracking.mayConcern(classFile, near) || StartClass.mayConcern(raw, near)));
     }
 
     /**
@@ -124,7 +126,7 @@ public final class Weaver {
      * @param name the internal name
      */
     public boolean letPass(String name) {
-        return ownership == null || (ownership.letPass(name) && !ownership.isHelper(name));
+        return tracking == null || (tracking.letPass(name) && !tracking.isHelper(name));
     }
 
     /**
@@ -133,23 +135,23 @@ public final class Weaver {
      */
     boolean isHelper(ClassModel type, @Nullable TrackedNest nest) {
         return (nest == null || nest.saved().isEmpty())
-                && (!WorkflowMethods.of(type).isEmpty() || (ownership != null && ownership.isHelper(type.name())));
+                && (!WorkflowMethods.of(type).isEmpty() || (tracking != null && tracking.isHelper(type.name())));
     }
 
     /** Whether a class may need a final pass through {@link WorkflowRewriter}. */
     boolean servesWorkflows(RawClassFile raw) {
-        return ownership != null && ownership.servesWorkflows(raw);
+        return tracking != null && tracking.servesWorkflows(raw);
     }
 
     Set<String> steps() {
-        return ownership == null ? Set.of() : ownership.steps();
+        return tracking == null ? Set.of() : tracking.steps();
     }
 
     /** Starts a survey, for builds that know all classes before weaving the first. Returns null if tracking is off. */
     public @Nullable Survey survey(ClassIndex index) {
-        return ownership == null
+        return tracking == null
                 ? null
-                : ownership.survey(
+                : tracking.survey(
                         new NestPlans(this, rules, index),
                         each -> new RawClassFile(each).hasTextBeginning(PolicyAnnotation.CHECKPOINTED.descriptor())
                                 || new RawClassFile(each).hasTextBeginning(PolicyAnnotation.ATOMIC.descriptor())
@@ -169,8 +171,8 @@ public final class Weaver {
         ClassModel type = ClassModelReader.whole(classFile);
         ClassPlan plan = plan(type, classFile, index);
         if (type.isWoven()) {
-            if (ownership != null) {
-                ownership.woven(type);
+            if (tracking != null) {
+                tracking.woven(type);
             }
             return new Weaving(null, true, report(withHelpers(plan, classFile, index), classFile, null, index));
         }
@@ -181,33 +183,33 @@ public final class Weaver {
             woven = HelperRewriter.rewrite(woven == null ? classFile : woven);
         }
         if (servesWorkflows(new RawClassFile(classFile))) {
-            byte[] last = WorkflowRewriter.rewrite(woven == null ? classFile : woven, type, index, steps());
-            woven = last == null ? woven : last;
+            byte[] rewritten = WorkflowRewriter.rewrite(woven == null ? classFile : woven, type, index, steps());
+            woven = rewritten == null ? woven : rewritten;
         }
         return new Weaving(woven, false, report(possible, classFile, nest, index));
     }
 
     private ClassPlan withHelpers(ClassPlan plan, byte[] classFile, ClassIndex index) {
-        return plan.durable() == null || ownership == null
+        return plan.durable() == null || tracking == null
                 ? plan
                 : plan.withReplayProblems(
-                        ownership.recordHelpers(plan.type(), classFile, new NestPlans(this, rules, index)));
+                        tracking.recordHelpers(plan.type(), classFile, new NestPlans(this, rules, index)));
     }
 
     private ClassReport report(ClassPlan plan, byte[] classFile, @Nullable TrackedNest nest, ClassIndex index) {
-        ClassReport report = Reports.of(plan, configured, ownership, nest, index);
+        ClassReport report = Reports.of(plan, configured, tracking, nest, index);
         List<Problem> problems = new ArrayList<>(report.problems());
         problems.addAll(outdated(plan, classFile, nest, index));
         if (plan.durable() != null && nest != null) {
             Reflection.warning(plan.type(), nest).ifPresent(problems::add);
         }
-        Problem assumed = ownership == null || nest == null ? null : ownership.assumed(plan.type());
+        Problem assumed = tracking == null || nest == null ? null : tracking.assumed(plan.type());
         if (assumed != null) {
             problems.add(assumed);
         }
-        if (hints && ownership != null && (nest != null || Application.isWovenAsState(plan.type()))) {
+        if (hints && tracking != null && (nest != null || Application.isWovenAsState(plan.type()))) {
             boolean isOwner = plan.durable() != null || plan.methods().stream().anyMatch(MethodPlan::hasState);
-            report = report.withRoles(ownership.roles(
+            report = report.withRoles(tracking.roles(
                     plan.type(),
                     isOwner,
                     plan.durable() == null && plan.methods().stream().noneMatch(MethodPlan::isAtomic)));
@@ -220,13 +222,13 @@ public final class Weaver {
      * outdated.
      */
     List<Problem> outdated(ClassPlan plan, byte[] classFile, @Nullable TrackedNest nest, ClassIndex index) {
-        if (ownership == null || (plan.durable() == null && nest == null)) {
+        if (tracking == null || (plan.durable() == null && nest == null)) {
             return List.of();
         }
         NestPlans plans = new NestPlans(this, rules, index);
         List<TrackingDecisions.Failure> failures = plan.durable() == null
-                ? ownership.unwoven(plan.type(), classFile, plans)
-                : ownership.outdated(plan.type(), classFile, nest, plans, plan.logsEffects());
+                ? tracking.unwoven(plan.type(), classFile, plans)
+                : tracking.outdated(plan.type(), classFile, nest, plans, plan.logsEffects());
         return failures.stream()
                 .map(each -> each.severity() == Problem.Severity.WARNING
                         ? new Problem(
@@ -247,9 +249,9 @@ public final class Weaver {
         if (plan.durable() == null || (nest != null && nest.saves(plan.type().name()))) {
             return Durability.refusingConstruction(plan, index);
         }
-        String why = ownership == null
+        String why = tracking == null
                 ? "tracking is switched off, and saving depends on it; switch it on"
-                : ownership.whyNotSaved(plan.type());
+                : tracking.whyNotSaved(plan.type());
         return Durability.refused(
                 plan,
                 Problem.ofClass(
@@ -264,12 +266,12 @@ public final class Weaver {
      */
     @Nullable
     TrackedNest nest(ClassModel type, byte[] classFile, ClassIndex index) {
-        if (ownership == null) {
+        if (tracking == null) {
             return null;
         }
         TrackingDecisions.Plans plans = new NestPlans(this, rules, index);
-        TrackedNest nest = ownership.nest(type, classFile, plans);
-        return nest != null || ownership.letPass(type.name()) ? nest : ownership.nest(type, classFile, plans);
+        TrackedNest nest = tracking.nest(type, classFile, plans);
+        return nest != null || tracking.letPass(type.name()) ? nest : tracking.nest(type, classFile, plans);
     }
 
     /** Returns the woven class file, or null if there is nothing to weave. */
@@ -291,7 +293,7 @@ public final class Weaver {
      * @throws ClassFileException if the class file cannot be read, or is too large once woven; nothing has changed then
      */
     public Weaving weaveLoaded(byte[] classFile, ClassIndex index) {
-        return weaveLoaded(classFile, index, true);
+        return weaveLoaded(classFile, index, /* inUse= */ true);
     }
 
     /**
@@ -299,28 +301,28 @@ public final class Weaver {
      * progress yet, so methods whose changes could not be saved are rewritten to throw.
      */
     public Weaving weaveLoadedEarly(byte[] classFile, ClassIndex index) {
-        return weaveLoaded(classFile, index, false);
+        return weaveLoaded(classFile, index, /* inUse= */ false);
     }
 
     private Weaving weaveLoaded(byte[] classFile, ClassIndex index, boolean inUse) {
         ClassModel type = ClassModelReader.whole(classFile);
         if (type.isWoven()) {
             return new Weaving(
-                    null, true, Reports.of(plan(type, classFile, index), configured, ownership, null, index));
+                    null, true, Reports.of(plan(type, classFile, index), configured, tracking, null, index));
         }
         letPass(type.name());
         ClassPlan plan = LoadedRefusals.possible(plan(type, classFile, index), inUse, index);
         byte[] woven = plan.isEmpty() ? null : LoadedRewriter.rewrite(classFile, plan, index);
-        return new Weaving(woven, false, Reports.of(plan, configured, ownership, null, index));
+        return new Weaving(woven, false, Reports.of(plan, configured, tracking, null, index));
     }
 
     /**
      * Plans the weaving of a class. Rules are not applied to a woven class, which already contains their annotations.
      */
     public ClassPlan plan(ClassModel type, byte[] classFile, ClassIndex index) {
-        Rules.ForClass said = type.isWoven() ? Rules.ForClass.NOTHING : rules.of(type, classFile);
+        Rules.ForClass fromRules = type.isWoven() ? Rules.ForClass.NOTHING : rules.of(type, classFile);
         return LeftToAspectJ.unless(
                 classFile,
-                FrontFields.checked(Selection.select(type, index, said, configured, hints), classFile, index));
+                FrontFields.checked(Selection.select(type, index, fromRules, configured, hints), classFile, index));
     }
 }

@@ -35,26 +35,28 @@ public final class CallGraph {
 
     private final ClassIndex index;
     private final CodeUses code;
+    /** Selects, by internal name, the classes that the search covers. */
     private final Predicate<String> within;
+    /** Selects those of them whose methods are visited. */
     private final Predicate<ClassModel> entered;
-    private final int most;
+    private final int maxMethods;
 
     private final Set<Use> reached = new LinkedHashSet<>();
-    private final Queue<Use> ahead = new ArrayDeque<>();
+    private final Queue<Use> pending = new ArrayDeque<>();
 
     /** The calls seen so far, by the owner type that they name. */
     private final Map<String, Set<Use>> calls = new HashMap<>();
 
     /** The instantiated classes, indexed by their own name and by each supertype. */
-    private final Map<String, Set<String>> made = new HashMap<>();
+    private final Map<String, Set<String>> instantiated = new HashMap<>();
 
     private CallGraph(
-            ClassIndex index, CodeUses code, Predicate<String> within, Predicate<ClassModel> entered, int most) {
+            ClassIndex index, CodeUses code, Predicate<String> within, Predicate<ClassModel> entered, int maxMethods) {
         this.index = index;
         this.code = code;
         this.within = within;
         this.entered = entered;
-        this.most = most;
+        this.maxMethods = maxMethods;
     }
 
     /**
@@ -72,10 +74,10 @@ public final class CallGraph {
                 ofApplication(index, durable),
                 type -> !isAnotherDurable(index, type, durable),
                 MAX_METHODS);
-        graph.made(durable.name());
-        state.forEach(graph::made);
+        graph.instantiate(durable.name());
+        state.forEach(graph::instantiate);
         roots.forEach(graph::call);
-        for (Use next = graph.ahead.poll(); next != null; next = graph.ahead.poll()) {
+        for (Use next = graph.pending.poll(); next != null; next = graph.pending.poll()) {
             code.of(next).stream().filter(each -> !each.isField()).forEach(graph::call);
         }
         return graph.reached;
@@ -84,9 +86,9 @@ public final class CallGraph {
     /** Returns the methods that may contribute to the result of a library call. Void methods are not followed. */
     static Set<Use> behindResult(ClassIndex index, CodeUses code, Use call) {
         CallGraph graph = new CallGraph(index, code, CallGraph::isForeign, type -> true, MAX_OF_LIBRARY);
-        graph.made(call.owner());
+        graph.instantiate(call.owner());
         graph.call(call);
-        for (Use next = graph.ahead.poll(); next != null; next = graph.ahead.poll()) {
+        for (Use next = graph.pending.poll(); next != null; next = graph.pending.poll()) {
             for (Use each : code.of(next)) {
                 if (each.isField()) {
                     graph.initialize(each);
@@ -132,7 +134,7 @@ public final class CallGraph {
         List<Use> calls = new ArrayList<>();
         for (Use each : code.of(new Use(false, field.owner(), "<clinit>", "()V"))) {
             if (each.name().equals("<init>")) {
-                made(each.owner());
+                instantiate(each.owner());
             }
             if (each.equals(field) && field.descriptor().startsWith("L")) {
                 calls.forEach(this::call);
@@ -146,12 +148,12 @@ public final class CallGraph {
 
     private void call(Use call) {
         if (call.name().equals("<init>")) {
-            made(call.owner());
+            instantiate(call.owner());
             enter(call.owner(), call, new HashSet<>());
         } else if (calls.computeIfAbsent(call.owner(), any -> new LinkedHashSet<>())
                 .add(call)) {
             enter(call.owner(), call, new HashSet<>());
-            made.getOrDefault(call.owner(), Set.of()).forEach(each -> enter(each, call, new HashSet<>()));
+            instantiated.getOrDefault(call.owner(), Set.of()).forEach(each -> enter(each, call, new HashSet<>()));
             if (within.test(call.owner())) {
                 index.find(call.owner()).ifPresent(this::knownSubclasses);
             }
@@ -164,40 +166,41 @@ public final class CallGraph {
      */
     private void knownSubclasses(ClassModel type) {
         boolean isEnum = (type.access() & Opcodes.ACC_ENUM) != 0;
-        (isEnum && type.permitted().isEmpty() ? type.nest().members() : type.permitted()).forEach(this::made);
+        (isEnum && type.permitted().isEmpty() ? type.nest().members() : type.permitted()).forEach(this::instantiate);
     }
 
-    private void made(String type) {
-        if (within.test(type) && !made.getOrDefault(type, Set.of()).contains(type)) {
-            made(type, type);
+    private void instantiate(String type) {
+        if (within.test(type) && !instantiated.getOrDefault(type, Set.of()).contains(type)) {
+            instantiate(type, type);
             index.find(type).ifPresent(this::knownSubclasses);
         }
     }
 
-    private void made(String type, String as) {
-        if (made.computeIfAbsent(as, any -> new LinkedHashSet<>()).add(type)) {
+    /** Registers a class as an instance of a type and its supertypes, and resolves the calls that name those types. */
+    private void instantiate(String type, String as) {
+        if (instantiated.computeIfAbsent(as, any -> new LinkedHashSet<>()).add(type)) {
             calls.getOrDefault(as, Set.of()).forEach(each -> enter(type, each, new HashSet<>()));
-            index.find(as).ifPresent(found -> found.supertypes().forEach(each -> made(type, each)));
+            index.find(as).ifPresent(found -> found.supertypes().forEach(each -> instantiate(type, each)));
         }
     }
 
     /** Visits the method that a class declares or inherits for a call, and returns whether there is one. */
-    private boolean enter(String name, Use call, Set<String> passed) {
+    private boolean enter(String name, Use call, Set<String> visited) {
         ClassModel type =
-                within.test(name) && passed.add(name) ? index.find(name).orElse(null) : null;
+                within.test(name) && visited.add(name) ? index.find(name).orElse(null) : null;
         if (type == null || !entered.test(type)) {
             return false;
         }
         if (type.method(call.name(), call.descriptor()).isPresent()) {
             Use method = new Use(false, name, call.name(), call.descriptor());
-            if (reached.size() < most && reached.add(method)) {
-                ahead.add(method);
+            if (reached.size() < maxMethods && reached.add(method)) {
+                pending.add(method);
             }
             return true;
         }
         String parent = type.superName();
-        return (parent != null && enter(parent, call, passed))
-                || type.interfaces().stream().anyMatch(each -> enter(each, call, passed));
+        return (parent != null && enter(parent, call, visited))
+                || type.interfaces().stream().anyMatch(each -> enter(each, call, visited));
     }
 
     private static boolean isAnotherDurable(ClassIndex index, ClassModel type, ClassModel durable) {

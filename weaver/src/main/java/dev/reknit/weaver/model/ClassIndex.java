@@ -31,6 +31,7 @@ public final class ClassIndex {
     private final ClassFiles files;
     private final Map<String, Optional<ClassModel>> known = new ConcurrentHashMap<>();
     private final Map<String, List<ClassModel>> services = new ConcurrentHashMap<>();
+    /** The cached answers of {@link #passesOnAnnotations(String)}. */
     private final Map<String, Boolean> passOn = new ConcurrentHashMap<>();
     private final Map<String, Origin> origins = new ConcurrentHashMap<>();
     private final Carriers carriers = new Carriers(this);
@@ -205,26 +206,26 @@ public final class ClassIndex {
         if (answer != null) {
             return answer;
         }
-        Map<String, String> askedBy = new HashMap<>();
-        Deque<String> ahead = new ArrayDeque<>(List.of(name));
-        askedBy.put(name, "");
-        for (String next = ahead.poll(); next != null; next = ahead.poll()) {
+        Map<String, String> reachedFrom = new HashMap<>();
+        Deque<String> pending = new ArrayDeque<>(List.of(name));
+        reachedFrom.put(name, "");
+        for (String next = pending.poll(); next != null; next = pending.poll()) {
             Boolean known = passOn.get(next);
             RawClassFile raw = known == null ? raw(next, first) : null;
             if (Boolean.TRUE.equals(known) || (raw != null && passesOn(raw))) {
-                for (String each = next; !each.isEmpty(); each = askedBy.getOrDefault(each, "")) {
+                for (String each = next; !each.isEmpty(); each = reachedFrom.getOrDefault(each, "")) {
                     passOn.put(each, true);
                 }
                 return true;
             }
             for (String each : raw == null ? Set.<String>of() : raw.kin()) {
                 // Visit each type only once, because damaged class files may form an inheritance cycle.
-                if (!Marks.isOurs(each) && askedBy.putIfAbsent(each, next) == null) {
-                    ahead.add(each);
+                if (!Marks.isOurs(each) && reachedFrom.putIfAbsent(each, next) == null) {
+                    pending.add(each);
                 }
             }
         }
-        askedBy.keySet().forEach(each -> passOn.put(each, false));
+        reachedFrom.keySet().forEach(each -> passOn.put(each, false));
         return false;
     }
 
@@ -299,18 +300,18 @@ public final class ClassIndex {
         }
         boolean complete = true;
         Set<String> seen = new HashSet<>();
-        Deque<String> ahead = new ArrayDeque<>();
-        ahead.add(name);
-        for (String next = ahead.poll(); next != null; next = ahead.poll()) {
+        Deque<String> pending = new ArrayDeque<>();
+        pending.add(name);
+        for (String next = pending.poll(); next != null; next = pending.poll()) {
             if (next.equals(of)) {
                 return Optional.of(true);
             }
             ClassModel type = seen.add(next) ? find(next).orElse(null) : null;
             if (type != null) {
                 if (type.superName() != null) {
-                    ahead.add(type.superName());
+                    pending.add(type.superName());
                 }
-                ahead.addAll(type.interfaces());
+                pending.addAll(type.interfaces());
             } else if (find(next).isEmpty()) {
                 complete = false;
             }

@@ -25,6 +25,7 @@ public final class ClassModelReader extends ClassVisitor {
     private final List<MethodModel> methods = new ArrayList<>();
     private final List<String> attributes = new ArrayList<>();
     private final List<String> permitted = new ArrayList<>();
+    /** The parameters with Spring's {@code @Value}. */
     private final List<InjectedFields.Parameter> configured = new ArrayList<>(0);
     private int version;
     private int access;
@@ -92,6 +93,7 @@ public final class ClassModelReader extends ClassVisitor {
     private static ClassModel read(byte[] classFile, int flags) {
         ClassModelReader reader = new ClassModelReader();
         ClassModel type = parse(classFile, flags, reader);
+        // Injected fields are recognized by their assignments, so even an outline needs the code here.
         if (InjectedFields.concern(type)) {
             ClassModel code = (flags & ClassReader.SKIP_CODE) == 0
                     ? type
@@ -209,6 +211,7 @@ public final class ClassModelReader extends ClassVisitor {
         List<String> unrecorded = new ArrayList<>(0);
         List<MethodModel.Effect> effects = new ArrayList<>(1);
         List<String> callerQuestions = new ArrayList<>(0);
+        // The visitors below fill the lists of this model while the method is read.
         methods.add(new MethodModel(
                 access,
                 name,

@@ -29,7 +29,7 @@ public final class InjectedFields {
     /** The annotation that is added to injected fields. It is distinguished from an explicit annotation by identity. */
     private static final AnnotationModel IMPLIED = new AnnotationModel(EPHEMERAL, Map.of());
 
-    private static final Set<String> INJECTING =
+    private static final Set<String> INJECTION_ANNOTATIONS =
             Set.of(AUTOWIRED, "Ljakarta/inject/Inject;", "Ljakarta/annotation/Resource;", PERSISTENCE_CONTEXT);
     private static final List<String> COMPONENTS =
             List.of("Lorg/springframework/stereotype/", "Lorg/springframework/web/bind/annotation/RestController;");
@@ -46,7 +46,8 @@ public final class InjectedFields {
             "Lorg/springframework/context/",
             "Lorg/springframework/transaction/");
 
-    private static final List<String> HOLDERS = List.of(
+    /** The beginnings of the signatures of types in which a container can inject beans. The bean type follows. */
+    private static final List<String> BEAN_CONTAINERS = List.of(
             "Ljava/util/List<",
             "Ljava/util/Set<",
             "Ljava/util/Collection<",
@@ -68,10 +69,10 @@ public final class InjectedFields {
     /**
      * Adds {@code @Ephemeral} to the injected fields of a model that is being read.
      *
-     * @param code the same class with its method bodies
+     * @param withBodies the same class with its method bodies
      * @param configured the parameters with {@code @Value}, which receive data
      */
-    static void mark(ClassModel type, ClassModel code, List<Parameter> configured) {
+    static void mark(ClassModel type, ClassModel withBodies, List<Parameter> configured) {
         Set<String> data = new HashSet<>();
         for (Parameter each : configured) {
             if (each.index() < each.method().parameters().length) {
@@ -79,12 +80,16 @@ public final class InjectedFields {
             }
         }
         for (FieldModel each : type.fields()) {
-            if (isInjected(each, code) && !data.contains(each.descriptor())) {
+            if (isInjected(each, withBodies) && !data.contains(each.descriptor())) {
                 each.annotations().add(IMPLIED);
             }
         }
     }
 
+    /**
+     * Returns whether only a container gives a field its value: the field is annotated or assigned, and each assignment
+     * stores an argument of an injection point. The model must have the method bodies.
+     */
     private static boolean isInjected(FieldModel field, ClassModel type) {
         if (!field.role().isSaved()
                 || (field.access() & Opcodes.ACC_SYNTHETIC) != 0
@@ -92,11 +97,11 @@ public final class InjectedFields {
                 || !mayBeBean(field)) {
             return false;
         }
-        boolean injected = hasAny(field.annotations(), injecting(field, type));
+        boolean injected = hasAny(field.annotations(), injectionAnnotations(field, type));
         for (MethodModel method : type.methods()) {
             for (MethodModel.FieldWrite write : method.writes()) {
                 if (write.field().equals(field.name())) {
-                    if (!write.isGiven() || !injects(method, field, type)) {
+                    if (!write.isGiven() || !isInjectionPoint(method, field, type)) {
                         return false;
                     }
                     injected = true;
@@ -106,9 +111,10 @@ public final class InjectedFields {
         return injected;
     }
 
-    private static boolean injects(MethodModel method, FieldModel field, ClassModel type) {
+    /** Returns whether the argument that a method or constructor assigns to a field counts as injected. */
+    private static boolean isInjectionPoint(MethodModel method, FieldModel field, ClassModel type) {
         if (!method.name().equals("<init>")) {
-            return hasAny(method.annotations(), injecting(field, type));
+            return hasAny(method.annotations(), injectionAnnotations(field, type));
         }
         int constructors = 0;
         for (MethodModel each : type.methods()) {
@@ -119,7 +125,7 @@ public final class InjectedFields {
                 .isEmpty();
         return startsWithAny(field.descriptor(), SERVICES)
                 || (singleton
-                        && (hasAny(method.annotations(), injecting(field, type))
+                        && (hasAny(method.annotations(), injectionAnnotations(field, type))
                                 || (constructors == 1 && hasAny(type.annotations(), COMPONENTS))));
     }
 
@@ -128,16 +134,16 @@ public final class InjectedFields {
      * Spring components and for service types, because other containers use them too, and by default inject a new
      * object, which is state.
      */
-    private static Set<String> injecting(FieldModel field, ClassModel type) {
+    private static Set<String> injectionAnnotations(FieldModel field, ClassModel type) {
         return hasAny(type.annotations(), COMPONENTS) || startsWithAny(field.descriptor(), SERVICES)
-                ? INJECTING
+                ? INJECTION_ANNOTATIONS
                 : Set.of(AUTOWIRED, PERSISTENCE_CONTEXT);
     }
 
     private static boolean mayBeBean(FieldModel field) {
         String type = field.descriptor();
         String signature = field.signature();
-        for (String each : HOLDERS) {
+        for (String each : BEAN_CONTAINERS) {
             if (signature != null && signature.startsWith(each)) {
                 type = signature.substring(each.length()).replace("+", "");
             }

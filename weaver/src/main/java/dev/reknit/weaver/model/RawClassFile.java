@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  * Malformed input never causes an exception. Not thread-safe.
  */
 public final class RawClassFile {
+    /** The offset of the first constant pool entry. */
     private static final int POOL = 10;
+
+    // The tags of constant pool entries.
     private static final int TEXT = 1;
     private static final int LONG = 5;
     private static final int DOUBLE = 6;
@@ -209,13 +212,14 @@ public final class RawClassFile {
         return false;
     }
 
+    /** Returns the size of a pool entry in bytes, including its tag; {@code UNKNOWN} for an invalid tag. */
     private int size(int tag, int at) {
         return switch (tag) {
             case TEXT -> 3 + unsignedShort(at + 1);
             case LONG, DOUBLE -> 9;
-            case 3, 4, 9, 10, 11, 12, 17, 18 -> 5;
-            case 15 -> 4;
-            case CLASS, 8, 16, 19, 20 -> 3;
+            case 3, 4, 9, 10, 11, 12, 17, 18 -> 5; // int, float, member references, name and type, dynamic
+            case 15 -> 4; // method handle
+            case CLASS, 8, 16, 19, 20 -> 3; // also string, method type, module, package
             default -> UNKNOWN;
         };
     }
@@ -366,6 +370,7 @@ public final class RawClassFile {
                 addLambdas(pool, names);
             }
             if (visible + invisible > 0) {
+                // The fields, the methods, and the attributes of the class follow in this order.
                 at = members(at, null, pool);
                 at = members(at, names, pool);
                 int unused = attributes(at, names, pool);
@@ -443,26 +448,26 @@ public final class RawClassFile {
             if (descriptor != null && descriptor.length() > 2) {
                 names.add(descriptor.substring(1, descriptor.length() - 1));
             }
-            at = annotation(at);
+            at = skipAnnotation(at);
         }
     }
 
-    private int annotation(int from) {
+    private int skipAnnotation(int from) {
         int at = from + 4;
         for (int left = unsignedShort(from + 2); left > 0; left--) {
-            at = value(at + 2);
+            at = skipElementValue(at + 2);
         }
         return at;
     }
 
-    private int value(int at) {
+    private int skipElementValue(int at) {
         return switch (bytes[at]) {
             case 'e' -> at + 5;
-            case '@' -> annotation(at + 1);
+            case '@' -> skipAnnotation(at + 1);
             case '[' -> {
                 int next = at + 3;
                 for (int left = unsignedShort(at + 1); left > 0; left--) {
-                    next = value(next);
+                    next = skipElementValue(next);
                 }
                 yield next;
             }
@@ -470,6 +475,7 @@ public final class RawClassFile {
         };
     }
 
+    /** Decodes the modified UTF-8 string whose two-byte length is at an offset; null if it is malformed. */
     private @Nullable String text(int at) {
         String text = new String(bytes, at + 2, Math.min(unsignedShort(at), bytes.length - at - 2), UTF_8);
         if (text.indexOf('\uFFFD') < 0) {

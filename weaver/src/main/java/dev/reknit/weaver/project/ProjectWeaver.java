@@ -42,7 +42,9 @@ public final class ProjectWeaver {
     private final RuleSources rules;
     private final Weaver weaver;
 
+    /** The class files that this run has changed, by relative path. */
     private final Map<String, byte[]> rewritten = new TreeMap<>();
+    /** The woven class files, including those that were already woven, by relative path. */
     private final Map<String, byte[]> guarded = new TreeMap<>();
     private final Map<String, RuntimeException> failures = new TreeMap<>();
     private final Set<String> matchedRules = new TreeSet<>();

@@ -15,26 +15,28 @@ import net.bytebuddy.jar.asm.Type;
  */
 final class AttemptsWrapper {
     private static final String SELF_AND_ARGUMENTS = "Ljava/lang/Object;[Ljava/lang/Object;";
-    private static final String PASSED = "L" + Names.WAY + ";[J";
+    private static final String CHAIN_AND_TICKETS = "L" + Names.WAY + ";[J";
     private static final String FAILED =
-            "(L" + Names.RUN + ";" + PASSED + "Ljava/lang/Throwable;" + SELF_AND_ARGUMENTS + ")L" + Names.RUN + ";";
+            "(L" + Names.RUN + ";" + CHAIN_AND_TICKETS + "Ljava/lang/Throwable;" + SELF_AND_ARGUMENTS + ")L" + Names.RUN + ";";
     private static final String RETURNED =
-            "(L" + Names.RUN + ";" + PASSED + "Ljava/lang/Object;" + SELF_AND_ARGUMENTS + ")L" + Names.RUN + ";";
+            "(L" + Names.RUN + ";" + CHAIN_AND_TICKETS + "Ljava/lang/Object;" + SELF_AND_ARGUMENTS + ")L" + Names.RUN + ";";
     private static final String STAGED =
-            "(" + PASSED + "Ljava/lang/Object;" + SELF_AND_ARGUMENTS + ")Ljava/lang/Object;";
+            "(" + CHAIN_AND_TICKETS + "Ljava/lang/Object;" + SELF_AND_ARGUMENTS + ")Ljava/lang/Object;";
     private static final String STAGE_FAILED =
-            "(" + PASSED + "Ljava/lang/Throwable;" + SELF_AND_ARGUMENTS + ")Ljava/lang/Object;";
+            "(" + CHAIN_AND_TICKETS + "Ljava/lang/Throwable;" + SELF_AND_ARGUMENTS + ")Ljava/lang/Object;";
 
     private final Emitter emit;
     private final MethodVisitor code;
     private final String owner;
     private final Constant gate;
+    /** The local variables that hold the ticket of each admission, outermost first. */
     private final int[] tickets;
+    /** The local variable that holds the resolved policy chain. */
     private final int way;
     private final boolean passesResult;
 
     /** The frame types of the locals that hold the policy chain ({@code Way}) and the admission tickets. */
-    private final List<Object> passed = new ArrayList<>();
+    private final List<Object> chainAndTickets = new ArrayList<>();
 
     private AttemptsWrapper(Emitter emit, String owner, Constant gate, MethodPlan method) {
         int slots = method.slots();
@@ -45,10 +47,10 @@ final class AttemptsWrapper {
         this.gate = gate;
         this.tickets = new int[slots];
         this.way = emit.local(1);
-        passed.add(Names.WAY);
+        chainAndTickets.add(Names.WAY);
         for (int i = 0; i < slots; i++) {
             tickets[i] = emit.local(2);
-            passed.add(Opcodes.LONG);
+            chainAndTickets.add(Opcodes.LONG);
         }
     }
 
@@ -65,7 +67,7 @@ final class AttemptsWrapper {
     private void attempts(String inner) {
         int run = emit.local(1);
         int result = emit.local(2);
-        List<Object> locals = concat(passed, List.of(Names.RUN));
+        List<Object> locals = concat(chainAndTickets, List.of(Names.RUN));
         Label entered = new Label();
         Label attempt = new Label();
         Label attempted = new Label();
@@ -74,12 +76,13 @@ final class AttemptsWrapper {
         Label decided = new Label();
         emit.protect(entered, attempted, handler);
 
-        initializePassed();
+        initializeChainAndTickets();
         code.visitInsn(Opcodes.ACONST_NULL);
         code.visitVarInsn(Opcodes.ASTORE, run);
         code.visitLabel(entered);
         enter(locals);
 
+        // One attempt. If it succeeds and there is no run yet, the method returns on the fast path.
         code.visitLabel(attempt);
         emit.frame(locals);
         emit.callWithParameters(inner);
@@ -91,26 +94,29 @@ final class AttemptsWrapper {
         leave(concat(locals, emit.resultFrame()), result, report);
         emit.returnResult(result);
 
+        // The slow path of a result.
         code.visitLabel(report);
         emit.frame(concat(locals, emit.resultFrame()));
         gate.load(code, owner);
         code.visitVarInsn(Opcodes.ALOAD, run);
-        loadPassed();
+        loadChainAndTickets();
         emit.loadBoxedResult(result);
         emit.callWithReceiverAndArguments(Names.GATE, "returned", RETURNED);
         code.visitVarInsn(Opcodes.ASTORE, run);
         code.visitJumpInsn(Opcodes.GOTO, decided);
 
+        // A failure of an admission or of the attempt.
         code.visitLabel(handler);
         emit.frame(locals, Names.THROWABLE);
         code.visitVarInsn(Opcodes.ASTORE, result);
         gate.load(code, owner);
         code.visitVarInsn(Opcodes.ALOAD, run);
-        loadPassed();
+        loadChainAndTickets();
         code.visitVarInsn(Opcodes.ALOAD, result);
         emit.callWithReceiverAndArguments(Names.GATE, "failed", FAILED);
         code.visitVarInsn(Opcodes.ASTORE, run);
 
+        // Makes another attempt, or ends with the outcome of the run.
         code.visitLabel(decided);
         emit.frame(locals);
         code.visitVarInsn(Opcodes.ALOAD, run);
@@ -139,37 +145,37 @@ final class AttemptsWrapper {
         Label handler = new Label();
         emit.protect(entered, attempted, handler);
 
-        initializePassed();
+        initializeChainAndTickets();
         code.visitLabel(entered);
-        enter(passed);
+        enter(chainAndTickets);
         emit.callWithParameters(inner);
         code.visitLabel(attempted);
         emit.storeResult(result);
         code.visitVarInsn(Opcodes.ALOAD, result);
         code.visitMethodInsn(Opcodes.INVOKESTATIC, Names.GATE, "succeededAlready", "(Ljava/lang/Object;)Z", false);
         code.visitJumpInsn(Opcodes.IFEQ, follow);
-        leave(concat(passed, emit.resultFrame()), result, follow);
+        leave(concat(chainAndTickets, emit.resultFrame()), result, follow);
         emit.returnResult(result);
 
         code.visitLabel(follow);
-        emit.frame(concat(passed, emit.resultFrame()));
+        emit.frame(concat(chainAndTickets, emit.resultFrame()));
         gate.load(code, owner);
-        loadPassed();
+        loadChainAndTickets();
         code.visitVarInsn(Opcodes.ALOAD, result);
         emit.callWithReceiverAndArguments(Names.GATE, "staged", STAGED);
         emit.returnUnboxed();
 
         code.visitLabel(handler);
-        emit.frame(passed, Names.THROWABLE);
+        emit.frame(chainAndTickets, Names.THROWABLE);
         code.visitVarInsn(Opcodes.ASTORE, result);
         gate.load(code, owner);
-        loadPassed();
+        loadChainAndTickets();
         code.visitVarInsn(Opcodes.ALOAD, result);
         emit.callWithReceiverAndArguments(Names.GATE, "stageFailed", STAGE_FAILED);
         emit.returnUnboxed();
     }
 
-    private void initializePassed() {
+    private void initializeChainAndTickets() {
         code.visitInsn(Opcodes.ACONST_NULL);
         code.visitVarInsn(Opcodes.ASTORE, way);
         for (int ticket : tickets) {
@@ -234,8 +240,8 @@ final class AttemptsWrapper {
         emit.callRuntime(Names.GATE, name, "(Ljava/lang/Object;)L" + Names.WAY + ";");
     }
 
-    /** Leaves the admissions, innermost first. Jumps to {@code elsewhere} if a policy needs the slow path. */
-    private void leave(List<Object> locals, int result, Label elsewhere) {
+    /** Leaves the admissions, innermost first. Jumps to {@code slowPath} if a policy needs the slow path. */
+    private void leave(List<Object> locals, int result, Label slowPath) {
         if (tickets.length == 0) {
             reportSuccess(locals);
             return;
@@ -259,7 +265,7 @@ final class AttemptsWrapper {
                     "leave",
                     "(J" + "Ljava/lang/Object;".repeat(passesResult ? 3 : 2) + ")Z",
                     true);
-            code.visitJumpInsn(Opcodes.IFEQ, elsewhere);
+            code.visitJumpInsn(Opcodes.IFEQ, slowPath);
             code.visitLabel(left);
             emit.frame(locals);
             if (slot > 0) {
@@ -286,7 +292,7 @@ final class AttemptsWrapper {
     }
 
     /** Loads the policy chain and an array of the tickets, or two nulls if there are no slots. */
-    private void loadPassed() {
+    private void loadChainAndTickets() {
         if (tickets.length == 0) {
             code.visitInsn(Opcodes.ACONST_NULL);
             code.visitInsn(Opcodes.ACONST_NULL);

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * for the next attempt.
  */
 public final class ClassRewriter extends ClassVisitor {
-    private static final int STATE_OF_BODY = Opcodes.ACC_STATIC | Opcodes.ACC_STRICT;
+    private static final int FLAGS_KEPT_BY_BODY = Opcodes.ACC_STATIC | Opcodes.ACC_STRICT;
 
     private final ClassPlan plan;
     private final ClassModel type;
@@ -54,6 +54,7 @@ public final class ClassRewriter extends ClassVisitor {
     private final Map<String, Constant> gates = new LinkedHashMap<>();
     private final Map<String, Constant> stateGates = new LinkedHashMap<>();
     private final Map<FieldModel, Constant> redundantFields = new LinkedHashMap<>();
+    /** The methods that get a {@link ReadPrologue}, by name and descriptor. */
     private final Set<String> plainReads;
 
     /**
@@ -62,13 +63,14 @@ public final class ClassRewriter extends ClassVisitor {
     private final Map<String, Set<String>> handled = new LinkedHashMap<>();
 
     private Function<MethodModel, @Nullable LoggingBody> loggingBodies = method -> null;
+    /** The gate through which constructors register their objects; null if the class is not durable. */
     private @Nullable Constant durable;
 
     /** The methods that do all their work under their object's monitor, by name and descriptor. */
     private Set<String> exclusive = Set.of();
 
-    private boolean initialized;
-    private boolean versionStated;
+    private boolean hasClassInitializer;
+    private boolean hasSerialVersion;
 
     /**
      * Creates the visitor.
@@ -199,7 +201,7 @@ public final class ClassRewriter extends ClassVisitor {
     @Override
     public @Nullable FieldVisitor visitField(
             int access, String name, String descriptor, @Nullable String signature, @Nullable Object value) {
-        versionStated |= name.equals("serialVersionUID");
+        hasSerialVersion |= name.equals("serialVersionUID");
         return super.visitField(access, name, descriptor, signature, value);
     }
 
@@ -215,7 +217,7 @@ public final class ClassRewriter extends ClassVisitor {
             return refusing(name, descriptor, new Limits(next));
         }
         if (name.equals("<clinit>")) {
-            initialized = true;
+            hasClassInitializer = true;
             return new Initializer(new Limits(next));
         }
         MethodVisitor code = prologue(next, name, descriptor, name);
@@ -225,14 +227,14 @@ public final class ClassRewriter extends ClassVisitor {
     private MethodVisitor prologue(MethodVisitor code, String name, String descriptor, String body) {
         return plainReads.contains(name + descriptor)
                 ? new ReadPrologue(code, type, type.method(name, descriptor).orElseThrow(), body)
-                : front(code, name, descriptor, body);
+                : proxyPrologue(code, name, descriptor, body);
     }
 
     /**
      * Adds the prologue by which the proxy of a replicated object forwards calls. Lambda bodies get no prologue,
      * because they run on the replica that created them.
      */
-    private MethodVisitor front(MethodVisitor code, String name, String descriptor, String body) {
+    private MethodVisitor proxyPrologue(MethodVisitor code, String name, String descriptor, String body) {
         MethodModel method =
                 plan.replicas() == null ? null : type.method(name, descriptor).orElse(null);
         return method == null || method.isStatic() || (method.has(Opcodes.ACC_SYNTHETIC) && !method.isInitializer())
@@ -248,10 +250,10 @@ public final class ClassRewriter extends ClassVisitor {
     private MethodVisitor constructor(MethodVisitor next) {
         MethodVisitor code =
                 durable == null || plan.replicas() != null ? next : new ConstructionEnd(next, type, durable);
-        return fillsObjects() ? new FieldFiller(code, type, redundantFields) : code;
+        return hasRedundantInstanceField() ? new FieldFiller(code, type, redundantFields) : code;
     }
 
-    private boolean fillsObjects() {
+    private boolean hasRedundantInstanceField() {
         for (FieldModel each : redundantFields.keySet()) {
             if (!each.isStatic()) {
                 return true;
@@ -260,6 +262,12 @@ public final class ClassRewriter extends ClassVisitor {
         return false;
     }
 
+    /**
+     * Splits a guarded method into wrappers, called tiers, and a body. From the outside in, these are the attempts
+     * tier, which applies the call policies; the state tier, which opens a scope; for an exclusive method, a
+     * synchronized method to which the state tier leaves that; and the body. A method gets only the tiers that it
+     * needs, and the outermost has its name.
+     */
     private MethodVisitor split(
             MethodPlan method, int access, @Nullable String signature, String @Nullable [] exceptions) {
         MethodModel model = method.method();
@@ -269,7 +277,7 @@ public final class ClassRewriter extends ClassVisitor {
         int outer = method.hasAttempts() ? access & ~Opcodes.ACC_SYNCHRONIZED : access;
         // The body method is not marked synthetic, because debuggers would then not stop in it, and its lines would not
         // count for coverage.
-        int hidden = Opcodes.ACC_PRIVATE | access & STATE_OF_BODY;
+        int hidden = Opcodes.ACC_PRIVATE | access & FLAGS_KEPT_BY_BODY;
         String inner = Names.inner(model.name());
         String bodyName = twoTiers ? Names.innermost(model.name()) : inner;
         int bodyAccess = method.hasState() ? hidden : hidden | monitor;
@@ -293,7 +301,7 @@ public final class ClassRewriter extends ClassVisitor {
             MethodVisitor tier =
                     super.visitMethod(hidden | Opcodes.ACC_SYNCHRONIZED, locked, model.descriptor(), null, exceptions);
             tier.visitCode();
-            writeScope(method, tier, bodyName, true).visitMaxs();
+            writeScope(method, tier, bodyName, /* hasMonitor= */ true).visitMaxs();
             tier.visitEnd();
         }
         if (twoTiers) {
@@ -338,7 +346,7 @@ public final class ClassRewriter extends ClassVisitor {
     /** Generates the state tier. {@code locked} names the method that acquires the monitor first, or is null. */
     private Emitter writeState(MethodPlan method, MethodVisitor code, String inner, @Nullable String locked) {
         if (locked == null) {
-            return writeScope(method, code, inner, false);
+            return writeScope(method, code, inner, /* hasMonitor= */ false);
         }
         Emitter emit = emitter(method, code);
         MonitorTier.write(emit, type.name(), stateGate(method), method.isJournaled(), locked);
@@ -374,7 +382,7 @@ public final class ClassRewriter extends ClassVisitor {
 
     @Override
     public void visitEnd() {
-        checkNumbers();
+        checkMemberLimits();
         RuleMarks.annotation(plan).accept(super.visitAnnotation(Marks.WOVEN, false));
         int visibility = type.isInterface() ? Opcodes.ACC_PUBLIC : Opcodes.ACC_PRIVATE;
         int access = visibility | Opcodes.ACC_STATIC | Opcodes.ACC_FINAL | Opcodes.ACC_SYNTHETIC;
@@ -399,11 +407,11 @@ public final class ClassRewriter extends ClassVisitor {
             int flags = Opcodes.ACC_PRIVATE | Opcodes.ACC_FINAL | Opcodes.ACC_TRANSIENT | Opcodes.ACC_SYNTHETIC;
             addField(flags, FrontPrologue.FIELD, FrontPrologue.FIELD_DESCRIPTOR, null);
         }
-        if (serialVersion != null && !versionStated) {
+        if (serialVersion != null && !hasSerialVersion) {
             int flags = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_FINAL;
             addField(flags, "serialVersionUID", "J", serialVersion);
         }
-        if (!initialized) {
+        if (!hasClassInitializer) {
             int generated = Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
             MethodVisitor code = new Initializer(super.visitMethod(generated, "<clinit>", "()V", null, null));
             code.visitCode();
@@ -414,7 +422,7 @@ public final class ClassRewriter extends ClassVisitor {
         super.visitEnd();
     }
 
-    private void checkNumbers() {
+    private void checkMemberLimits() {
         int initializerAndVersion = 2;
         int methods = type.methods().size() + gates.size() + stateGates.size() + exclusive.size();
         Limits.check("fields", type.fields().size() + allConstants().size() + initializerAndVersion + 1);

@@ -24,8 +24,8 @@ final class Emitter {
     private final MethodVisitor code;
     private final String owner;
     private final boolean isInterface;
-    private final boolean frames;
-    private final boolean classConstants;
+    private final boolean hasFrames;
+    private final boolean hasClassConstants;
     private final boolean isFinal;
     private final MethodModel method;
     private final Type[] parameters;
@@ -42,8 +42,8 @@ final class Emitter {
         this.owner = type.name();
         this.isInterface = type.isInterface();
         this.isFinal = (type.access() & Opcodes.ACC_FINAL) != 0;
-        this.frames = version >= Opcodes.V1_6;
-        this.classConstants = version >= Opcodes.V1_5;
+        this.hasFrames = version >= Opcodes.V1_6;
+        this.hasClassConstants = version >= Opcodes.V1_5;
         this.method = method;
         this.parameters = method.parameters();
         if (!method.isStatic()) {
@@ -76,7 +76,7 @@ final class Emitter {
      * given stack.
      */
     void frame(List<Object> locals, Object... stack) {
-        if (frames) {
+        if (hasFrames) {
             List<Object> all = new ArrayList<>(parameterFrame);
             all.addAll(locals);
             code.visitFrame(Opcodes.F_NEW, all.size(), all.toArray(), stack.length, stack);
@@ -101,7 +101,7 @@ final class Emitter {
 
     /** Calls a method of the same class and descriptor, passing on the parameters. */
     void callWithParameters(String name) {
-        callOwn(name, method.descriptor(), -1);
+        callOwn(name, method.descriptor(), /* log= */ -1);
     }
 
     /** Calls the body that writes an undo log, passing the log and the parameters. */
@@ -133,7 +133,7 @@ final class Emitter {
 
     /** Whether the owner is a class, not an interface, and its class file version allows class literals. */
     boolean canNameOwner() {
-        return classConstants && !isInterface;
+        return hasClassConstants && !isInterface;
     }
 
     /** Loads the object, or null in a static method. */

@@ -23,8 +23,9 @@ final class MonitorBlocks extends MethodVisitor {
     private final String owner;
     private final boolean isOverridable;
     private final List<Range> ranges = new ArrayList<>();
+    /** The handlers that release the monitor of {@code this}. */
     private final Set<Label> handlers = new HashSet<>();
-    private final Set<Label> passed = new HashSet<>();
+    private final Set<Label> visitedLabels = new HashSet<>();
 
     /** The local variables that hold {@code this}. */
     private final Set<Integer> copies = new HashSet<>();
@@ -34,7 +35,8 @@ final class MonitorBlocks extends MethodVisitor {
     /** How many values on top of the stack are known to be {@code this}. */
     private int selves;
 
-    private boolean entered;
+    private boolean hasJustLockedThis;
+    /** The number of {@code synchronized (this)} blocks that enclose the current instruction. */
     private int depth;
     private boolean found;
     private boolean mayWaitOutside;
@@ -79,14 +81,14 @@ final class MonitorBlocks extends MethodVisitor {
 
     @Override
     public void visitLabel(Label label) {
-        passed.add(label);
+        visitedLabels.add(label);
         for (Range each : ranges) {
-            if (entered && each.start == label) {
+            if (hasJustLockedThis && each.start == label) {
                 handlers.add(each.handler);
                 found = true;
             }
         }
-        entered = false;
+        hasJustLockedThis = false;
         for (Range each : ranges) {
             if (handlers.contains(each.handler)) {
                 depth += each.start == label ? 1 : 0;
@@ -111,8 +113,8 @@ final class MonitorBlocks extends MethodVisitor {
     @Override
     public void visitInsn(int opcode) {
         if (opcode == Opcodes.MONITORENTER) {
-            entered = selves > 0;
-            mayWaitOutside |= !entered && depth == 0;
+            hasJustLockedThis = selves > 0;
+            mayWaitOutside |= !hasJustLockedThis && depth == 0;
         }
         selves = opcode == Opcodes.DUP && selves > 0 ? selves + 1 : 0;
     }
@@ -121,7 +123,7 @@ final class MonitorBlocks extends MethodVisitor {
     public void visitJumpInsn(int opcode, Label target) {
         selves = 0;
         // A backward jump may be a loop that waits for something.
-        mayWaitOutside |= depth == 0 && passed.contains(target);
+        mayWaitOutside |= depth == 0 && visitedLabels.contains(target);
     }
 
     @Override

@@ -47,8 +47,8 @@ public final class SerialVersion {
     /** Returns the {@code serialVersionUID} that the woven class must declare, or null if it needs none. */
     static @Nullable Long toKeep(ClassPlan plan, ClassIndex index) {
         ClassModel type = plan.type();
-        boolean initialized = type.method("<clinit>", "()V").isPresent();
-        return initialized && !losesFlags(plan) ? null : toState(type, index);
+        boolean hasClassInitializer = type.method("<clinit>", "()V").isPresent();
+        return hasClassInitializer && !losesFlags(plan) ? null : toState(type, index);
     }
 
     /** Whether a non-private method may lose its {@code synchronized} modifier to a generated method. */
@@ -70,25 +70,25 @@ public final class SerialVersion {
         boolean fixed = type.isInterface()
                 || (type.access() & (Opcodes.ACC_ENUM | Opcodes.ACC_RECORD)) != 0
                 || type.field("serialVersionUID").isPresent();
-        return fixed || !maybeSerializable(type, index) ? null : compute(type);
+        return fixed || !mayInheritSerializable(type, index) ? null : compute(type);
     }
 
-    private static boolean maybeSerializable(ClassModel type, ClassIndex index) {
+    private static boolean mayInheritSerializable(ClassModel type, ClassIndex index) {
         if (Names.OBJECT.equals(type.superName()) && type.interfaces().isEmpty()) {
             return false;
         }
-        if (type.superName() != null && mayBe(type.superName(), index)) {
+        if (type.superName() != null && mayBeSerializable(type.superName(), index)) {
             return true;
         }
         for (String each : type.interfaces()) {
-            if (mayBe(each, index)) {
+            if (mayBeSerializable(each, index)) {
                 return true;
             }
         }
         return false;
     }
 
-    private static boolean mayBe(String name, ClassIndex index) {
+    private static boolean mayBeSerializable(String name, ClassIndex index) {
         return !name.equals(Names.OBJECT)
                 && index.isSubtype(name, "java/io/Serializable").orElse(true);
     }
@@ -164,6 +164,7 @@ public final class SerialVersion {
         }
     }
 
+    /** Returns the first eight bytes as a little-endian number. */
     private static long first8(byte[] hash) {
         long version = 0;
         for (int i = 7; i >= 0; i--) {

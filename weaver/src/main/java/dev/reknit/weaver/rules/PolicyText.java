@@ -70,12 +70,12 @@ final class PolicyText {
             } while (tokens.takeIf(","));
             tokens.expect(")");
         }
-        values.replaceAll((name, value) -> value instanceof Written duration ? duration.inUnits(values) : value);
+        values.replaceAll((name, value) -> value instanceof DurationText duration ? duration.inUnits(values) : value);
         return new AnnotationModel(guard.descriptor(), values);
     }
 
     /** A duration such as {@code 800ms}, kept as text until the annotation's unit is known. */
-    private record Written(String display, Method attribute, String word) {
+    private record DurationText(String display, Method attribute, String word) {
         Object inUnits(Map<String, Object> values) {
             String unitName = Objects.requireNonNull(attribute.getAnnotation(InUnit.class))
                     .value();
@@ -100,7 +100,7 @@ final class PolicyText {
             }
         }
         throw new RuleException("there is no policy " + name
-                + near(
+                + suggestion(
                         name,
                         Stream.of(PolicyAnnotation.values())
                                 .filter(PolicyAnnotation::isConfigurable)
@@ -115,7 +115,7 @@ final class PolicyText {
                 .collect(Collectors.joining(", "));
     }
 
-    private static String near(String name, Stream<String> known) {
+    private static String suggestion(String name, Stream<String> known) {
         return Spelling.nearest(name, known)
                 .map(each -> ", was " + each + " meant?")
                 .orElse("");
@@ -132,7 +132,7 @@ final class PolicyText {
         }
         String display = guard.annotation().getSimpleName() + "." + name;
         if (attribute.isAnnotationPresent(InUnit.class) && !tokens.isNext(NUMBER)) {
-            values.put(name, new Written(display, attribute, unquoted(tokens.take("a value"))));
+            values.put(name, new DurationText(display, attribute, unquoted(tokens.take("a value"))));
         } else {
             values.put(name, value(display, attribute.getReturnType()));
         }
@@ -152,7 +152,7 @@ final class PolicyText {
                 .map(Method::getName)
                 .sorted()
                 .toList();
-        throw new RuleException(annotation.getSimpleName() + " has no attribute " + name + near(name, known.stream())
+        throw new RuleException(annotation.getSimpleName() + " has no attribute " + name + suggestion(name, known.stream())
                 + "; allowed: " + String.join(", ", known));
     }
 

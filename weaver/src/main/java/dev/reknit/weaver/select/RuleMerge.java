@@ -32,6 +32,7 @@ final class RuleMerge {
     private final ClassIndex index;
     private final Problems problems;
     private final Map<String, Object> values = new LinkedHashMap<>();
+    /** The location of the rule that has set each attribute; no entry if the annotation has set it. */
     private final Map<String, String> origins = new LinkedHashMap<>();
 
     RuleMerge(PolicyAnnotation guard, ClassModel type, MethodModel method, ClassIndex index, Problems problems) {
@@ -75,22 +76,23 @@ final class RuleMerge {
                 : new Applied(guard, merged, own.source(), own.inheritedFrom(), null, origins);
     }
 
+    /** Adds the attributes of a rule that are not set yet. Returns true if it added any, or the rule has none. */
     private boolean add(Added rule) {
         boolean changed = false;
-        AnnotationValues said = new AnnotationValues(guard.annotation(), rule.annotation());
+        AnnotationValues ruleValues = new AnnotationValues(guard.annotation(), rule.annotation());
         Map<String, Object> before = Map.copyOf(values);
         for (Map.Entry<String, Object> each : rule.annotation().values().entrySet()) {
             String attribute = each.getKey();
             if (values.containsKey(attribute)) {
                 compare(attribute, each.getValue(), rule);
-            } else if (isUnitTaken(attribute, said, before)) {
+            } else if (isUnitTaken(attribute, ruleValues, before)) {
                 problems.warning(
-                        subject(said),
+                        subject(ruleValues),
                         attribute,
                         each.getValue(),
                         rule.place() + ": not applied, because " + earlier(attribute)
                                 + " sets the related value in another unit; set both in one place");
-            } else if (existsFor(each.getValue(), attribute, said, rule)) {
+            } else if (existsFor(each.getValue(), attribute, ruleValues, rule)) {
                 values.put(attribute, each.getValue());
                 origins.put(attribute, rule.place());
                 changed = true;
@@ -103,9 +105,9 @@ final class RuleMerge {
     private void compare(String attribute, Object value, Added rule) {
         String winner = origins.get(attribute);
         if (winner != null && !value.equals(values.get(attribute))) {
-            AnnotationValues said = new AnnotationValues(guard.annotation(), rule.annotation());
+            AnnotationValues ruleValues = new AnnotationValues(guard.annotation(), rule.annotation());
             problems.warning(
-                    subject(said),
+                    subject(ruleValues),
                     attribute,
                     value,
                     rule.place() + ": contradicts " + winner
@@ -115,7 +117,7 @@ final class RuleMerge {
     }
 
     /** Whether an earlier source has already fixed this attribute's unit to a different value. */
-    private boolean isUnitTaken(String attribute, AnnotationValues said, Map<String, Object> before) {
+    private boolean isUnitTaken(String attribute, AnnotationValues ruleValues, Map<String, Object> before) {
         String unit = unitOf(attribute);
         if (unit == null) {
             return false;
@@ -126,7 +128,7 @@ final class RuleMerge {
         }
         AnnotationValues earlier =
                 new AnnotationValues(guard.annotation(), new AnnotationModel(guard.descriptor(), before));
-        return taken && !earlier.value(unit).equals(said.value(unit));
+        return taken && !earlier.value(unit).equals(ruleValues.value(unit));
     }
 
     /** Returns the unit attribute that belongs to an attribute, the attribute itself if it is a unit, or else null. */
@@ -141,6 +143,7 @@ final class RuleMerge {
         return null;
     }
 
+    /** Names the source that has fixed an attribute's unit, for a message. */
     private String earlier(String attribute) {
         String unit = unitOf(attribute);
         for (Map.Entry<String, String> each : origins.entrySet()) {
@@ -152,13 +155,13 @@ final class RuleMerge {
     }
 
     /** Checks that the classes in a value exist. The compiler does that for annotations, but not for rules. */
-    private boolean existsFor(Object value, String attribute, AnnotationValues said, Added rule) {
+    private boolean existsFor(Object value, String attribute, AnnotationValues ruleValues, Added rule) {
         List<?> all = value instanceof List<?> several ? several : List.of(value);
         for (Object each : all) {
             if (each instanceof Type named
                     && index.find(named.getInternalName()).isEmpty()) {
                 problems.error(
-                        subject(said),
+                        subject(ruleValues),
                         attribute,
                         named,
                         "binary names of classes that " + type.binaryName() + " sees, such as com.acme.Foo$Inner",
@@ -169,7 +172,7 @@ final class RuleMerge {
         return true;
     }
 
-    private Subject subject(AnnotationValues said) {
-        return new Subject(type, method, null, said, index);
+    private Subject subject(AnnotationValues ruleValues) {
+        return new Subject(type, method, null, ruleValues, index);
     }
 }
