@@ -19,7 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Applications with only the annotations on their class path. */
+/**
+ * The agent weaves applications that have only the annotations on their class path. The method of {@code Flaky} fails
+ * twice, so the output "answer after 3" shows that it was woven. Otherwise the application exits with code 1.
+ */
 class AgentIT {
     @TempDir
     private Path folder;

@@ -17,7 +17,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The agent is attached to a running application. */
+/**
+ * The agent is attached to a running application. {@code Waiting} prints "ready" and waits for a line of input. It then
+ * calls a class that was loaded before the attachment, and one that is loaded after it. With any argument, it first
+ * loads the annotations by reflection.
+ */
 class AttachIT {
     @TempDir
     private Path folder;

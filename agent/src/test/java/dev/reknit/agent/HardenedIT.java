@@ -28,6 +28,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("dev.reknit.agent.Jdks#homes")
 class HardenedIT {
     private static final int CLASSES = 2_000;
+
+    /** One in this many generated classes has an annotation. */
     private static final int EACH_WOVEN = 10;
 
     @TempDir
@@ -110,8 +112,9 @@ class HardenedIT {
         return folder.resolve("classes.jsa");
     }
 
+    /** Returns the application with the given options for class data sharing. */
     private Program sharing(String... options) throws Exception {
-        Path jar = folder.resolve("plain.jar"); // the same file ever after
+        Path jar = folder.resolve("plain.jar"); // An archive is valid only for an unchanged jar.
         if (Files.notExists(jar)) {
             Jars.pack(jar, Plain.class, Flaky.class);
         }
@@ -159,6 +162,7 @@ class HardenedIT {
         assertThat(result.out()).isEqualTo("loaded\n");
     }
 
+    /** Returns a jar of {@link #CLASSES} generated classes. */
     private Path many() throws IOException {
         Path jar = folder.resolve("many.jar");
         try (OutputStream file = Files.newOutputStream(jar);

@@ -28,7 +28,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/** Class loaders that do not delegate to their parents, and named modules. */
+/**
+ * Woven classes reach the runtime from class loaders that do not delegate to their parents, and from named modules.
+ * {@code Container} runs {@code Flaky} in the given kind of loader; "answer after 3" shows that its call was retried.
+ */
 class LoadersIT {
     @TempDir
     private Path folder;

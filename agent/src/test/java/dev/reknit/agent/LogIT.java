@@ -26,7 +26,7 @@ import org.springframework.boot.loader.tools.Library;
 import org.springframework.boot.loader.tools.LibraryScope;
 import org.springframework.boot.loader.tools.Repackager;
 
-/** Events in the application's own log. */
+/** The events of the agent and the runtime appear in the application's own log, such as Logback, if it has one. */
 class LogIT {
     @TempDir
     private Path folder;

@@ -37,10 +37,7 @@ class OtherAgentIT {
         OPEN_TELEMETRY
     }
 
-    /**
-     * By default, JaCoCo's agent in either order, and all agents together. The slow profile runs every order on each
-     * JDK.
-     */
+    /** By default, Reknit's and JaCoCo's agents in either order. The slow profile runs every order on each JDK. */
     static Stream<Arguments> orders() throws IOException {
         Path own = Path.of(System.getProperty("java.home"));
         return Boolean.getBoolean("reknit.slow")

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Rules for an application that does not mention Reknit. */
+/**
+ * Rule files apply policies to an application that does not mention Reknit, and their mistakes are reported. The output
+ * "answer after 3" shows that {@code Ruled.ask} was retried.
+ */
 class RulesIT {
     private static final String RETRY =
             "execution(* com.acme.Ruled.ask()) => Retry(maxRetries = 4, jitter = 0, retryOn = java.io.IOException)\n";
