@@ -26,6 +26,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 /** Runs benchmarks for a moment, in this process, and ignores their times. Only the slow tier runs all of them. */
 @Tag("integration")
 class BenchmarksSmokeTest {
+    /** Matches the benchmarks whose results the tests examine. */
     private static final String ASSERTED = "[.](succeeds|failsOnce)$|StateScopeBenchmark[.]nothing$";
 
     private static Collection<RunResult> results = List.of();
@@ -91,8 +92,8 @@ class BenchmarksSmokeTest {
     }
 
     /**
-     * In one benchmark, one call in 8,192 fails; in the other, one call in many is timed. Both allocate, but one object
-     * per call would add 16 bytes.
+     * Returns the bytes per call that two benchmarks may allocate. In one, one call in 8,192 fails; in the other, one
+     * call in many is timed. Both allocate, but one object per call would add 16 bytes.
      */
     private static int ofFailures(RunResult result) {
         return result.getParams().getBenchmark().matches(".*(BreakerRecording|Counted).*") ? 15 : 0;

@@ -14,6 +14,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * {@link ReleaseTests} selects the tests of an earlier release that must run against the current build, and accepts
+ * only the failures that {@code api/differences.txt} lists. Any other outcome is a <i>violation</i>.
+ *
+ * <p>Each test starts with two equal miniature checkouts: the current one, and that of the release 1234567.
+ */
 class ReleaseTestsTest {
     private static final String TESTS = "core/src/test/java/p/";
 
@@ -209,6 +215,7 @@ class ReleaseTestsTest {
                 .toList();
     }
 
+    /** Simulates an error of the compiler in a released file, and returns the violations. */
     private List<String> failToCompile(String name) throws IOException {
         select(true);
         Path file = released.toRealPath().resolve(TESTS + name + ".java");
@@ -219,6 +226,9 @@ class ReleaseTestsTest {
         return tests().dropUncompilable(current.resolve("log"));
     }
 
+    /**
+     * Simulates a run of {@code ApiTest} whose only case has the given XML as its outcome, and returns the violations.
+     */
     private List<String> judge(String outcome) throws IOException {
         tests().select(true, false, Pattern.compile("ApiTest"));
         report(outcome);

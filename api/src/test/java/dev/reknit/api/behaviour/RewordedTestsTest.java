@@ -15,7 +15,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which edits of a test make its released form run again, and which names have to stay. */
+/**
+ * The released form of a test runs again if the test was edited. A changed comment or a renamed test method does not
+ * count as an edit, but a test that {@code api/differences.txt} lists as a race must keep its name.
+ */
 class RewordedTestsTest {
     private static final String TESTS = "core/src/test/java/p/";
     private static final String PROGRAM = "core/src/test/resources/programs/Main.java";

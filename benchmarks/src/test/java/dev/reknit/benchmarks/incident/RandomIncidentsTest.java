@@ -14,7 +14,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Incidents with random parameters, in virtual time. */
+/**
+ * The policies keep their results in simulated incidents of a server, with random parameters and in virtual time. A
+ * <i>contender</i> is the configuration that guards the client. {@code answered()} is the percentage of calls that got
+ * an answer, and {@code load()} the number of requests that the server received for 100 calls.
+ */
 @Tag("integration")
 class RandomIncidentsTest {
     private static final int DRAWS = Boolean.getBoolean("reknit.slow") ? 30 : 2;

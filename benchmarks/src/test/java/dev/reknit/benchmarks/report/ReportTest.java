@@ -11,6 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.w3c.dom.Document;
 
+/**
+ * {@link Report} turns the JSON results of benchmarks into tables and charts, and replaces only the marked section of a
+ * page.
+ */
 class ReportTest {
     private static final String PAGE = """
             before
@@ -134,6 +138,7 @@ class ReportTest {
         return page;
     }
 
+    /** Returns the JSON of one result for the contender {@code by}. The score is a time, or a rate for appends. */
     private static String result(String benchmark, String by, int entries, int changes, int nanos) {
         return """
                 {"benchmark": "dev.reknit.benchmarks.%s", "threads": 1, "jvmArgs": ["-XX:+UseG1GC"],
