@@ -16,6 +16,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/**
+ * The console's server answers only GET requests that name its own host and have its token, or the cookie for which the
+ * token was exchanged.
+ */
 @Timeout(120)
 @Tag("integration")
 class ConsoleServerTest {
@@ -23,6 +27,10 @@ class ConsoleServerTest {
     private static ConsoleServer server;
     private static URI address;
     private static String host;
+
+    /**
+     * The response to the first request, which has the token. It redirects to {@link #root}, and sets {@link #cookie}.
+     */
     private static String welcome;
     private static String root;
     private static String cookie;

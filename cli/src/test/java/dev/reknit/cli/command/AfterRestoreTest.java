@@ -35,7 +35,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Restores to a moment, and how the restored store continues with its backups and its site. */
+/**
+ * Restores to a moment, and how the restored store continues with its backups and its site.
+ *
+ * <p>A restore begins a new <i>history</i> of the journal, and <i>abandons</i> the calls after its moment. The
+ * <i>site</i> is the target of log shipping. A number before the arguments of a command is its expected exit code: 0
+ * for success, 1 if it has found a problem, and 3 if it has failed.
+ */
 @Tag("integration")
 @Timeout(300)
 class AfterRestoreTest {

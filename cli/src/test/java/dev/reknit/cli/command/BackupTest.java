@@ -27,7 +27,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Folders, backed up and restored from the command line. */
+/** The command line backs up, lists, verifies and restores plain folders and stores. */
 @Timeout(300)
 @Tag("integration")
 class BackupTest {

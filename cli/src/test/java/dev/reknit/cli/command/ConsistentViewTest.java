@@ -88,6 +88,7 @@ class ConsistentViewTest {
         return Instant.ofEpochMilli(now + 1);
     }
 
+    /** Runs two actions between two backups, and returns a moment between the actions. */
     private Instant fill(Runnable before, Runnable after) {
         AtomicReference<Instant> moment = new AtomicReference<>();
         ConfiguredStore.in(folder)

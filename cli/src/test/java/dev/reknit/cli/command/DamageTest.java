@@ -34,7 +34,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Damaged stores, and stores that cannot be read without a key. */
+/**
+ * Commands report damaged and missing files, {@code repair} names what is lost, and an encrypted store needs its keys.
+ *
+ * <p>{@code Shelf.fill} writes the checkpoints 1, 3 and 6 of the order book "main", and 4 of "spare". The first record
+ * of a file begins at byte 128, after the header.
+ */
 @Timeout(60)
 @Tag("integration")
 class DamageTest {
@@ -98,7 +103,7 @@ class DamageTest {
 
     @ParameterizedTest
     @MethodSource("deletedCheckpoints")
-    void deletedCheckpoints_areReportedUntilTheyAreAbandoned(List<Integer> deleted) throws Exception {
+    void deletedCheckpoints_areReportedUntilARepair(List<Integer> deleted) throws Exception {
         Shelf.fill(folder);
         checkMissing(
                 deleted.stream().map(DamageTest::snapshot).toList(),
@@ -108,7 +113,7 @@ class DamageTest {
     /** Another checkpoint depends on it: file 1 is a full checkpoint, and the following files are increments. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
-    void deletedCheckpointInAChain_isReportedUntilItIsAbandoned(int deleted) throws Exception {
+    void deletedCheckpointInAChain_isReportedUntilARepair(int deleted) throws Exception {
         fillAsAfterACrash(main -> {
             for (int i = 0; i < 500; i++) {
                 main.goRoundInCircles(); // A change that no later increment repeats.
@@ -126,6 +131,7 @@ class DamageTest {
         return String.format("%020d.snapshot", number);
     }
 
+    /** Deletes the files, and checks that {@code verify} reports them until {@code repair} has run. */
     private void checkMissing(List<String> files, boolean isLossless) throws Exception {
         assertThat(Shelf.run("verify", folder).code()).isZero();
         for (String each : files) {

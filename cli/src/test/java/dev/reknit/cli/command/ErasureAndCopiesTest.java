@@ -24,7 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The effect of {@code Checkpoints.delete} on the site, and on restores to the moments before it. */
+/**
+ * {@code Checkpoints.delete} also erases an object at the site, the target of log shipping. A restore to an earlier
+ * moment that needs the erased records reports that, and exits with code 1.
+ */
 @Tag("integration")
 @Timeout(300)
 class ErasureAndCopiesTest {

@@ -21,7 +21,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A retained journal fills a real, small file system, which a child JVM has in a mount namespace of its own. */
+/**
+ * A retained journal fills a real, small file system, which a child JVM has in a mount namespace of its own.
+ *
+ * <p>The store retains its journal while the backup repository or the site is unavailable. A restart must free that
+ * space without losing a call. {@link #main} has the scenario.
+ */
 @Tag("integration")
 @Timeout(300)
 class FullDiskTest {

@@ -18,7 +18,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The keys that backups and sites need, before and after a rotation. */
+/**
+ * The keys that backups and sites need, before and after a rotation.
+ *
+ * <p>The store is written with the key k1. Each test begins with the keys k1 and k2, of which k2 is current. A number
+ * before the arguments of a command is its expected exit code: 0 for success, 1 if it has found a problem, and 3 if it
+ * has failed.
+ */
 @Tag("integration")
 @Timeout(300)
 class KeyRotationTest {
@@ -82,7 +88,7 @@ class KeyRotationTest {
     }
 
     @Test
-    void storeWithinABackup_addsItsKey_whichVerifyAndRekeyMiss() throws IOException {
+    void backupOfAStoreWithAFormerKey_needsThatKey_andVerifyAndRekeyReportIt() throws IOException {
         service.reknit(0, "backup", service.folder, "--to", service.backups, "--keep", "1 latest");
         assertThat(listedKeys()).containsExactly("[k1,k2]");
         assertThat(service.reknit(0, "verify", service.backups))

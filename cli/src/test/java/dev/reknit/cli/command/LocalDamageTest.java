@@ -29,7 +29,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One bad block, or a bad segment that recovery does not need, stops nothing else. */
+/**
+ * A damaged block of a pack affects only the objects in it. A damaged journal segment that recovery does not need
+ * affects none.
+ *
+ * <p>A number before the arguments of a command is its expected exit code: 0 for success, 1 if it has found a problem,
+ * and 3 if it has failed.
+ */
 @Tag("integration")
 @Timeout(300)
 class LocalDamageTest {

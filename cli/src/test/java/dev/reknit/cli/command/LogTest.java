@@ -61,8 +61,10 @@ class LogTest {
         }
     }
 
+    /** The type of a journal record, and the writer of its contents. */
     private record RecordMaker(int type, dev.reknit.runtime.store.RecordWriter numbers) {}
 
+    /** The fixture has its five calls at the positions 7 to 16. Its run begins at 1 and ends at 18. */
     @Test
     void rangesByPositionAndTime_areInclusive() throws Exception {
         assertThat(positions()).containsExactly(1, 7, 8, 11, 12, 16, 18);

@@ -24,7 +24,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** No restore destroys acknowledged calls, unless the operator discards them. */
+/**
+ * No restore destroys acknowledged calls, unless the operator discards them.
+ *
+ * <p>By default, a restore keeps the store that it replaces as the backup "replaced-store". A restored store that ships
+ * does not start if it is only a copy, or if its site, the target of log shipping, has calls that the restore has not
+ * seen. A number before the arguments of a command is its expected exit code: 0 for success, 1 if it has found a
+ * problem, and 3 if it has failed.
+ */
 @Tag("integration")
 @Timeout(300)
 class OperatorMistakesTest {
@@ -54,6 +61,7 @@ class OperatorMistakesTest {
                         .toArray());
     }
 
+    /** Restores into a new folder, which becomes that of the service, and returns the sales in it. */
     private Map<String, Integer> salesOf(Object... options) {
         service.folder = service.newFolder();
         restore(0, options);

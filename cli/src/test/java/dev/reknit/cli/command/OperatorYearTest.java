@@ -61,6 +61,8 @@ class OperatorYearTest {
 
     private final List<String> played = new ArrayList<>();
     private final List<Moment> moments = new ArrayList<>();
+
+    /** The sales that each backup must restore, by its number. */
     private final Map<Long, Map<String, Integer>> backedUp = new HashMap<>();
 
     /** The time of each shop's last erasure. */

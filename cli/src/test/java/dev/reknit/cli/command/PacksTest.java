@@ -30,7 +30,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The commands on a compacted store. */
+/**
+ * The commands read a compacted store, and repair its packs without presenting an outdated or removed object as
+ * current. {@link PackedStore} describes the older and the newer pack.
+ *
+ * <p>A number before the arguments of a command is its expected exit code: 0 for success, 1 if it has found a problem,
+ * and 3 if it has failed.
+ */
 @Timeout(120)
 @Tag("integration")
 class PacksTest {

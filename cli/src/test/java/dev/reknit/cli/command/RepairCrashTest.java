@@ -39,8 +39,14 @@ import picocli.CommandLine;
 @Tag("integration")
 class RepairCrashTest {
     private static final boolean SLOW = Boolean.getBoolean("reknit.slow");
+
+    /**
+     * The number of seeds for each crash in the slow profile. The seed decides which writes the simulated disk loses.
+     */
     private static final int LOSS_PATTERNS = 6;
     private static final Set<String> READS = Set.of("list", "open", "read", "size", "close", "toString");
+
+    /** The keys of the removed shops, named after where their state was: a pack, the journal or a checkpoint file. */
     private static final List<String> REMOVED = List.of("packed", "logged", "filed");
 
     static final List<Damage> DAMAGES = SLOW ? List.of(Damage.values()) : List.of(Damage.RECORD);

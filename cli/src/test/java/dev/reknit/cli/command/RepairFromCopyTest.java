@@ -29,7 +29,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code repair --from} restores the last good copy, and continues it with the store's own journal. */
+/**
+ * {@code repair --from} restores the last good copy, and continues it with the store's own journal.
+ *
+ * <p>The copy is a backup, or the site to which the store is shipped. Files of a clone, of an abandoned history or of a
+ * removed object must not be mistaken for the store's own. A number before the arguments of a command is its expected
+ * exit code: 0 for success, 1 if it has found a problem, and 3 if it has failed.
+ */
 @Tag("integration")
 @Timeout(300)
 class RepairFromCopyTest {
@@ -184,6 +190,7 @@ class RepairFromCopyTest {
         });
     }
 
+    /** Sells an item in the shop "york", and returns the checkpoint file that has the sale. */
     private static Path checkpoint(Path store, String item) throws IOException {
         ConfiguredStore.in(store).run(() -> {
             Shop shop = new Shop("york");

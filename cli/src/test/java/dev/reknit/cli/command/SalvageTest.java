@@ -31,7 +31,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Without a copy, {@code repair} keeps all that is intact, names the losses, and exits with 1 if there are any. */
+/**
+ * Without a copy, {@code repair} keeps all that is intact, names the losses, and exits with 1 if there are any.
+ *
+ * <p>A rare item, such as saffron, marks the record or file that a test then damages.
+ */
 @Timeout(120)
 @Tag("integration")
 class SalvageTest {

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The site keeps the journal records that the store has lost. Packs replace them, so the store opens without them. */
+/**
+ * The site, which is the target of log shipping, keeps the journal records that the store has lost. Packs replace those
+ * records, so the store opens without them.
+ */
 @Tag("integration")
 @Timeout(300)
 class ShippedJournalDamageTest {

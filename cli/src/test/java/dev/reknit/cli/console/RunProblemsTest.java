@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The problems that take minutes to arise. */
+/**
+ * The console reports workflow runs that hang, have no owner or are overdue, and groups failed runs by their cause. The
+ * runs are made up, since these problems take minutes to arise.
+ */
 class RunProblemsTest {
     private final long now = System.currentTimeMillis();
     private final long longAgo = now - Duration.ofHours(3).toMillis();
