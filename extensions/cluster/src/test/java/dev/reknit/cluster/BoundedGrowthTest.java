@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Overwriting objects through one member lets nothing grow on any. */
+/**
+ * While objects are overwritten through one member, the heap, the snapshots and the Raft log of all members level off.
+ */
 @Timeout(1800)
 @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
 @Tag("integration")

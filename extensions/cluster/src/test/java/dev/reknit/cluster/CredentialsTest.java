@@ -126,6 +126,7 @@ class CredentialsTest {
         return member;
     }
 
+    /** Starts a new member with the given settings, and returns whether it reaches member a. */
     private boolean visits(String... settings) throws Exception {
         String name = "visitor" + started.size();
         return start(name, members + "," + TestMember.members(name), settings)
@@ -136,6 +137,7 @@ class CredentialsTest {
                 != MemberStatus.Role.UNREACHABLE;
     }
 
+    /** Replaces a file of credentials, and waits until the member has reloaded it. */
     private void replace(TestMember member, String file, String content) throws Exception {
         int before = member.events(ClusterCode.CLUSTER_CREDENTIALS_RELOADED).size();
         write(file, content);

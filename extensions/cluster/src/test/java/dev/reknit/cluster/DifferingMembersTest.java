@@ -24,7 +24,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Members whose settings or code differ, as during a rolling update. Member c has another {@code Postage}. */
+/**
+ * All members take the same outcome of a call, although their settings or code differ, as during a rolling update.
+ *
+ * <p>The setting is a fee, which {@code Billing} adds as a percentage: with a fee of 2, a bill of 1000 adds 1020.
+ * {@code FlatBilling} adds the fee and a {@code Postage}, which is 20 on member c and 10 on the others. The state of a
+ * <i>large</i> object does not fit into the log.
+ */
 @Tag("integration")
 @Timeout(300)
 class DifferingMembersTest {
@@ -50,6 +56,7 @@ class DifferingMembersTest {
         cluster.close();
     }
 
+    /** Constructs the object on the members a, b and c in turn, each with its own fee, as far as fees are given. */
     private List<Bills> withFees(boolean large, int... fees) throws Exception {
         return withFees("Billing", large, fees);
     }
@@ -186,6 +193,7 @@ class DifferingMembersTest {
         assertThat(overruled("Harmless")).isEmpty();
     }
 
+    /** Returns the events by which members have reported a differing outcome for a class. */
     private List<String> overruled(String type) {
         return Stream.of(a, b, c)
                 .flatMap(each -> each.events(ClusterCode.CLUSTER_OUTCOME_DIFFERS).stream())

@@ -46,7 +46,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Objects that come and go, and that most members never construct. */
+/**
+ * Keyed objects of a cluster are created, passivated, removed and erased consistently, also on the members that never
+ * construct them. Such a member may execute their calls on a <i>stand-in</i>, which it constructs from the key.
+ *
+ * <p>{@code Cart.add} adds 119 percent of an amount and returns the total, so {@code add(100)} first returns 119.
+ * Another percentage on one member stands for another version of the application.
+ */
 @Timeout(300)
 @Tag("integration")
 class KeyedObjectsTest {

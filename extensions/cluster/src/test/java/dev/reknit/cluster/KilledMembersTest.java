@@ -100,6 +100,7 @@ class KilledMembersTest {
         }
     }
 
+    /** Injects one fault while clients call an object, and checks their history. Adds its statistics to the counts. */
     private void round(String article, Fault fault, Map<String, Integer> counts) throws Exception {
         String victim = chance.nextBoolean() ? running.get("a").ask("leader") : NAMES.get(chance.nextInt(NAMES.size()));
         int beside = chance.nextInt(6);

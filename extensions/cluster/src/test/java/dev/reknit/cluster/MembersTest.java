@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who is a member, in a cluster with a secret. */
+/** Members and listeners join and leave a cluster. A process without the secret, or with a name in use, stays out. */
 @Timeout(300)
 @Tag("integration")
 class MembersTest {
@@ -76,7 +76,7 @@ class MembersTest {
     }
 
     @Test
-    void secondProgramWithOneName_staysOut() throws Exception {
+    void secondProcessWithTheNameOfAMember_isNotAdmitted() throws Exception {
         String moved = MEMBERS.replaceAll("c=.*", "c=" + TestMember.freePort());
         try (TestMember twin = new TestMember("c", moved, folder.resolve("twin")).set("secret", secret)) {
             twin.make(Stock.class, "Inventory", "one");

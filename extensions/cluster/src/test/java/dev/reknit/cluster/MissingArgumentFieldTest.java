@@ -22,7 +22,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A rolling update that adds a quantity to an order. Only the follower c still has the old release. */
+/**
+ * A rolling update that adds a quantity to an order. Only the follower c still has the old release.
+ *
+ * <p>All members must take the effect that a call has in its caller's release. The old release ignores the quantity.
+ * The tills are the instances of one object on the members a, b and c.
+ */
 @Tag("integration")
 @Timeout(300)
 class MissingArgumentFieldTest {

@@ -25,7 +25,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A rolling update that adds a coupon to an order. Only the follower c has the new release. */
+/**
+ * A rolling update that adds a coupon to an order. Only the follower c has the new release.
+ *
+ * <p>All members must take the effect that a call has in its caller's release: a charge of 100 with a coupon of 30 adds
+ * 70 if c makes it, and otherwise 100. The tills are the instances of one object on the members a, b and c.
+ */
 @Tag("integration")
 @Timeout(300)
 class NewArgumentFieldTest {

@@ -76,7 +76,10 @@ class QuorumLossTest {
         assertThat(run(0, "show", store, "Inventory", "two")).contains("nut");
     }
 
-    /** Also adds one, and copies the store as a crash would leave it. */
+    /**
+     * Opens a store without a cluster, and checks its bolts. Also adds one, and copies the store as a crash would leave
+     * it.
+     */
     private static void assertBolts(Path store, int expected, Path crashImage) throws Exception {
         try (TestMember alone = TestMember.alone(store)) {
             assertThat(alone.make(Stock.class, "Inventory", "one").put("bolt", 1))

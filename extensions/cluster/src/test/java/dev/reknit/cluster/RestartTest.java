@@ -23,7 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Members that stop and restart. */
+/**
+ * A member that restarts catches up, also if its files are lost or damaged. A cluster can be restored from a backup.
+ */
 @Timeout(300)
 @Tag("integration")
 class RestartTest {
@@ -90,7 +92,7 @@ class RestartTest {
     }
 
     @Test
-    void memberThatHasLostItsFolder_isAnotherOne() throws Exception {
+    void memberThatHasLostItsFolder_rejoinsWithANewIdentity() throws Exception {
         cluster.object("a").put("pin", 1);
         String before = mark("c");
         cluster.end("c");
@@ -156,6 +158,7 @@ class RestartTest {
         }
     }
 
+    /** Returns the identity that a member has stored in its folder. */
     private static String mark(String name) throws IOException {
         return Files.readString(cluster.folder(name).resolve("member"));
     }

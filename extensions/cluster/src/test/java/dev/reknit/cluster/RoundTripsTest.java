@@ -39,6 +39,7 @@ class RoundTripsTest {
 
     private final String key = UUID.randomUUID().toString();
 
+    /** The requests to the leader that submit an entry, those that poll its commit index, and the new log entries. */
     private record Cost(long submitted, long polls, long entries) {}
 
     @BeforeAll

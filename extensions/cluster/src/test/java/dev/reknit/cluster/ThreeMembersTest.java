@@ -44,7 +44,10 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One object on three members. */
+/**
+ * The instances of a replicated object on three members behave as one object. The tests share one cluster, and most use
+ * their own name as the key of their object.
+ */
 @Timeout(300)
 @Tag("integration")
 class ThreeMembersTest {
@@ -143,7 +146,7 @@ class ThreeMembersTest {
     }
 
     @Test
-    void classThatSaysNothingOfClusters_isOneObject() throws Exception {
+    void classWithoutClusterAnnotations_isReplicated() throws Exception {
         Total here = MEMBERS.get(0).make(Total.class, "PlainTotal", "");
         Total there = MEMBERS.get(2).make(Total.class, "PlainTotal", "");
         for (int i = 1; i <= 20; i++) {
@@ -158,7 +161,7 @@ class ThreeMembersTest {
     }
 
     @Test
-    void classWithAMethodThatWouldAskNobody_isRefused() {
+    void classWithAMethodThatCouldReadStaleState_isRejected() {
         assertThatThrownBy(() -> MEMBERS.get(0).make(Object.class, "Named$Heir", ""))
                 .hasRootCauseMessage("dev.reknit.cluster.woven.Named$Heir is replicated, but its method"
                         + " name could read stale state. Make sure that dev.reknit.cluster.woven.Named is @Checkpointed, and"
@@ -166,7 +169,7 @@ class ThreeMembersTest {
     }
 
     @Test
-    void objectThatOneProgramHad_isThatOfAll() throws Exception {
+    void objectOfAStandaloneStore_isImportedForAllMembers() throws Exception {
         Stock first = MEMBERS.get(0).make(Stock.class, "Inventory", "old");
         Stock other = MEMBERS.get(1).make(Stock.class, "Inventory", "old");
         assertThat(first.put("bolt", 1)).isEqualTo(2);
@@ -187,7 +190,7 @@ class ThreeMembersTest {
     }
 
     @Test
-    void timeAndChance_areThoseOfTheEntry(TestInfo test) throws Exception {
+    void timeAndRandomness_comeFromTheLogEntry(TestInfo test) throws Exception {
         List<Stock> all = inventory(test);
         Map<String, Long> first = all.get(0).moment();
         Map<String, Long> second = all.get(1).moment();
@@ -205,7 +208,7 @@ class ThreeMembersTest {
     }
 
     @Test
-    void attemptsOfOneCall_areOneCall(TestInfo test) throws Exception {
+    void retriedCall_isAppliedOnce(TestInfo test) throws Exception {
         for (Stock each : inventory(test)) {
             int before = each.left("bolt");
             Pace.hold();
@@ -218,7 +221,7 @@ class ThreeMembersTest {
     }
 
     @Test
-    void answerThatComesWithTheTimeout_isThatOfTheNextAttempt(TestInfo test) throws Exception {
+    void resultThatArrivesWithTheTimeout_isReturnedByTheNextAttempt(TestInfo test) throws Exception {
         int calls = 0;
         for (Stock each : inventory(test)) {
             Pace.LINGERING.set(Thread.currentThread());
@@ -264,7 +267,7 @@ class ThreeMembersTest {
     }
 
     @Test
-    void reads_mayChangeWhatIsNoPart(TestInfo test) throws Exception {
+    void readOnlyMethod_mayChangeACopyButNotTheState(TestInfo test) throws Exception {
         Stock here = inventory(test).get(0);
         here.note("y");
         here.note("x");
@@ -278,7 +281,7 @@ class ThreeMembersTest {
     }
 
     @Test
-    void objectThatDiverges_isMadeAnewFromTheOthers(TestInfo test) throws Exception {
+    void objectThatDiverges_isRepairedFromTheOthers(TestInfo test) throws Exception {
         List<Stock> all = inventory(test);
         int leader = TestCluster.NAMES.indexOf(MEMBERS.get(0).leader());
         int follower = (leader + 1) % all.size();
@@ -319,7 +322,7 @@ class ThreeMembersTest {
     }
 
     @Test
-    void lock_isOfAllMembers(TestInfo test) throws Exception {
+    void lock_excludesTheOtherMembers(TestInfo test) throws Exception {
         List<Stock> all = inventory(test);
         List<Long> tokens = new ArrayList<>();
         locked(0, () -> {
@@ -419,7 +422,7 @@ class ThreeMembersTest {
     }
 
     @Test
-    void oldProgram_refusesAfterANewCall_andGoesOnWhenUpdated() throws Exception {
+    void oldVersion_rejectsCallsAfterOneOfTheNewVersion_untilItIsUpdated() throws Exception {
         IntUnaryOperator old = MEMBERS.get(2).make(IntUnaryOperator.class, "OldTally", "");
         IntUnaryOperator updated = MEMBERS.get(1).make(IntUnaryOperator.class, "NewTally", "");
         assertThat(old.applyAsInt(1)).isEqualTo(1);
@@ -434,7 +437,7 @@ class ThreeMembersTest {
     }
 
     @Test
-    void oldProgram_refusesAStateWithARenamedField() throws Exception {
+    void oldVersion_rejectsAStateWithARenamedField() throws Exception {
         IntUnaryOperator old = MEMBERS.get(2).make(IntUnaryOperator.class, "OldTally", "new");
         MEMBERS.get(1).make(IntUnaryOperator.class, "NewTally", "new").applyAsInt(1);
         assertThatThrownBy(() -> old.applyAsInt(1)).hasMessageContaining("has renamed sum to");

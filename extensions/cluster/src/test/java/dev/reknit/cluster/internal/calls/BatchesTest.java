@@ -23,7 +23,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Which calls share an entry. The leaders answer only when the test allows it. */
+/**
+ * Once {@code Batches.BUSY} log entries are in flight, further calls wait, and then share an entry. Each test starts in
+ * that state. The leaders answer only when the test allows it.
+ */
 class BatchesTest {
     private static final Peer LEADER = new Peer("a", "here:1");
     private static final Peer NEXT = new Peer("b", "there:1");

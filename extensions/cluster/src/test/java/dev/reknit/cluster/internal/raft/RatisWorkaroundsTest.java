@@ -47,7 +47,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The corrections of Ratis, with a real follower whose leader is played by the test. */
+/**
+ * The workarounds for Ratis that {@code docs/architecture.md} lists. In the tests of truncation, member a is a real
+ * follower, and the test sends it the messages of its leader. The future {@code disk} delays the truncation.
+ */
 @Tag("integration")
 @Timeout(300)
 class RatisWorkaroundsTest {

@@ -26,11 +26,15 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** Applies the entries of a log directly. */
+/**
+ * The state machine applies log entries, without a cluster. Its object is a string to which each call appends one
+ * character. The call {@code '!'} cannot be executed, and the entry at index 99 is configured to be skipped.
+ */
 class ReplicatedStateTest {
     private static final Member OBJECT = new Member("Text", null);
     private static final UUID PROCESS = UUID.randomUUID();
 
+    /** The number of each call that was reported to the listener, with its result or the class of its exception. */
     private final List<String> told = new ArrayList<>();
     private final ReplicatedState state = state();
 
@@ -107,6 +111,10 @@ class ReplicatedStateTest {
         }
     }
 
+    /**
+     * Creates the object with an initial text, and returns its instance. The text is sent in two chunks, out of order,
+     * and a competing creation between them must have no effect.
+     */
     private Text found(ReplicatedState in, String text) {
         Text first = new Text();
         in.join(first);
@@ -126,6 +134,7 @@ class ReplicatedStateTest {
         return first;
     }
 
+    /** Applies a call whose number is also its log index, and returns its result; "-" if it has none. */
     private static String call(ReplicatedState in, long number, char what, long millis, long... tokens) {
         Command call = of(number, what, millis, tokens);
         byte[] answer = in.apply(number, Command.read(call.encoded()), true).result();
@@ -379,6 +388,9 @@ class ReplicatedStateTest {
         }
     }
 
+    /**
+     * Returns the entry that records the outcome of the call at a log position, optionally with the resulting state.
+     */
     private static Command decision(long place, String text, boolean withState) {
         RecordedOutcome outcome =
                 new RecordedOutcome(place, place, text.getBytes(), withState ? text.getBytes() : Wire.NOTHING);
