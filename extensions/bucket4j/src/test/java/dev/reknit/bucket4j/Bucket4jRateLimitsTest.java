@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
 @Timeout(60)
 class Bucket4jRateLimitsTest {
+    /** Installs the limits with a timeout so long that a slow machine does not look like an outage. */
     private static final Function<DataSource, Bucket4jRateLimits> PATIENT =
             pool -> Bucket4jRateLimits.installPostgres(pool, Duration.ofSeconds(30));
     private static PostgresServer server;

@@ -39,6 +39,7 @@ class CommandLineTest {
     private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
     private final LongBinaryOperator deposits = WovenClasses.make(LongBinaryOperator.class, "Deposits");
 
+    /** Leaves a balance of 10 in account 1 and of 7 in account 2. The store is open for the second time. */
     @BeforeEach
     void useAccounts(Environment environment) {
         environment.configuration().set("reknit.store.default.type", "jdbc");

@@ -56,7 +56,7 @@ import org.postgresql.ds.PGConnectionPoolDataSource;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Behaviour that needs a real PostgreSQL server. */
+/** Runs the suites of database stores and locks on a real PostgreSQL server, and tests paused and killed processes. */
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
 @Timeout(300)
 @Tag("integration")
@@ -226,7 +226,7 @@ class PostgresTest {
     }
 
     @Test
-    void holderOfALockThatWasPaused_getsNoWriteThrough(@TempDir Path folder) throws Exception {
+    void pausedHolderOfALock_isFencedFromTheStoreAndTheRow(@TempDir Path folder) throws Exception {
         String url = server.newSchemaUrl();
         Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
         LockHolder.configure(environment, url);
@@ -324,7 +324,7 @@ class PostgresTest {
     }
 
     @Test
-    void processThatWasKilled_isNotWaitedForOnItsMachine() throws Exception {
+    void leaseOfAKilledProcess_isTakenAtOnceOnTheSameHost() throws Exception {
         Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
         StoreUser.configure(environment, server.url(), "gone", "1h");
         try (StoreUser other = StoreUser.start(server.url(), "gone", "1h")) {
@@ -427,7 +427,7 @@ class PostgresTest {
     }
 
     @Test
-    void userWithoutRights_isToldWhichToGrant() throws Exception {
+    void userWithoutPrivileges_getsAnErrorThatNamesThem() throws Exception {
         run("create role guest login");
         Environment environment = configured("guest", "guest");
         assertThatThrownBy(() -> environment.call(() -> Stores.of(environment).named("default")))

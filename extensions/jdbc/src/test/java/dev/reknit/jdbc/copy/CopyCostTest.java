@@ -38,7 +38,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** The rows that PostgreSQL reads for a copy, and the heap that the command line needs. */
+/**
+ * The rows that PostgreSQL reads for a copy grow linearly with the objects, and the command line needs only a small
+ * heap.
+ */
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
 @Timeout(1_800)
 @Tag("integration")

@@ -121,7 +121,7 @@ class SharedVerifyTest {
     }
 
     @Test
-    void listing_readsEachRowOnce_whileTheServerTakesTheTablesForEmpty() throws IOException {
+    void listing_readsEachRowOnce_althoughTheStatisticsShowEmptyTables() throws IOException {
         sql.execute(Files.readString(Path.of("src/main/resources/dev/reknit/jdbc/schema-postgresql.sql")));
         String rows = "insert into reknit_lease select n, '" + ObjectName.PREFIX + "shared/Note/' || n, 0, '', '', 0"
                 + " from generate_series(1, 1001) n;"

@@ -35,7 +35,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** A store in the application's database commits on the caller's connection. */
+/**
+ * A store in the application's database commits on the caller's connection.
+ *
+ * <p>The caller's transaction <i>carries</i> the <i>tail</i> of the journal, its records that are not written yet, so
+ * one commit suffices. The two wires count and break the messages of the callers and of the store. {@code pay} adds an
+ * amount to both a row and an object.
+ */
 @Timeout(120)
 public abstract class CarriedTailsTest {
     private static final FolderStoreSettings SETTINGS = FolderStoreSettings.DEFAULTS.withLog(
@@ -64,6 +70,7 @@ public abstract class CarriedTailsTest {
                 null);
     }
 
+    /** Restarts after a crash, and checks that the object and the rows both have the amount. */
     private void crashAndExpect(long amount) {
         store.setDown(true);
         program.close();

@@ -30,7 +30,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A folder in a database: its files, its ownership, and broken connections. */
+/**
+ * A folder in a database: its files, its ownership, and broken connections.
+ *
+ * <p>A <i>message</i> is an exchange with the database, which the wire counts and can break. With {@code behind}, it
+ * breaks after the database has received the message. {@code database.pass} advances the clock of the database, and
+ * {@code database.time} is that of the process.
+ */
 @Tag("integration")
 public class JdbcFolderTest {
     private final TestDatabase database = newDatabase();
@@ -44,7 +50,7 @@ public class JdbcFolderTest {
         return new JdbcFolderTest();
     }
 
-    /** The number of messages that are skipped. */
+    /** The interval between the messages at which a fault is injected. */
     protected int step() {
         return Boolean.getBoolean("reknit.slow") ? 1 : 3;
     }
@@ -104,7 +110,7 @@ public class JdbcFolderTest {
     }
 
     @Test
-    void files_haveNames() throws IOException {
+    void files_areCreatedRenamedAndDeletedByName() throws IOException {
         try (Folder folder = database.open()) {
             DataFile one = folder.create("one");
             one.write(0, ByteBuffer.wrap(new byte[] {1}));
@@ -135,7 +141,7 @@ public class JdbcFolderTest {
         database.open().close();
     }
 
-    /** What another process would have written. */
+    /** Makes the lease look as if a process on the host "moon" held it. */
     private void beAnother() {
         database.run("update reknit_lease set holder = 'process 1 on moon', process = 'moon 1 x y'");
     }
@@ -214,7 +220,7 @@ public class JdbcFolderTest {
         assertThat(database.events.codes()).contains("DATABASE_LEASE_LOST");
     }
 
-    /** Uses a store, and counts each call that returns. */
+    /** Uses a store, notes each acknowledged record, and returns the number of messages to the database. */
     private int use(List<Integer> acknowledged) {
         try (Store store = open()) {
             for (int i = 0; i < 4; i++) {

@@ -24,7 +24,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Locks in a database, as two processes see them. */
+/**
+ * Locks in a database, as two processes see them.
+ *
+ * <p>{@code take} returns a lease with a fencing token, which is 0 if another process holds the lock.
+ * {@code database.pass} advances the clock of the database.
+ */
 public class JdbcLeaseStoreTest {
     private static final Duration LENGTH = Duration.ofSeconds(10);
     private static final String LOCK = "lock report";

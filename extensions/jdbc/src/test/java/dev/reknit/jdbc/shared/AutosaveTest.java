@@ -30,7 +30,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** After a timeout, a transaction sets both its isolation level and its lock timeout, whatever the driver saves. */
+/**
+ * After a timeout, a transaction sets both its isolation level and its lock timeout. That holds with each
+ * {@code autosave} mode of the PostgreSQL driver, which sets savepoints of its own before statements.
+ */
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
 @Timeout(300)
 @Tag("integration")

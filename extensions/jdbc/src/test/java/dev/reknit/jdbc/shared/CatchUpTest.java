@@ -33,7 +33,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** A process applies the changes of other processes to its live object. The model is the same class, unwoven. */
+/**
+ * A process applies the changes of other processes to its live object in place, instead of reloading the object. The
+ * <i>model</i> is an unwoven instance of the same class, which gets the same changes and has the expected contents.
+ */
 @Timeout(300)
 @Tag("integration")
 public class CatchUpTest {

@@ -21,7 +21,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Getters and read-only methods see committed state, and lock no row. */
+/**
+ * Getters and read-only methods see committed state, and lock no row.
+ *
+ * <p>The nodes {@code one} and {@code other} stand for two processes; {@code start} runs a task on another thread.
+ */
 @Timeout(120)
 public class CommittedReadsTest {
     private final DataSource database = newDatabase();

@@ -34,7 +34,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Random programs that never get a part twice have the same results in a folder and on three processes. */
+/**
+ * Random programs have the same results in a folder and on three processes of a shared store. Each process obtains a
+ * line of a cart only once, and then keeps using that reference while the others change the cart.
+ */
 @Timeout(1_800)
 @Tag("integration")
 class HeldPartsProgramsTest {

@@ -97,6 +97,7 @@ class LockedTableTest {
         pool.close();
     }
 
+    /** Counts the server's sessions of this test's pool that meet a condition. */
     private long sessions(String condition) {
         try {
             return Sql.number(

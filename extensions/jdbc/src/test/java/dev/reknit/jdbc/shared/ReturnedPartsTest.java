@@ -15,7 +15,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The parts and collections that getters return are those of the live object, and stay usable. */
+/**
+ * The parts and collections that getters return are those of the live object, and stay usable.
+ *
+ * <p>{@code here} and {@code there} are the same customer in two processes of a shared store, and its addresses are the
+ * parts.
+ */
 @Timeout(120)
 @Tag("integration")
 class ReturnedPartsTest {

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Transient caches follow one rule in an object and its parts, after a foreign change and after a rollback. */
+/**
+ * Transient caches are reset in an object and in its parts, after a change by another process and after a rollback.
+ * {@code here} and {@code there} are the same customer in two processes, and {@code totals()} reads each cache.
+ */
 @Timeout(120)
 @Tag("integration")
 class SharedCachesTest {

@@ -21,7 +21,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** With {@code recoverFinals}, all processes have the final values of the process that saved an object first. */
+/**
+ * With {@code recoverFinals}, all processes have the final values of the process that saved an object first.
+ *
+ * <p>Each construction of an invoice takes the next number for its final fields. The expected descriptions repeat that
+ * number, so "2 [I-2] ..." means that the values of the second construction have prevailed.
+ */
 @Timeout(300)
 @Tag("integration")
 public class SharedFinalsTest {

@@ -57,6 +57,12 @@ class SharedIsolationTest {
         Program.createLedger(pool);
     }
 
+    /**
+     * PostgreSQL releases the row locks that were taken after a savepoint when it rolls back to it.
+     *
+     * @param isOfApplication whether the application sets the savepoint, instead of Reknit
+     * @param isChanged whether another process changes the object after the rollback
+     */
     @ParameterizedTest
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
     void objectThatIsChangedElsewhereAfterASavepointRollback_isNeverCommittedStale(

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Shared stores with a lease per object, and the processes that still use them. */
+/**
+ * A shared store takes over the objects of older versions, which had a lease for each object, also while a process of
+ * such a version still runs. {@code writeOld} stores a number as a record, and its negation as a snapshot.
+ */
 @Timeout(300)
 @Tag("integration")
 public class SharedMigrationTest {

@@ -41,7 +41,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Objects that two applications call in turn or at once. */
+/**
+ * Two processes call the objects of a shared store in turn or at once, and both see one consistent state.
+ *
+ * <p>{@code add} appends an amount to a wallet and returns the sum. A wallet from {@code get} can be used by any
+ * process, whereas one from {@code construct} belongs to its process until it is released.
+ */
 @Timeout(120)
 @Tag("integration")
 public class SharedObjectsTest {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** The delivery of outbox messages by two applications on a shared store. */
+/** The outbox of a shared object delivers its messages in order, whichever of two processes sends or delivers them. */
 @Timeout(120)
 @Tag("integration")
 public class SharedOutboxTest {

@@ -52,7 +52,7 @@ class SharedRollingUpdateTest {
 
     @Test
     @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
-    void processOfTheLastRelease_worksBesideANewOne() throws Exception {
+    void processOfAnEarlierRelease_worksBesideANewOne() throws Exception {
         assumeTrue(PostgresServer.isExpected());
         String classPath = releasedClassPath();
         try (PostgresServer server = new PostgresServer("fsync=off")) {

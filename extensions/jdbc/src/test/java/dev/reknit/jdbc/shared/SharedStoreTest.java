@@ -25,7 +25,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** Two applications that share one store. */
+/**
+ * Two applications that share one store.
+ *
+ * <p>{@code Deposits} adds an amount to the account of an owner, releases the account, and returns its balance.
+ * {@code Kept} keeps the account of owner 1 instead.
+ */
 @Timeout(60)
 public class SharedStoreTest {
     private final String url = newUrl();

@@ -27,7 +27,10 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Shared objects in the transactions of the application. */
+/**
+ * Shared objects commit and roll back with the rows of the application's transaction. A transfer changes two wallets
+ * atomically, and runs a task that may insert a row.
+ */
 @Timeout(120)
 @Tag("integration")
 public class SharedTransactionsTest {

@@ -47,7 +47,7 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Calls that join the application's transaction, and follow its savepoints. */
+/** Calls join the application's transaction (the setting {@code joinTransactions}), and follow its savepoints. */
 @Timeout(120)
 @Tag("integration")
 public class SurroundingTransactionTest {

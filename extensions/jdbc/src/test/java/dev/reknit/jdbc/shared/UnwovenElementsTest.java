@@ -40,7 +40,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** An edit of a held unwoven element is saved or rejected, and a foreign change does not reach its other holders. */
+/**
+ * An edit of a held unwoven element is saved or rejected, and a foreign change does not reach its other holders.
+ *
+ * <p>{@code here} and {@code there} are the same notebook in two processes, and its notes are the elements. A change by
+ * the other process updates a note that was loaded in place, but <i>replaces</i> one that the application has created.
+ * A note prints as {@code id:edits}, followed by its attachment.
+ */
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
 @Timeout(300)
 @Tag("integration")

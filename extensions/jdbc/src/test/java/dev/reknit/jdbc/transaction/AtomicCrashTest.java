@@ -34,6 +34,8 @@ import org.junit.jupiter.api.Timeout;
 /**
  * Crashes applications before and after each file operation and database message, and again during recovery. Rows and
  * objects must then agree, and contain everything that was acknowledged.
+ *
+ * <p>The tests of a {@code Defect} break the protocol deliberately, to show that these checks would detect that.
  */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 @Tag("integration")
@@ -200,6 +202,7 @@ public class AtomicCrashTest {
         }
     }
 
+    /** Crashes at every {@code step}th operation or message, and then also during the recovery from that crash. */
     private void tryAll(Defect defect, int step, End... ends) {
         Machine whole = new Machine(defect);
         assertThat(whole.run()).isNull();
