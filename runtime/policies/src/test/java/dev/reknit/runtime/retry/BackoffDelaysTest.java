@@ -41,7 +41,7 @@ class BackoffDelaysTest {
     }
 
     @Property
-    void grown_isWhatTheTwinComputes(
+    void delayWithoutJitter_matchesTheModel(
             @ForAll("settings") RetrySettings settings, @ForAll @IntRange(min = 1, max = 150) int retry) {
         long grown = new BackoffDelays(settings).grown(retry);
         BigDecimal twin = naive(settings, retry).min(BigDecimal.valueOf(settings.maxDelayNanos()));
@@ -92,6 +92,7 @@ class BackoffDelaysTest {
                         shortest.max(grown).add(jitter));
     }
 
+    /** The model: computes the delay of a retry step by step, without a maximum. */
     private static BigDecimal naive(RetrySettings settings, int retry) {
         BigDecimal before = BigDecimal.valueOf(settings.delayNanos());
         BigDecimal current = before;

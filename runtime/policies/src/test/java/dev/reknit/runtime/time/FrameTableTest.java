@@ -10,7 +10,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/**
+ * A {@link Frame} holds the deadline of one call. Frames are reused, so the table, which starts with 64, grows only
+ * with the living threads, and retains no thread.
+ */
 class FrameTableTest {
+    /** The state of a frame whose call is interrupted at its deadline, 7. Adding 4 gives another deadline. */
     private static final long RUNNING = 7L << 2 | Frame.WATCHED;
 
     private final FrameTable table = new FrameTable();
@@ -105,6 +110,7 @@ class FrameTableTest {
         assertThat(frame.begin(Thread.currentThread(), RUNNING)).isTrue();
     }
 
+    /** Begins and ends a call for a thread, and returns the index of its frame. */
     private int call(Thread thread) {
         int at = table.begin(thread, RUNNING);
         assertThat(table.frames()[at].holdsCallOf(thread)).isTrue();

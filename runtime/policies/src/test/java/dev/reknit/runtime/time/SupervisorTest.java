@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** A background task of {@link Daemons} that throws is run again, so an error does not end background work. */
 @Timeout(60)
 class SupervisorTest {
     private final Deque<Runnable> pending = new ArrayDeque<>();

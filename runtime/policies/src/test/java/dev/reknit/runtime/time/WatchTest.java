@@ -22,7 +22,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Both watches, in real time. A lost wake-up makes a test hang. */
+/**
+ * A {@link Watch} interrupts a thread when its call passes the deadline, and only then. Both implementations run in
+ * real time, so a lost wake-up makes a test hang.
+ *
+ * <p>The second argument of {@code enter} says whether to interrupt. {@code leave} returns whether the call was in
+ * time.
+ */
 @Timeout(60)
 class WatchTest {
     private static final long SHORT = TimeUnit.MILLISECONDS.toNanos(5);
@@ -92,7 +98,7 @@ class WatchTest {
     }
 
     @EveryWatch
-    void notToBeInterrupted_isNot(Watch watch) {
+    void expiredCallThatAskedForNoInterrupt_isLeftNormally(Watch watch) {
         long bound = watch.enter(0, false);
         long ticket = watch.enter(SHORT, true);
         blockUntilInterrupted();
@@ -102,7 +108,7 @@ class WatchTest {
     }
 
     @EveryWatch
-    void interruptedBySomebodyBefore_flagStays(Watch watch) {
+    void threadInterruptedBeforeTheCall_keepsItsFlag(Watch watch) {
         boolean inTime = true;
         while (inTime) {
             Thread.currentThread().interrupt();
@@ -129,7 +135,7 @@ class WatchTest {
     }
 
     @EveryWatch
-    void innerIsOverTime_outerIsNot(Watch watch) {
+    void innerCallTimesOut_outerCallIsUnaffected(Watch watch) {
         long outer = watch.enter(LONG, true);
         long inner = watch.enter(SHORT, true);
         blockUntilInterrupted();
@@ -189,7 +195,7 @@ class WatchTest {
     }
 
     @EveryWatch
-    void callsWithinAreForgotten_thoseAroundAreNot(Watch watch) {
+    void forgetWithin_removesOnlyTheNestedCalls(Watch watch) {
         long outermost = watch.enter(LONG, false);
         long outer = watch.enter(2 * LONG, true);
         long inner = watch.enter(LONG / 4, true);
@@ -204,7 +210,7 @@ class WatchTest {
     }
 
     @EveryWatch
-    void notOverTime_cannotBeLeftLate(Watch watch) {
+    void leaveLateBeforeTheDeadline_isRejected(Watch watch) {
         long ticket = watch.enter(LONG, true);
         assertThatIllegalStateException().isThrownBy(() -> watch.leaveLate(ticket));
         assertThat(watch.leave(ticket)).isTrue();

@@ -11,9 +11,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/**
+ * A pool reuses its threads, and queues tasks while all are busy. Beyond its core size, only {@code relieve} adds
+ * threads. {@code execute} returns whether a thread was available at once.
+ */
 @Timeout(60)
 class WorkerPoolTest {
     private final CountDownLatch release = new CountDownLatch(1);
+
+    /** The numbers of threads that the pool has reported when it was exhausted. */
     private final List<Integer> told = new CopyOnWriteArrayList<>();
 
     @AfterEach
@@ -21,6 +27,7 @@ class WorkerPoolTest {
         release.countDown();
     }
 
+    /** Creates a pool with a core size and a maximum size. */
     private WorkerPool pool(int ready, int most) {
         return new WorkerPool("worker-pool-test-", ready, most, told::add);
     }
