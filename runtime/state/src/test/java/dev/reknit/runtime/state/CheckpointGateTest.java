@@ -24,6 +24,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/**
+ * A {@link CheckpointGate} locks the object for a call, and rolls it back if the call fails or its result is not
+ * accepted. The tests call the gate as woven code does. The balance starts at 1.
+ */
 class CheckpointGateTest {
     private final List<Event> events = new ArrayList<>();
     private final Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
@@ -115,6 +119,7 @@ class CheckpointGateTest {
             return result;
         }
 
+        /** Makes a call that sets the balance to 2, and returns the given result. */
         void judged(CheckpointGate gate, Object result) {
             Scope scope = gate.open(this, null);
             balance = 2;
@@ -129,6 +134,7 @@ class CheckpointGateTest {
         }
     }
 
+    /** Returns whether another thread can make a call, which shows that the object's lock was released. */
     private static boolean isFree(Account account) throws Exception {
         ExecutorService other = Executors.newSingleThreadExecutor();
         try {

@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+/** A comparison of two deep copies finds the path of a difference in the saved state, and ignores all other state. */
 @SuppressWarnings({"JavaUtilDate", "UnusedVariable"}) // The fields are read by reflection.
 class CopyComparisonTest {
 
@@ -47,6 +48,7 @@ class CopyComparisonTest {
         }
     }
 
+    /** Returns the path at which a change has altered an object; null if no difference is found. */
     private static <T> @Nullable String pathAfter(T content, Consumer<T> change) {
         Box box = new Box(content);
         DeepCopy before = new DeepCopy(box);
@@ -55,6 +57,7 @@ class CopyComparisonTest {
         return path(CopyComparison.of(new DeepCopy(box), before, true));
     }
 
+    /** Returns the path at which two separate graphs differ; null if they are equivalent. */
     private static @Nullable String pathBetween(Object live, Object recovered) {
         return path(CopyComparison.of(new DeepCopy(new Box(live)), new DeepCopy(new Box(recovered)), false));
     }
@@ -132,6 +135,7 @@ class CopyComparisonTest {
         return all;
     }
 
+    /** Returns a set of boxes that each refer back to the set, and differ only in a deeply nested number. */
     private static Set<Box> ring(int... numbers) {
         Set<Box> all = new HashSet<>();
         for (int each : numbers) {

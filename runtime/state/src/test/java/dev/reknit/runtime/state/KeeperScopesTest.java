@@ -14,8 +14,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Which changes a keeper is notified of, in scopes on its own object and in scopes on others. */
+/**
+ * Which changes a {@link Keeper}, the change tracker of a durable object, is notified of. A call on its own object
+ * needs no notification. A call on another object causes one when it ends, even by a rollback.
+ */
 class KeeperScopesTest {
+    /** Collects the parts that it is notified of in {@code told}. */
     private static final class Listening extends Keeper implements CommitListener {
         private final List<Object> told = new ArrayList<>();
 
@@ -53,6 +57,7 @@ class KeeperScopesTest {
         scope.succeeded();
     }
 
+    /** Runs the body in a call on an object, and rolls that call back. */
     private static void takenBack(Woven on, Runnable body) {
         Scope scope = Woven.GATE.open(on, null);
         body.run();

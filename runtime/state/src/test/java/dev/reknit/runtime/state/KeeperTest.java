@@ -6,6 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/**
+ * A {@link Keeper} tracks the changes of the parts of one durable object. {@code keep} claims a part: it writes the
+ * keeper's id and the part's number into the part's mark, and watches the part until its next write.
+ */
 class KeeperTest {
     private static final class Thing implements Marked {
         private long mark;

@@ -28,7 +28,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Calls that wait for their object's lock while their thread holds other locks. */
+/**
+ * Calls that wait for their object's lock while their thread holds other locks. If the call that holds the object waits
+ * for the caller's monitor and has changed nothing yet, it lets the caller go first. Any other cycle is a deadlock,
+ * which fails the waiting call.
+ */
 @Timeout(60)
 class LockWaitTest {
     private final Plain account = new Plain();

@@ -10,6 +10,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/**
+ * A failed scope restores the old values from the undo log, and the untracked objects that it has copied. {@code Woven}
+ * is a hand-written equivalent of a woven class; a {@link Date} stands for an untracked object.
+ */
 class LogScopeTest {
     private final Woven.Lower object = new Woven.Lower();
 

@@ -43,6 +43,7 @@ class SnapshotFamiliesTest {
         }
     }
 
+    /** Returns one case: an object, a change of it, and a function that reads its contents for comparison. */
     private static <T> Arguments family(Supplier<T> create, Consumer<T> change, Function<T, Object> view) {
         return arguments(create.get().getClass().getName(), create.get(), change, view);
     }

@@ -80,6 +80,7 @@ class SnapshotGraphTest {
         }
     }
 
+    /** Restores a snapshot, and returns the paths that could not be restored. */
     private static String damages(GraphSnapshot snapshot) {
         return RestoreFailure.paths(snapshot.restore());
     }

@@ -201,7 +201,7 @@ class OrderedCollectionsTest {
                 map -> sorted(map, sorted -> sorted.pollLastEntry().getValue()));
     }
 
-    /** Returns the argument that a function received. */
+    /** Records the argument that a function has received. */
     private static final class Give {
         private Cell given;
 
@@ -228,6 +228,7 @@ class OrderedCollectionsTest {
     @ParameterizedTest
     @MethodSource("waysToValues")
     void untrackedValue_isCopiedBeforeItIsReturned(Function<Map<String, Cell>, Cell> way) {
+        // The maps: in insertion order, in access order, a tree, its descending view, and a range of it.
         for (int part = 0; part < 5; part++) {
             Cell cell = new Cell();
             Map<String, Cell> base = part == 0

@@ -17,6 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+/**
+ * The tracked map behaves like a {@link ConcurrentHashMap}. A rollback undoes the changes of its own thread, and keeps
+ * those of others.
+ */
 class TrackedConcurrentHashMapTest {
     private final TrackedConcurrentHashMap<String, Object> map =
             new TrackedConcurrentHashMap<>(Map.of("a", 1, "b", 2, "c", 3));

@@ -15,6 +15,7 @@ import java.util.function.BiFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** The tracked map behaves like a {@link HashMap}, and a rollback undoes its changes, also those made through views. */
 class TrackedHashMapTest {
     private final TrackedHashMap<String, Object> map = new TrackedHashMap<>(Map.of("a", 1, "b", 2, "c", 3));
     private final Map<String, Object> before = Map.copyOf(map);
