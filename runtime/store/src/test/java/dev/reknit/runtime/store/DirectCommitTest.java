@@ -36,7 +36,9 @@ class DirectCommitTest {
     private static final LogSettings SETTINGS =
             LogSettings.DEFAULTS.withSegmentBytes(64 << 10).withAsyncDelay(Duration.ofMinutes(1));
 
+    /** The thread that has fsynced each batch: the caller itself, or the journal's writer thread. */
     private final List<String> committers = new CopyOnWriteArrayList<>();
+
     private volatile IoThread.Action duringCallersFsync = () -> {};
 
     @Test

@@ -141,6 +141,7 @@ class EncryptionTest {
         }
     }
 
+    /** Computes valid checksums for the records at the given offsets. */
     private static byte[] sealed(byte[] file, int... records) {
         ByteBuffer buffer = ByteBuffer.wrap(file);
         for (int each : records) {
@@ -170,6 +171,7 @@ class EncryptionTest {
         assertThat(records).hasSizeGreaterThan(60);
     }
 
+    /** Adds the start of each encrypted record by its file and nonce, and fails if a nonce had other data before. */
     private void collect(Map<String, String> records) {
         disk.files().forEach((name, bytes) -> {
             ByteBuffer file = ByteBuffer.wrap(bytes);

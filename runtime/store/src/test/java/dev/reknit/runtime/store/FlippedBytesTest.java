@@ -28,6 +28,8 @@ class FlippedBytesTest {
             .withCompression(true);
     private static final int RECORDS = 24;
     private static final int LAST_BATCH = 4;
+
+    /** The masks with which a byte is flipped. */
     private static final int[] BITS =
             Boolean.getBoolean("reknit.slow") ? new int[] {1, 2, 4, 8, 16, 32, 64, 128, 255} : new int[] {1};
 
@@ -143,6 +145,7 @@ class FlippedBytesTest {
         return all;
     }
 
+    /** Returns the records of the snapshots that can be read to their end. */
     private static List<String> whole(Snapshots snapshots) {
         List<String> whole = new ArrayList<>();
         for (Snapshot each : snapshots.list()) {
@@ -176,6 +179,7 @@ class FlippedBytesTest {
         assertThat(whole).hasSize(RECORDS);
     }
 
+    /** Returns the files of a journal, after a clean close or as a killed process leaves them. */
     private static Map<String, byte[]> log(boolean closed) {
         SimulatedDisk disk = new SimulatedDisk();
         Log log = Log.open(disk.open(), SETTINGS, 0, Reading.NOTHING, Runnable::run);

@@ -17,7 +17,7 @@ class FolderStoreContractTest {
     private static final FolderStoreSettings ENCRYPTED = PLAIN.withKeys(Keys.of("k1"));
     private static final FolderStoreSettings ENCRYPTED_AND_COMPRESSED = ENCRYPTED.withCompression(true);
 
-    /** Locates and opens the stores of a test. */
+    /** Opens stores on a simulated disk, and crashes or fails that disk. */
     private static final class Simulated {
         private final SimulatedDisk disk = new SimulatedDisk();
         private final FolderStoreSettings settings;
@@ -96,7 +96,7 @@ class FolderStoreContractTest {
         }
     }
 
-    /** The journal settings for tests that simulate crashes and failures. */
+    /** The contract of the journal on a simulated disk, where crashes and failures can be injected. */
     private abstract static class SimulatedLog extends LogContract {
         private final Simulated simulated;
 

@@ -13,7 +13,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The loss of a journal's oldest or newest segment. {@link LogCrashTest} shows that no crash looks like one. */
+/**
+ * The loss of a journal's oldest or newest segment. {@link LogCrashTest} shows that no crash looks like one.
+ *
+ * <p>The name of a <i>bounds</i> file, such as {@code journal-1-15.bounds}, has the first positions of these two
+ * segments.
+ */
 class JournalBoundsTest {
     /** Seven records fit in a segment. */
     private static final LogSettings SETTINGS = LogSettings.DEFAULTS.withSegmentBytes(576);

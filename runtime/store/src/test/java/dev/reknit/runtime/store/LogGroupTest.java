@@ -122,7 +122,10 @@ class LogGroupTest {
         }
     }
 
-    /** On return, the first call has completed and the fsync of the second is blocked. */
+    /**
+     * Lets a second call arrive during the fsync of the first. On return, the first call has completed and the fsync of
+     * the second is blocked.
+     */
     private static void oneIsForcedWhileAnotherComes(HeldForces folder, Callers callers) throws Exception {
         folder.hold();
         Future<?> first = callers.call();

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReadAheadBufferTest {
     private static final int SIZE = 5 * ReadAheadBuffer.BYTES + 12_345;
 
-    /** A file whose bytes are derived from their offset. */
+    /** A file of random bytes. A read that covers the offset {@code failing} throws; -1 stands for none. */
     private static final class Endless implements DataFile {
         private final ByteBuffer bytes;
         private final long failing;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Repair of damaged stores. */
+/** A repair sets damaged files aside, and leaves a store that opens with the records that are still usable. */
 @Timeout(1_800)
 @Tag("integration")
 class RepairTest {
@@ -28,7 +28,10 @@ class RepairTest {
 
     private final SimulatedDisk disk = new SimulatedDisk();
 
-    /** Records of 64 bytes, 7 in a segment. */
+    /**
+     * Writes records of 64 bytes, 7 in a segment after its header of 128 bytes, so the segments begin at 1, 8, 15, 22
+     * and 29. Adds a snapshot unless {@code snapshotAt} is 0.
+     */
     private static void fill(Folder folder, int snapshotAt) {
         try (Log log = Log.open(folder, SETTINGS, 0, Reading.NOTHING, Runnable::run)) {
             for (int i = 1; i <= RECORDS; i++) {

@@ -28,6 +28,7 @@ class StoreDefectsTest {
         }
     }
 
+    /** Returns a defect that alters the calls of {@code called} within one method of a class. */
     private static Mutation in(String type, String method, String called, Mutation.Effect effect) {
         return new Mutation(type, method, Set.of(called), effect);
     }

@@ -34,7 +34,7 @@ class StorePlacesTest {
 
     private final List<Process> started = new ArrayList<>();
 
-    /** A process with a store. */
+    /** A process with a store, which reads commands and answers each with a line. */
     private record Driven(Process process, BufferedReader answers, Writer orders) {
         String tell(String order) throws IOException {
             orders.write(order + "\n");

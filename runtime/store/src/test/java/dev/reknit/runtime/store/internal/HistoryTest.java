@@ -21,6 +21,10 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * A {@link History} records where a store's journal has branched off, as by a restore. Two histories show how many
+ * records their journals share, and whether one supersedes the other.
+ */
 class HistoryTest {
     /**
      * The model of a history is the list of its records, each represented by the number of the branch that wrote it.
