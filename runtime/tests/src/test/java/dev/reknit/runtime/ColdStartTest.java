@@ -110,6 +110,7 @@ class ColdStartTest {
 
     private Map<String, String> variables = Map.of();
 
+    /** With {@link End}, marks the measured section in the log of loaded classes. */
     static final class Begin {}
 
     static final class End {}
@@ -229,6 +230,7 @@ class ColdStartTest {
                 .isNotEmpty();
     }
 
+    /** Checks that a scenario of {@link #main} loads the expected class, and of our classes only the allowed ones. */
     private void assertLoads(String use, String expected, String allowed) throws Exception {
         List<String> loaded = loadedBy(use);
         Set<String> own = ownClasses(loaded);

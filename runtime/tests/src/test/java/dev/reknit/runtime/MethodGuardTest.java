@@ -17,6 +17,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+/** A {@link MethodGuard} applies the policies of a method that is not woven, as an aspect does. */
 @ReknitTest
 class MethodGuardTest {
     private final Subject subject = new Subject();

@@ -56,7 +56,7 @@ class OnTimeTest {
         return policy(Timeout.class).with(Timeout::value, millis);
     }
 
-    /** Has a method for each policy that schedules an action. */
+    /** Checks that timeouts, retries, hedges and queued calls all make progress. */
     private static void allAreOnTime() throws Exception {
         stageThatNeverCompletes_timesOut();
         stageThatFails_isRetried();

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A transient error while policies are set up leaves nothing disabled. */
 class SetupErrorsTest {
+    /** Runs when the fallback handler is constructed, so that a test can make the set-up fail. */
     private static final ThreadLocal<Runnable> SETUP = ThreadLocal.withInitial(() -> () -> {});
 
     static final class Handler implements FallbackHandler<String> {

@@ -35,6 +35,8 @@ class BackedUpTest {
     private static final String ROOT = "target/backed-up";
     private static final String REPORTS = ROOT + "/reports";
     private static final Path MAY = Path.of(REPORTS, "2026/may");
+
+    /** The folder that holds the backups of {@link #REPORTS}. */
     private static final Path SHELF = Path.of(ROOT, ".reports.reknit-backup");
 
     private final IOException failure = new IOException("halfway");
@@ -86,7 +88,7 @@ class BackedUpTest {
         }
     }
 
-    /** Restores the backup that was taken for the current attempt. */
+    /** Checks that the latest backup, that of the current attempt, has the files of the folder. */
     private static void assertBackedUp(String folder) {
         Path path = Path.of(folder);
         Path shelf = path.resolveSibling("." + path.getFileName() + ".reknit-backup");

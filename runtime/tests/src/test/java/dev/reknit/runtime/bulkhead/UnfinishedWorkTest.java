@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A permit is held until the work of a future has ended, at most for the grace period. */
+/**
+ * A permit is held until the work of a future has ended, but after its attempt for at most the grace period, which is
+ * 10 seconds by default.
+ */
 @ReknitTest(manual = true)
 @org.junit.jupiter.api.Timeout(60)
 class UnfinishedWorkTest {
@@ -50,6 +53,7 @@ class UnfinishedWorkTest {
     @Bulkhead(value = 1, waitingTaskQueue = 0)
     interface Hedged {}
 
+    /** The work of the queries, which ends only when the test runs it. */
     private final Queue<Runnable> executor = new ArrayDeque<>();
 
     private CompletableFuture<@Nullable Object> query(Guarded guarded) throws Throwable {

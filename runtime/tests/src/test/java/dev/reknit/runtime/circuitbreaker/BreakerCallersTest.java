@@ -31,7 +31,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Callers that repeat or interrupt a call behind a breaker. */
+/**
+ * Callers that repeat or interrupt a call behind a breaker.
+ *
+ * <p>A payment may be repeated if the breaker has rejected it before it ran, but not if the breaker has rejected a
+ * later call within it.
+ */
 @ReknitTest
 @SuppressWarnings("NullAway.Init") // The weaver assigns the pool.
 class BreakerCallersTest {

@@ -43,6 +43,7 @@ class GeneratedCallersTest {
         HUNG_DEPENDENCY_DELAYS_FEW_CALLERS_WITH_A_TIME_LIMIT
     }
 
+    /** How one level of the tree calls the level below it; see {@code around}. */
     private enum Shape {
         NESTED,
         RECURSIVE,

@@ -28,12 +28,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Callers in one class and a client in another, which share a breaker with the default window of 20. */
+/**
+ * Callers in one class and a client in another, which share a breaker with the default window of 20.
+ *
+ * <p>Calls are nested, but an outage must open the breaker after one window of requests, and rare failures must not
+ * open it. A <i>helper</i> is a guarded call that always succeeds and makes no request.
+ */
 @ReknitTest
 class SharedBreakerTest {
     private final Client client = new Client();
     private final Service service = new Service();
+
+    /** Selects the requests that fail, by their number. */
     private IntPredicate fails = any -> true;
+
     private int requests;
 
     @CircuitBreaker(name = "shared")

@@ -207,6 +207,7 @@ class DefaultsTest {
         Reknit.configuration().set(key, value);
     }
 
+    /** Returns the number of attempts of a call that always fails; 4 with the built-in defaults. */
     private static int attempts(Consumer<Runnable> method) {
         AtomicInteger attempts = new AtomicInteger();
         assertThatThrownBy(() -> method.accept(() -> {

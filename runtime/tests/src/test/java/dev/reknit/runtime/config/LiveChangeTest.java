@@ -230,6 +230,7 @@ class LiveChangeTest {
         }
     }
 
+    /** Checks that a call has used one plan: 2 attempts without a fallback, or 6 with one. */
     private static void assertWhole(Guarded guarded, VirtualTime time) {
         Script script = Script.throwing(FAILURE);
         Object value = null;

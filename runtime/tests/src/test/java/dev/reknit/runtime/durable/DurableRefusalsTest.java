@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 /** Invalid uses, disk failures, and what an operator sees of them. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class DurableRefusalsTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     private final SimulatedDisk disk = new SimulatedDisk();

@@ -91,7 +91,7 @@ class StoreBackupsTest {
         return BackupRepository.open(new ReadOnlyFolder(folder), null);
     }
 
-    /** The state of the object in each scheduled backup, by backup number. */
+    /** Returns the state of the object in each scheduled backup, by backup number, except for the given numbers. */
     private Map<Long, String> restored(Path folder, Set<Long> but) throws IOException {
         Map<Long, String> states = new TreeMap<>();
         try (BackupRepository scheduled = look(folder)) {
@@ -246,6 +246,7 @@ class StoreBackupsTest {
         }
     }
 
+    /** Waits until the wall clock has advanced, so that calls have distinct times. */
     private static void awaitClock() {
         long begun = System.currentTimeMillis();
         while (System.currentTimeMillis() - begun < 2) {

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Recovery orders strings with a comparator that reads another part of the state. */
 class ComparatorsOfStateTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSYNCED_KEPT = 0;
 
     /** Enough players that their map is saved by key instead of whole. */
@@ -43,6 +44,7 @@ class ComparatorsOfStateTest {
         }
     }
 
+    /** Its sorted collections read {@code players}; one is declared before that field, and the others after it. */
     @Checkpointed(name = "league")
     static final class League {
         private final Set<String> before = new TreeSet<>(Comparator.comparingLong(this::score));

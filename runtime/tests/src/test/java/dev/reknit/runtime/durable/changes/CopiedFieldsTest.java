@@ -22,7 +22,10 @@ import org.junit.jupiter.params.provider.EnumSource;
  * every weaving mode.
  */
 class CopiedFieldsTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
+
+    /** An external value, which the journal does not record. It is 100 in the original call. */
     private static final ThreadLocal<Integer> READING = new ThreadLocal<>();
 
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -156,6 +159,7 @@ class CopiedFieldsTest {
         world.crash(disk, NOTHING_UNSAFE_KEPT);
     }
 
+    /** Recovers with the given external value, and returns the methods whose replay diverges. */
     private List<String> divergedAt(int reading) {
         READING.set(reading);
         return World.diverging(disk, Hall::new);

@@ -30,8 +30,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A final field of a durable object refers to an immutable container with mutable contents. */
+/**
+ * A final field of a durable object refers to an immutable container with mutable contents.
+ *
+ * <p>Recovery loads the saved values into the contents that the constructor has created, so it must match them with the
+ * saved ones. It fails if the match is ambiguous.
+ */
 class FixedPartsTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     private final SimulatedDisk disk = new SimulatedDisk();

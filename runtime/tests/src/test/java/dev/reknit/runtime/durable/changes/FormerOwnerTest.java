@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How the former owner of a part is searched while calls and background work use it. */
+/**
+ * When a part enters another durable object, its former owner is searched for it, to tell a moved part from a shared
+ * one. Here, calls and background work use the objects during that search.
+ */
 @Timeout(60)
 class FormerOwnerTest {
     private final SimulatedDisk disk = new SimulatedDisk();

@@ -42,8 +42,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * A part that a journaled call has exposed is changed outside of calls. The next journaled call makes the change
  * durable.
+ *
+ * <p>Untracked parts, such as arrays, do not report their changes. Those that a caller may hold are on a <i>watch
+ * list</i> of limited size, whose parts a call compares. A change that only a checkpoint finds is <i>late</i>, and is
+ * reported.
  */
 class HandedOutTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -452,6 +457,7 @@ class HandedOutTest {
         return order;
     }
 
+    /** Obtains a part, changes it outside of calls, makes a journaled call, and expects the change after a crash. */
     private <T> void assertIsSafe(Function<Shop, T> giveOut, Consumer<T> change) {
         World before = new World(disk);
         Shop shop = new Shop();

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("integration")
 class HandoverTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     /** An increment is written; it and its base are read; the merge is written; the increment is deleted. */
@@ -78,7 +79,9 @@ class HandoverTest {
     enum Way {
         RELEASED,
         RELEASED_AFTER_CANCELLING,
+        /** It becomes unreachable without a release. */
         LET_GO,
+        /** It was created by the recovery of an object that refers to it, and both become unreachable. */
         MADE_FOR_ANOTHER
     }
 

@@ -33,11 +33,16 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A replayed call sees the same iteration order of a hash table as the original; otherwise a divergence is reported.
  */
 class HashOrderTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
+
     private static final int HISTORIES = Boolean.getBoolean("reknit.slow") ? 200 : 20;
     private static final int KEYS = 96;
+
+    /** The index of the concurrent map in {@code Bill.kinds}. */
     private static final int CONCURRENT = 3;
 
+    /** Makes a replay give the same values to other keys, as another iteration order would. */
     private static final AtomicBoolean BACKWARDS = new AtomicBoolean();
 
     @Checkpointed(name = "club", journal = JournalMode.CALLS)
@@ -81,6 +86,7 @@ class HashOrderTest {
             }
         }
 
+        /** Writes the iteration order of all tables into the state. */
         @Journaled
         void callTheRoll() {
             rolls.add(fixedMap.keySet() + " " + fixedCopy.keySet() + " " + fixedSet + " " + map.keySet() + " " + set);

@@ -25,7 +25,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A journaled call puts an external value into an untracked collection that a stream has created. */
 class PlainCollectionsTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
+
+    /** The external value, which the journal does not record. A replay with another one must diverge. */
     private static final ThreadLocal<Integer> ID = new ThreadLocal<>();
 
     private final SimulatedDisk disk = new SimulatedDisk();

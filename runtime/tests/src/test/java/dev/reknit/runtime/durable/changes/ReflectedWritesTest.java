@@ -26,15 +26,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Reflection writes into states of all sizes: tiny, small, and too large to be compared by each checkpoint. */
+/**
+ * Reflection writes into states of all sizes: tiny, small, and too large to be compared by each checkpoint.
+ *
+ * <p>Such writes pass no barrier, so only a comparison with the saved state finds them. For a large state, that is an
+ * <i>audit</i> in the background. A write is <i>visible</i> if the weaver sees the reflection, and otherwise
+ * <i>hidden</i>.
+ */
 @Tag("integration")
 class ReflectedWritesTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
+
     private static final int TINY = 3;
     private static final int SMALL = 1_000;
     private static final int LARGE = 25_000;
 
-    /** More than one audit of these states covers. */
+    /** More tasks than one audit of these states runs on the store's thread. */
     private static final int PIECES = 200;
 
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -226,6 +234,7 @@ class ReflectedWritesTest {
         return lines;
     }
 
+    /** Writes a checkpoint to a file, or else to the journal. */
     private static void checkpoint(Lines lines, boolean inFile) {
         if (inFile) {
             Checkpoints.checkpoint(lines);

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Recovery does not create the values that were removed from a map, or replaced in it. */
 class RemovedValuesTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSYNCED_KEPT = 0;
 
     /** Enough crates that the map is saved by key instead of whole. */

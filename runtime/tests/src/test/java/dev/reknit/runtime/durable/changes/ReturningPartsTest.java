@@ -32,6 +32,8 @@ import org.junit.jupiter.api.Test;
 class ReturningPartsTest {
     private static final int SEEDS = Boolean.getBoolean("reknit.slow") ? 1_000 : 100;
     private static final int STEPS = 40;
+
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSYNCED_KEPT = 0;
 
     static final class Box {

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A copied, untracked entity is reached through an index outside the state, so no barrier sees the access. */
 class TransientIndexTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     /** Too many for each call to compare them all. */
@@ -33,6 +34,7 @@ class TransientIndexTest {
         BY_THE_OWNER
     }
 
+    /** Where the object is recovered from before the test; {@code NONE} if it is not recovered. */
     enum Past {
         NONE,
         JOURNAL,
@@ -132,7 +134,7 @@ class TransientIndexTest {
                 .isEqualTo("2 xx");
     }
 
-    /** Returns the recovered state of the first item. */
+    /** Returns the recovered state of the first item: its count and its notes. Each edit adds 1 and an "x". */
     private String afterACrash(Past past, Consumer<Stock> use) {
         World world = new World(disk);
         Stock stock = new Stock();

@@ -16,11 +16,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A journaled call changes its object in a way that its thread's undo log does not record. */
 class UnloggedWritesTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     private final SimulatedDisk disk = new SimulatedDisk();
 
-    /** Their changes are undetected, so nothing else retains them. */
+    /** Keeps objects reachable until the shutdown. Their changes are undetected, so nothing else retains them. */
     private final List<Sums> kept = new ArrayList<>();
 
     enum Way {
@@ -109,7 +110,7 @@ class UnloggedWritesTest {
         }
     }
 
-    /** No checkpoint verifies its parts. */
+    /** Returns an object with enough checkpoints that the next one does not verify its parts again. */
     private static Sums settled() {
         Sums sums = new Sums();
         for (int i = 0; i < 3; i++) {

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 /** Regression tests for calls and triggers. Each comment describes the defect that its test guards against. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class CallsAndTriggersTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     private final SimulatedDisk disk = new SimulatedDisk();

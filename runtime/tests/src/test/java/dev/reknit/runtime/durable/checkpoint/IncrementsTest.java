@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Regression tests for incremental checkpoints. A comment on a test describes the defect that it guards against. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class IncrementsTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     private final SimulatedDisk disk = new SimulatedDisk();

@@ -31,9 +31,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Untracked parts are changed outside of calls, and neither a call nor a checkpoint follows. */
+/**
+ * Untracked parts are changed outside of calls, and neither a call nor a checkpoint follows.
+ *
+ * <p>A comparison in the background, or the shutdown, must still find and save the change.
+ */
 @Tag("integration")
 class LeftAloneTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     /** The call counts as a change, so the object is not idle during the first two seconds. */
@@ -120,6 +125,7 @@ class LeftAloneTest {
     @Checkpointed(name = "timed", interval = 5)
     static final class Timed extends Roster {}
 
+    /** A way to change an untracked part, with the {@code state()} that results. */
     enum Change {
         ARRAY("[0, 8] 0 [] [] 00"),
         OF_GUARDED_CALL("[0, 9] 0 [] [] 00"),

@@ -36,7 +36,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("integration")
 public class LostCheckpointsTest {
+    /** An offset within the first record of a checkpoint file, which has the object's identity. */
     private static final int IN_FIRST_RECORD = 160;
+
     private static final int[] BITS =
             Boolean.getBoolean("reknit.slow") ? new int[] {1, 2, 4, 8, 16, 32, 64, 128, 255} : new int[] {1};
 

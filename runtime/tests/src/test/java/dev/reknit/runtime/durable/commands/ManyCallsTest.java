@@ -23,7 +23,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The optimizations for frequent journaled calls preserve their guarantees. */
 class ManyCallsTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
+
     private static final int MANY = 10_000;
 
     private final SimulatedDisk disk = new SimulatedDisk();

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A call receives an untracked part of the state as an argument, and changes it without reading it from the state. */
 @Tag("integration")
 class PartsAsArgumentsTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     private final SimulatedDisk disk = new SimulatedDisk();

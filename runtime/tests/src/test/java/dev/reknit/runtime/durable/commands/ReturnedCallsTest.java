@@ -32,7 +32,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Recovery does not guess: it replays each call that returned, or startup fails and nothing is lost. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class ReturnedCallsTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
+
+    /** The offset of the hash after the call in a call's record. The first version's records lack that hash. */
     private static final int HASH_AFTER_AT = Integer.BYTES + 5 * Long.BYTES;
 
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -107,6 +110,7 @@ class ReturnedCallsTest {
         return Long.parseLong(message.replaceAll("(?s).*at position (\\d+) of the journal.*", "$1"));
     }
 
+    /** Starts a process in which the replay of {@code take} throws, and returns the failure of its recovery. */
     private Throwable refused() {
         Stock.OUTSIDE.set(() -> true);
         try (World world = new World(disk)) {
@@ -179,6 +183,7 @@ class ReturnedCallsTest {
         }
     }
 
+    /** Starts such a process with a setting that discards the entry at a position, and then adds 4 nuts. */
     private void skip(String property, long position) {
         Stock.OUTSIDE.set(() -> true);
         World world = new World(disk);

@@ -42,12 +42,16 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("integration")
 class UnsteadyOrderTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
+
+    /** Counts the calls under test. It is reset at a crash, so afterwards it counts their replays. */
     private static final ThreadLocal<Integer> RUNS = ThreadLocal.withInitial(() -> 0);
 
     private final SimulatedDisk disk = new SimulatedDisk();
     private World world = new World(disk);
 
+    /** The kinds of table. One is <i>steady</i> if another process reproduces its iteration order. */
     enum Table {
         SMALL(true),
         BY_RECORDS(true),

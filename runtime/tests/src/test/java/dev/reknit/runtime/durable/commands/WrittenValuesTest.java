@@ -45,9 +45,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The last call before a crash writes an external price, which it does not return and no later call overwrites. */
+/**
+ * The last call before a crash writes an external price, which it does not return and no later call overwrites.
+ *
+ * <p>So only the hash of the written values can show that a replay with another price has diverged. The original price
+ * is 100.
+ */
 class WrittenValuesTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
+
     private static final ThreadLocal<Integer> PRICE = new ThreadLocal<>();
 
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -297,6 +304,7 @@ class WrittenValuesTest {
         }
     }
 
+    /** Checks that a replay with the original price matches, and one with another price is reported as diverged. */
     private void assertIsTold(String method, Consumer<Bill> calls) {
         crashAfter(calls);
         assertThat(divergedAt(100)).isEmpty();

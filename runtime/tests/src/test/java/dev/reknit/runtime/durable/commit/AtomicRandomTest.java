@@ -49,8 +49,13 @@ class AtomicRandomTest {
     private static final int RUNS = Integer.getInteger("reknit.runs", Boolean.getBoolean("reknit.slow") ? 20_000 : 25);
     private static final int STOCKS = 4;
     private static final int THREADS = 3;
+
+    /** The number of transactions of each thread in each process. */
     private static final int UNITS = 6;
+
     private static final int PROCESSES = 3;
+
+    /** The maximum number of disk operations before a scheduled crash. */
     private static final int MOST_OPERATIONS = 60;
 
     /** The number of concurrent runs; threads that wait for each other use no CPU. */

@@ -29,7 +29,9 @@ import org.junit.jupiter.api.Timeout;
 /** Recovery of transactions whose records are only partly written. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class AtomicRecoveryTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
+
     private final SimulatedDisk disk = new SimulatedDisk();
 
     /** Writes all records of the second transaction except its commit decision. */
@@ -47,6 +49,7 @@ class AtomicRecoveryTest {
             if (ended) {
                 return last; // No rollback record is written either.
             }
+            // Two journaled calls and the first transaction precede it.
             if (type == RecordType.COMMIT && ++commits == 4) {
                 store.awaitDurable(last);
                 ended = true;

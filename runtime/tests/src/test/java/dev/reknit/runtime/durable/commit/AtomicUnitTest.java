@@ -23,7 +23,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The effects of atomic methods, in memory and after a crash. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class AtomicUnitTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
+
     private final SimulatedDisk disk = new SimulatedDisk();
 
     private static CompletableFuture<Void> onAnotherThread(Runnable task) {

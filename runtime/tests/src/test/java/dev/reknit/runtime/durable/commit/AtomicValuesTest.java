@@ -21,7 +21,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The last call before a crash writes an external value to an atomic variable, which other threads may also change. */
 class AtomicValuesTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
+
+    /** The external value. It differs during recovery, so a replay of the call would write another one. */
     private static final ThreadLocal<Integer> ID = new ThreadLocal<>();
 
     private final SimulatedDisk disk = new SimulatedDisk();

@@ -97,6 +97,10 @@ class CollectionEditsTest {
         return all -> kind.change(all, seed);
     }
 
+    /**
+     * Applies a change before the next commit, in the way that {@code step} selects: outside of calls (0, 1), in a call
+     * (2), in one that is rolled back (3 to 6), or around a checkpoint (7 to 10). Higher steps do nothing.
+     */
     private void prepare(int step, Crate crate, Shelf other, ObservedStore store, Consumer<Object> change) {
         switch (step) {
             case 0 -> change.accept(crate.contents());

@@ -144,6 +144,7 @@ class EarlyReadsTest {
         }
     }
 
+    /** The calls that take seat A1, and wait for their fsync. */
     enum Writer {
         SYNC(hall -> hall.take("A1")),
         WITH_MONITOR(hall -> hall.takeWithMonitor("A1")),
@@ -157,6 +158,7 @@ class EarlyReadsTest {
         }
     }
 
+    /** The calls whose result or exception reveals that A1 is taken. They must wait until that is durable. */
     enum Answer {
         CHECKPOINTED_READ(hall -> assertThat(hall.has("A1")).isTrue()),
         ATOMIC_READ(hall -> assertThat(hall.hasAtomically("A1")).isTrue()),
@@ -178,6 +180,7 @@ class EarlyReadsTest {
         }
     }
 
+    /** The unannotated reads, which do not wait and are reported instead. */
     enum Reader {
         OF_A_FIELD("count()", Hall::count),
         OF_A_COLLECTION("size()", Hall::size),

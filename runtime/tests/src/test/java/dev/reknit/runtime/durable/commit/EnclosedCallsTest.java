@@ -37,7 +37,9 @@ class EnclosedCallsTest {
     @Parameter
     JournalMode mode;
 
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
+
     private static final int HISTORIES = Boolean.getBoolean("reknit.slow") ? 400 : 5;
     private static final int KINDS = 8;
 

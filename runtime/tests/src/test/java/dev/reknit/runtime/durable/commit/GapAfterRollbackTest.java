@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** An object that logs calls has a void record, and later loses the checkpoint that a commit builds on. */
+/**
+ * An object with command logging has a call that was rolled back after it was logged, and later loses a checkpoint.
+ * Recovery can replay commands across that loss, but must fail if the changes of a commit build on the checkpoint.
+ */
 class GapAfterRollbackTest {
     private final SimulatedDisk disk = new SimulatedDisk();
     private World world = new World(disk);
