@@ -44,7 +44,7 @@ final class Frames {
      * Advances to the next record. Returns false and changes nothing if no valid record with the next number follows.
      */
     boolean next() throws IOException {
-        if (!loadIfValid(nextOffset) || Frame.sequence(buffer, at) != nextSequence) {
+        if (!stands(nextOffset) || Frame.sequence(buffer, at) != nextSequence) {
             return false;
         }
         nextOffset += Frame.size(length);
@@ -60,7 +60,7 @@ final class Frames {
             if (sequence >= nextSequence
                     && sequence < limit
                     && sequence - nextSequence <= window.end() / Frame.HEADER
-                    && loadIfValid(offset)) {
+                    && stands(offset)) {
                 skipTo(offset + Frame.size(length), sequence + 1);
                 return true;
             }
@@ -85,7 +85,7 @@ final class Frames {
     }
 
     /** Returns whether there is a valid record at an offset, and loads it if so. */
-    private boolean loadIfValid(long offset) throws IOException {
+    private boolean stands(long offset) throws IOException {
         int header = load(offset, Frame.HEADER);
         if (header < 0 || Frame.type(buffer, header) == 0) {
             return false;
@@ -196,7 +196,7 @@ final class Frames {
         }
         long sequence = Frame.sequence(buffer, header);
         boolean isPlausible = sequence >= nextSequence && sequence - nextSequence <= window.end() / Frame.HEADER;
-        return isPlausible && loadIfValid(offset) && Frame.safe(buffer, at) >= nextSequence;
+        return isPlausible && stands(offset) && Frame.safe(buffer, at) >= nextSequence;
     }
 
     private Flaw damage(String file, long offset) {
