@@ -22,7 +22,10 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Recovery finds a prepared transaction whose decider it cannot ask. */
+/**
+ * A transaction stays in doubt if recovery cannot ask its <i>decider</i>, the participant whose commit determines the
+ * outcome. Its objects cannot be recovered until an operator has resolved it.
+ */
 class MissingDeciderTest {
     private final SimulatedDisk disk = new SimulatedDisk();
 
@@ -103,7 +106,7 @@ class MissingDeciderTest {
         }
     }
 
-    /** Earlier versions also named a custom participant in this way. */
+    /** Earlier releases also recorded a custom participant in this form, like the name of a store. */
     @Test
     void decidingStoreThatDoesNotExist_isNotCreated() {
         try (Store store = World.open(disk.open())) {

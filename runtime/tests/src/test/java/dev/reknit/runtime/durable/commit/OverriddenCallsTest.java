@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A {@code super} call is replayed as the same method, regardless of overrides. */
 class OverriddenCallsTest {
+    /** The seed of a crash that loses everything that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     @Checkpointed(name = "account")
@@ -74,6 +75,9 @@ class OverriddenCallsTest {
         }
     }
 
+    /**
+     * The ways to deposit 100 cents, each with the balance that results after the fee of 5 and the tax of 20, if any.
+     */
     enum Call {
         OVERRIDE(75),
         ONE_UP(95),

@@ -35,7 +35,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The records that journaled and atomic calls write, and the chain that they form. */
+/**
+ * Each journaled or atomic call that changes state writes its changes to the journal. An object's records form a chain,
+ * so that recovery detects a missing one.
+ */
 @Timeout(60)
 class RedoJournalTest {
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -270,6 +273,7 @@ class RedoJournalTest {
         return Stores.of(world.environment()).named(Stores.DEFAULT);
     }
 
+    /** Runs calls, and returns the records that they append, which must all be commits. */
     private List<ByteBuffer> recordsOf(Runnable calls) {
         long from = store().durable() + 1;
         calls.run();

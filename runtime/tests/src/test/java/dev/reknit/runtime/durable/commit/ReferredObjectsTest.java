@@ -22,8 +22,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A newly constructed durable object is stored in another one. It is recovered with its constructor's arguments. */
+/**
+ * A new durable object becomes durable together with the first reference that another durable object stores to it.
+ * Recovery thus finds the values that its constructor was given, although no call was made on it.
+ */
 class ReferredObjectsTest {
+    /** The seed of a crash that loses everything that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -108,6 +112,7 @@ class ReferredObjectsTest {
         club.put(user);
     }
 
+    /** How a new user gets into the club. */
     enum Way {
         ARGUMENT,
         FROM_ITS_OWN_METHOD,

@@ -28,8 +28,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A call on another object changes an untracked part of a durable object. */
+/**
+ * A call on another object changes an untracked part of a durable object, such as an array. An atomic call is rejected
+ * unless it has locked the part's owner. Any accepted change is saved by that owner.
+ */
 class UnlockedPartsTest {
+    /** The seed of a crash that loses everything that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -80,6 +84,7 @@ class UnlockedPartsTest {
         }
     }
 
+    /** The part of the yard to change. Each change adds "1", "b" or "x" to {@link Yard#state}. */
     enum Part {
         ARRAY,
         ARRAY_IN_ARRAY,
@@ -179,6 +184,7 @@ class UnlockedPartsTest {
         assertComesBack(world, yard);
     }
 
+    /** Returns a yard that has a checkpoint, and no pending changes or background work. */
     private static Yard settled() {
         Yard yard = new Yard();
         Checkpoints.checkpoint(yard);

@@ -29,6 +29,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+/**
+ * The verification mode fails a call whose commit or rollback misses a change, and lets correct applications pass. The
+ * tests make such changes through an untracked counter, or on another thread.
+ */
 class VerificationTest {
 
     private static final AtomicInteger RECOVERED = new AtomicInteger();
@@ -36,6 +40,7 @@ class VerificationTest {
     /** Changes the newest {@link Shop} in a way that no barrier sees. */
     private static Runnable unseenChange = () -> {};
 
+    /** A setting that differs between runs, so that a call would not have the same effect if it ran again. */
     private static int fee = 1;
 
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -171,6 +176,7 @@ class VerificationTest {
         throw new IllegalStateException("failed");
     }
 
+    /** Runs a process at a verification level, and ends it by a crash. */
     private void run(Level level, Consumer<World> program) {
         World world = new World(disk);
         try (Environment.Binding verifying = Verification.enable(world.environment(), level)) {

@@ -38,7 +38,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Objects that compaction has moved into packs. */
+/**
+ * Compaction moves the states of many objects from the journal into one snapshot file, a <i>pack</i>. Packed objects
+ * can still be loaded, listed, renamed and deleted, and damage is repaired or reported. A <i>passive</i> object is one
+ * that is stored, but not loaded.
+ */
 @Tag("integration")
 class PackedObjectsTest {
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -104,6 +108,7 @@ class PackedObjectsTest {
                 .toList();
     }
 
+    /** Creates trolleys with one article each, and returns their keys in order. */
     private static List<String> fill(int count) {
         List<String> users = IntStream.range(0, count)
                 .mapToObj(each -> "user" + each)

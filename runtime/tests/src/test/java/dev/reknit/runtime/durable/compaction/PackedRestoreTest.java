@@ -63,9 +63,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("integration")
 class PackedRestoreTest {
     private final SimulatedDisk disk = new SimulatedDisk();
+    /** Each backup, with the states that the model had when it was made. */
     private final Map<Backup, Map<Integer, List<Integer>>> made = new LinkedHashMap<>();
     private PackedHistory history;
     private BackupRepository backups;
+    /** The position from which the journal must be retained, because no backup has it yet. */
     private long kept;
 
     static IntStream seeds() {
@@ -177,7 +179,7 @@ class PackedRestoreTest {
         }
     }
 
-    /** Also compares the state if it is. */
+    /** Returns whether the store retains an object's state at a moment. Also checks it, unless it needs a replay. */
     private static boolean isRetained(int object, Moment moment, List<Integer> expected) {
         List<StoredState> found = new ArrayList<>();
         new StoredStates(store(), moment.time(), moment.position(), identity(object))
@@ -395,6 +397,7 @@ class PackedRestoreTest {
         backups = BackupRepository.open(new SimulatedDisk().open(), history.keys);
     }
 
+    /** Starts a process that retains the journal until it is backed up. */
     private World archived() {
         World world = new World(history.open(disk.open()));
         Stores.of(world.environment()).keepLog(Stores.DEFAULT, kept);

@@ -12,8 +12,12 @@ import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A call triggers the initialization of a class. Each test uses its own classes for that. */
+/**
+ * A static initializer that a call triggers is not part of that call: its writes are neither rolled back nor expected
+ * in a replay. Each test uses its own classes, because a class is initialized only once.
+ */
 class ClassInitializersTest {
+    /** The seed of a crash that loses everything that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     private final SimulatedDisk disk = new SimulatedDisk();

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 /** Permanent deletion leaves no trace of an object, whatever happens meanwhile, and other objects lose nothing. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class DeletionTest {
+    /** The seed of a crash that loses everything that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
     private static final String KEY = "ann@example.org";
     private static final String ITEM = "a confession";
@@ -127,6 +128,9 @@ class DeletionTest {
 
     /** Deletes one of two objects during the workload. Once the deletion is acknowledged, no file contains its data. */
     static final class Deleting implements CrashScenario {
+        /**
+         * The acknowledged additions to the object that stays. {@link #bobBegun} includes one that may be unfinished.
+         */
         private long bob;
         private long bobBegun;
         private boolean begun;

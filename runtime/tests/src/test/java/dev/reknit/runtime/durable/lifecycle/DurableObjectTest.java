@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 /** The state that an object recovers after its process has ended. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class DurableObjectTest {
+    /** The seed of a crash that loses everything that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     private final SimulatedDisk disk = new SimulatedDisk();

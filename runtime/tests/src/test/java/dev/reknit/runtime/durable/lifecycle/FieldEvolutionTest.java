@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Checkpoints of objects whose class had different fields. */
+/**
+ * A checkpoint can be read after fields were added, removed or widened. Each pair of classes stands for two versions of
+ * one class: they have the same stored name, and name each other as former names.
+ */
 public class FieldEvolutionTest {
     private final SimulatedDisk disk = new SimulatedDisk();
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** After an unfinished first checkpoint, an object is either new or recovered from the journal. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class FirstCheckpointTest {
+    /** The seed of a crash that loses everything that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     private final SimulatedDisk disk = new SimulatedDisk();

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("integration")
 class LettingGoTest {
     private static final int REQUESTS = Boolean.getBoolean("reknit.slow") ? 300 : 60;
+    /** The seed of a crash that loses everything that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -44,7 +45,7 @@ class LettingGoTest {
         System.gc();
     }
 
-    /** Makes both kinds of call on an object that is unreferenced afterwards. */
+    /** Adds 1 by a journaled call and 1 by an unjournaled one, on an object that is unreferenced afterwards. */
     private static void serve(int request, boolean released) {
         Stock stock = new Stock("ann");
         assertThat(stock.total()).isEqualTo(2L * request);

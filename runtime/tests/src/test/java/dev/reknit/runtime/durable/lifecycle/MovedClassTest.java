@@ -18,9 +18,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Objects of a renamed class recover the state that was saved under the old name. */
+/**
+ * Objects of a renamed class recover the state that was saved under the old name.
+ *
+ * <p>{@code add} appends a decimal digit to the value, so the value shows which calls were recovered, and in which
+ * order.
+ */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class MovedClassTest {
+    /** The seed of a crash that loses everything that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -33,6 +39,7 @@ class MovedClassTest {
         world.crash(disk, NOTHING_UNSAFE_KEPT);
     }
 
+    /** Saves object "a" under the first name: the value 2 in a checkpoint, and 23 with the journal. */
     private void first() {
         crash(() -> {
             Moved first = new Moved.First("a");

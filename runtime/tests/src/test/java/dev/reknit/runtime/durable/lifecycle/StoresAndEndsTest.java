@@ -37,12 +37,14 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("integration")
 class StoresAndEndsTest {
+    /** The seed of a crash that loses everything that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     private final SimulatedDisk disk = new SimulatedDisk();
 
     /** A store that runs a task after a record is appended, and before the append returns. */
     private static final class Slow extends PassedOn {
+        /** Selects the record type. The task runs only for the first such record. */
         private final Predicate<Integer> which;
         private final Runnable meanwhile;
         private boolean done;

@@ -24,7 +24,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** {@link Checkpoints#get} and its relatives. */
+/**
+ * Access to durable objects by key. {@link Checkpoints#get} loads or creates one instance for each key, whereas
+ * {@code find} and {@code keys} see only the objects that have been changed and not removed.
+ */
 class KeyedAccessTest {
     private final SimulatedDisk disk = new SimulatedDisk();
     private World world = new World(disk);

@@ -31,7 +31,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Recovery of maps and sets whose keys are objects of the state. */
+/**
+ * Recovered maps and sets find their keys, even if the hash code or order of a key depends on state that is recovered
+ * later. Keys that have become equal are reported or rejected.
+ */
 class KeysOfObjectsTest {
     private static final int MANY = 20_000;
 
@@ -130,6 +133,10 @@ class KeysOfObjectsTest {
 
     record Tagged(Set<Node> tags) {}
 
+    /**
+     * Where a node holds an immutable set or map of other nodes. Such a collection cannot be created empty and filled
+     * later, so recovery needs its keys first.
+     */
     enum Shape {
         FIELD,
         FINAL_FIELD,

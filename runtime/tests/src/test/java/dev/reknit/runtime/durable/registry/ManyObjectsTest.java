@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 class ManyObjectsTest {
     private static final int OBJECTS = Boolean.getBoolean("reknit.slow") ? 5_000 : 300;
     private static final int THREADS = 4;
+    /** The seed of a crash that loses everything that was not fsynced. */
     private static final int NOTHING_UNSAFE_KEPT = 0;
     private static final LogSettings LOG = LogSettings.DEFAULTS.withSegmentBytes(64 << 10);
 

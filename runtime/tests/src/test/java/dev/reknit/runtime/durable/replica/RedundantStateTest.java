@@ -35,7 +35,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Pools and recovery blocks combined with state and stores. */
+/**
+ * Pools and alternates combined with state. The stateful members of a voting pool stay in step, a failed alternate is
+ * rolled back, and reliability statistics survive restarts.
+ */
 @Timeout(120)
 class RedundantStateTest {
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -273,6 +276,7 @@ class RedundantStateTest {
         time.advance(Duration.ofMinutes(5));
     }
 
+    /** Returns the expected statistics of {@code Client.guarded}, for times in minutes. */
     private static Lifetimes minutes(long failures, long up, long down) {
         return new Lifetimes(
                 Client.class.getName() + ".guarded",

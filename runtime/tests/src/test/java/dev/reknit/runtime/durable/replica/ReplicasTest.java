@@ -39,6 +39,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
+/**
+ * An object with three replicas behaves as one object, although single replicas fail or give wrong results.
+ *
+ * <p>Each replica of a {@link Till} uses its own device. A <i>broken</i> device throws, and a <i>lying</i> one adds
+ * 1000 and the replica's number to the result. {@code devices.uses()} lists how many calls each replica has executed.
+ */
 class ReplicasTest {
     private final SimulatedDisk disk = new SimulatedDisk();
     private final VirtualTime time = VirtualTime.autoAdvancing();

@@ -42,6 +42,7 @@ class RestoreCrashTest {
     private final BackupRepository backups = BackupRepository.open(new SimulatedDisk().open(), null);
     private final StoreRestore restore;
     private final Moment moment;
+    /** The state at {@link #moment}, which a restore must produce. {@link #now} is the state before the restore. */
     private final String then;
     private final String now;
 
@@ -79,7 +80,7 @@ class RestoreCrashTest {
     }
 
     @Test
-    void wholeStore() throws IOException {
+    void restoreOfTheWholeStore_isAtomicOrResumable() throws IOException {
         assertThat(atEachOperation(folder -> restore.all(moment, folder))).isPositive();
     }
 
@@ -102,7 +103,10 @@ class RestoreCrashTest {
                 .isZero();
     }
 
-    /** Returns how often the store was rejected. */
+    /**
+     * Runs a restore on copies of the store, with a fault at one disk operation after another. Returns how often that
+     * left a store which was rejected until the restore was repeated.
+     */
     private int atEachOperation(Consumer<Folder> work) throws IOException {
         int refused = 0;
         int faults = 0;

@@ -50,6 +50,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Calls, transactions, checkpoints, crashing backups, restarts and restores in random order. A model of plain maps
  * records each moment.
+ *
+ * <p>Each restore must yield the states that the model had at its moment. A <i>partner</i> is an object that has since
+ * shared a transaction with a restored one, and so must be restored too.
  */
 @Timeout(value = 45, unit = TimeUnit.MINUTES)
 @Tag("integration")
@@ -59,6 +62,7 @@ class RestoreHistoriesTest {
     private static final int FIRST = Integer.getInteger("reknit.firstSeed", 170);
     private static final List<String> NAMES = List.of("north", "south", "west");
 
+    /** How often each kind of operation has occurred, to show that the histories cover the important ones. */
     private final Map<String, Integer> seen = new ConcurrentSkipListMap<>();
 
     @Test
@@ -97,6 +101,7 @@ class RestoreHistoriesTest {
         }
     }
 
+    /** The model of one stock. */
     private record Twin(Map<String, Long> goods, long total) {
         Twin plus(String item, long count) {
             Map<String, Long> more = new TreeMap<>(goods);
@@ -172,6 +177,7 @@ class RestoreHistoriesTest {
             return states;
         }
 
+        /** Runs one process, with ten random operations and a backup. */
         private void live() throws IOException {
             boolean isFirst = steps.isEmpty();
             try (World world = new World(disk)) {
@@ -194,6 +200,7 @@ class RestoreHistoriesTest {
             }
         }
 
+        /** Applies a random operation to the stocks and the model, and returns the objects that it changed together. */
         private Set<String> act(String name) {
             Stock stock = stocks.get(name);
             long count = 1 + random.nextInt(9);
@@ -291,6 +298,10 @@ class RestoreHistoriesTest {
             }
         }
 
+        /**
+         * Applies the restore of an object to the model, and checks that the restore has reported the same objects.
+         * Each partner returns to its state before the first transaction that links it to a restored object.
+         */
         private Set<String> wentBack(String what, String name, int index, List<Identity> told) {
             Map<String, Twin> back =
                     new TreeMap<>(Map.of(name, steps.get(index).twins().get(name)));

@@ -29,7 +29,12 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Restores of objects while the application runs. */
+/**
+ * Restores of objects while the application runs.
+ *
+ * <p>A <i>partner</i> is an object that has shared a transaction with the restored one since the restore point. It is
+ * restored too, so that no transaction is split.
+ */
 @Timeout(120)
 public class RestorePointsTest {
     private final SimulatedDisk disk = new SimulatedDisk();
