@@ -15,7 +15,13 @@ import dev.reknit.runtime.scenario.Script;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 
-/** Which fallback handles a failed call, and what the caller receives. */
+/**
+ * Which fallback handles a failed call, and what the caller receives.
+ *
+ * <p>Each interface supplies the annotations for a guarded method, whose attempts follow a script. The methods that
+ * they name are in {@code scenario.Template}. The overloads of {@code typed} answer with a word for the type of failure
+ * that they accept.
+ */
 class FallbackTest {
     @Fallback(fallbackMethod = "last")
     interface ByMethod {}

@@ -21,6 +21,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+/** A failed call returns the last result of the same object for equal arguments, unless that result is too old. */
 class LastKnownGoodTest {
     @Fallback(lastKnownGood = true, maxAge = 10, maxAgeUnit = ChronoUnit.SECONDS)
     interface Kept {}

@@ -28,6 +28,9 @@ import org.junit.jupiter.api.Test;
 /**
  * A store remembers the tokens of the lock holders that have written to it. Each process here has its own lock store,
  * whose tokens start at 1.
+ *
+ * <p>The store rejects a write by a holder with a lower token. Before each test, holders with token 41 have written,
+ * and the journal was pruned beyond their records.
  */
 class FencingTest {
     private static final Guard LOCKED = Guard.of("report", policy(Locked.class).with(Locked::value, "report"));
@@ -37,6 +40,7 @@ class FencingTest {
     private final SimulatedDisk disk = new SimulatedDisk();
     private final VirtualTime time = VirtualTime.autoAdvancing();
 
+    /** Runs a process with the store, and ends it by a crash. */
     private void program(Consumer<Store> body) {
         Environment environment = new Environment(time, time, null);
         try (Environment.Binding bound = environment.bind();

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Leases on one machine. */
+/**
+ * Leases that are file locks in a folder exclude the processes of one machine from each other, and their tokens keep
+ * rising. {@code take} answers with the token 0 if the lease is not free.
+ */
 class FolderLeaseStoreTest {
     /** Acquires a lease in a separate process, prints the outcome, and holds the lease until its input ends. */
     static final class Holder {

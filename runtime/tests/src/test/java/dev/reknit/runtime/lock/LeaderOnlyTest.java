@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Leader-only work in two processes. */
+/**
+ * Of two processes, only the leader runs a leader-only method. Each call that runs adds the name of its process and its
+ * fencing token to {@code done}.
+ */
 class LeaderOnlyTest {
     private final VirtualTime time = VirtualTime.autoAdvancing();
     private final SimulatedLeases leases = new SimulatedLeases(time);

@@ -27,7 +27,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Mutual exclusion among several processes. */
+/**
+ * Mutual exclusion among several processes.
+ *
+ * <p>The lease store {@code other} stands for a second process. Its {@code take} answers with the token 0 while this
+ * process holds the lock.
+ */
 @ReknitTest
 class LockedTest {
     private static final String LOCK = "lock report";

@@ -207,6 +207,7 @@ class PoolOutageTest {
         servers.forEach(each -> each.failsCalls = fails);
     }
 
+    /** Returns the codes of the events so far that match a pattern, in order. */
     private static List<String> codes(RecordedEvents events, String regex) {
         return events.codes().stream().filter(each -> each.matches(regex)).toList();
     }

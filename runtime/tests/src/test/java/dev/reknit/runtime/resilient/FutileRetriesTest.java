@@ -160,6 +160,7 @@ class FutileRetriesTest {
         assertThat(attemptsOf(e -> keyed(0, e), new IOException())).isEqualTo(5);
     }
 
+    /** Makes the 100 calls, each with five failed attempts, after which retries of that kind pause. */
     private void exhaust(Call call) {
         for (int i = 0; i < 100; i++) {
             assertThat(attemptsOf(call, new IOException())).isEqualTo(5);

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What makes the limit and the breaker reject calls, and what does not. Retries are off. */
+/**
+ * The bulkhead of {@code @Resilient} sets a concurrency limit once attempts keep timing out, and not after other
+ * failures. Retries are off. {@code admitted()} measures the limit, and returns {@code MANY} if there is none.
+ */
 @ReknitTest
 class ResilientLoadTest {
     private static final Duration TIMEOUT = Duration.ofMillis(500);
@@ -159,6 +162,7 @@ class ResilientLoadTest {
         slow.complete("answer");
     }
 
+    /** Checks that four timeouts in a row set no limit, and that five set a limit of 1, while another call runs. */
     private void assertFifthSetsALimit(Class<?> failure, Callable<?> body) {
         for (int timeouts = 4; timeouts <= 5; timeouts++) {
             CompletableFuture<String> concurrent = new CompletableFuture<>();
@@ -171,6 +175,7 @@ class ResilientLoadTest {
         }
     }
 
+    /** Lets ten concurrent calls time out, which sets a limit of 1. */
     private void hang(VirtualTime time) {
         for (int i = 0; i < 10; i++) {
             start(1, new CompletableFuture<>());

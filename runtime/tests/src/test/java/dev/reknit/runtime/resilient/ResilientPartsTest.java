@@ -22,7 +22,10 @@ import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
-/** Settings and other annotations act on the parts alike in woven methods, guards and clients. */
+/**
+ * Settings and other annotations act on the policies that {@code @Resilient} consists of, its <i>parts</i>, alike in
+ * woven methods, guards and clients.
+ */
 @ReknitTest
 class ResilientPartsTest {
     private int attempts;
@@ -136,6 +139,7 @@ class ResilientPartsTest {
         assertEach(expectedAttempts, expectedMillis, woven::plain, client::plain, () -> guard.call(this::fail));
     }
 
+    /** Makes calls that always fail, and checks the number of attempts of each, and the timeout of its last attempt. */
     private void assertEach(long expectedAttempts, long expectedMillis, ThrowingCallable... calls) {
         for (int i = 0; i < calls.length; i++) {
             attempts = 0;

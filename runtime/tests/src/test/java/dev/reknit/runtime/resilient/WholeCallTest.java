@@ -90,6 +90,7 @@ class WholeCallTest {
         }
     }
 
+    /** The time that each attempt had left when it began. */
     private final List<Duration> deadlines = new ArrayList<>();
     private VirtualTime time;
     private RecordedEvents events;
@@ -236,6 +237,10 @@ class WholeCallTest {
         };
     }
 
+    /**
+     * Returns a call of the server in a form. A batch call awaits a recovery for up to 60 s. Any other has 7 s in all,
+     * 5 s for each attempt, and treats {@link NoSuchCustomer} as an answer.
+     */
     private Callable<String> call(Form form, boolean batch) {
         Woven woven = new Woven();
         Remote proxy = Guard.client(Remote.class, (Remote) Proxy.newProxyInstance(

@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The attempt that a method can read, and jitter that is proportional or above a hint. */
+/**
+ * Options of {@code @Retry}: a method can read the number of its attempt and the last failure, and jitter can be
+ * proportional to the delay. Jitter never shortens a <i>hint</i>, the delay that a {@link RetryAfter} asks for.
+ */
 class RetryOptionsTest {
     @Retry(jitter = 0, exposeAttempt = true)
     interface Exposed {}

@@ -16,7 +16,12 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
-/** How long a call waits between its attempts, to the nanosecond. */
+/**
+ * How long a call waits between its attempts, to the nanosecond.
+ *
+ * <p>A <i>hint</i> is the delay that a {@link RetryAfter} failure asks for. Of an outcome, {@code waits()} has the
+ * delays in milliseconds, and {@code begun()} the start times of the attempts.
+ */
 class RetryWaitsTest {
     @Retry(maxRetries = 7)
     interface JitterOnly {}

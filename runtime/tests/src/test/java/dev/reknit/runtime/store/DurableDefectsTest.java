@@ -20,7 +20,12 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** The crash suites detect each seeded defect of durable objects that loses or invents data. */
+/**
+ * The crash suites detect each seeded defect of durable objects that loses or invents data.
+ *
+ * <p>A defect replaces one call within a method of the runtime, and runs in a mutated copy of the classes. The three
+ * lists are for objects that log calls, for objects that log effects, and for the deletion of objects.
+ */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("integration")
 class DurableDefectsTest {

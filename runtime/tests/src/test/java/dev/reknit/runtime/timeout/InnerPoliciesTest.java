@@ -27,7 +27,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
-/** The effect of a timeout on inner policies, which hold an attempt's resources until it has actually ended. */
+/**
+ * The effect of a timeout on inner policies, which hold an attempt's resources until it has actually ended.
+ *
+ * <p>{@link Gatekeeper} is such a policy. It admits a stage once the test completes {@code book.door}, and records its
+ * callbacks in {@code book.lines}.
+ */
 @ReknitTest
 @org.junit.jupiter.api.Timeout(60)
 class InnerPoliciesTest {

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 class LocalFaultsTest {
     private static final String LIMIT = "reknit/threads/max";
 
-    /** The default in the long run. */
+    /** How many abandoned attempts a method may have. Only the slow run uses the default of 1,000. */
     private static final int SHARE = Boolean.getBoolean("reknit.slow") ? 1_000 : 3;
 
     @Timeout(value = 100, mode = TimeoutMode.ABANDON)
@@ -109,6 +109,7 @@ class LocalFaultsTest {
         return result;
     }
 
+    /** Makes a call on a new thread. The future completes normally with its result or its exception. */
     private static CompletableFuture<@Nullable Object> callAside(Guarded guarded, Script script) {
         return callAside(guarded, script, new CompletableFuture<>());
     }
