@@ -11,6 +11,10 @@ import dev.reknit.testkit.ReknitTest;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Subclasses and implementors inherit the {@code @Retry} of a type, and a call is guarded once however many overrides
+ * it passes through. The inherited policy makes two attempts, so one attempt means that a method is not guarded.
+ */
 @ReknitTest
 class SubclassesTest {
     private final Script script = Script.failingAlways();

@@ -34,7 +34,13 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each policy has its observable effect in each place where it can be declared. */
+/**
+ * Each policy has its observable effect in each place where it can be declared.
+ *
+ * <p>A {@link Cell} runs the body that a test gives it. Its policies allow one retry, open the breaker after two
+ * failures, admit four calls an hour and two at a time, and time out after a second. Each kind of {@link Trouble}
+ * triggers one policy.
+ */
 @ReknitTest
 class MatrixTest {
     private static final Duration LATE = Duration.ofSeconds(2);

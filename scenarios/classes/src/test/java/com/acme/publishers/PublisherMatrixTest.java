@@ -41,6 +41,7 @@ class PublisherMatrixTest {
     private final AtomicInteger attempts = new AtomicInteger();
     private final AtomicInteger cancelled = new AtomicInteger();
     private final Flux<String> silent = Flux.<String>never().doOnCancel(cancelled::incrementAndGet);
+    /** What the subscribers have received: values, {@link #END}, and failures as {@link #busy} or by their class. */
     private final List<Object> signals = new ArrayList<>();
     private VirtualTime time;
 

@@ -15,7 +15,7 @@ import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Alternates of journaled methods that work with other calls. */
+/** The changes of a journaled method's alternate survive a crash, also if it makes other calls or runs within one. */
 class AlternatesTest {
     @TempDir
     Path folder;

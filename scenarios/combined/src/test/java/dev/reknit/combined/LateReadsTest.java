@@ -26,7 +26,12 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A late call that has filled only a temporary collection times out, and one that has changed state does not. */
+/**
+ * A late call that has filled only a temporary collection times out, and one that has changed state does not.
+ *
+ * <p>A call is <i>late</i> if it returns normally after its timeout. Its changes stay, so it must not be reported as
+ * failed if it has made any.
+ */
 @ReknitTest
 class LateReadsTest {
     private static void fillTemporaryListLate() {

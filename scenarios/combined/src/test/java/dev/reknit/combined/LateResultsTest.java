@@ -36,7 +36,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The programs that a rule about late results must serve. */
+/**
+ * A call that returns normally after its timeout keeps its result if it has changed state, since a retry would repeat
+ * the change. Otherwise it times out. Each nested class is an application for which this rule must be right.
+ */
 @ReknitTest
 class LateResultsTest {
     private static final Duration LATE = Duration.ofSeconds(2);

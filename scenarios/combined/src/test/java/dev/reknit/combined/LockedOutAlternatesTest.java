@@ -16,7 +16,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The alternates of an atomic method whose object another thread has locked. */
+/**
+ * An atomic method times out because another thread has locked its object. Its alternates may then read values and
+ * change other objects, but none may change the locked object.
+ */
 class LockedOutAlternatesTest {
     private final Account account = new Account();
     private final CompletableFuture<Void> released = new CompletableFuture<>();

@@ -61,6 +61,7 @@ class ArchitectureTest {
             "bulkhead", "circuitbreaker", "fallback", "hedge", "lock", "ratelimit", "redundancy", "retry", "timeout");
 
     private static final String RUNTIME = "dev.reknit.runtime.";
+    /** Matches the packages of the runtime that count as one with their subpackages. */
     private static final String WITH_SUBPACKAGES = "durable|encoding|journal";
 
     private static final String DURABLE = RUNTIME + "durable";
@@ -151,6 +152,7 @@ class ArchitectureTest {
     private static final String ERROR_PRONE = "com.google.errorprone.annotations.concurrent";
     private static final String[] JDK_AND_NULLNESS = {"java..", "org.jspecify.annotations", ERROR_PRONE};
 
+    /** The compiled classes of all {@link #MODULES}. */
     private static final JavaClasses HOUSE = new ClassFileImporter()
             .importPaths(MODULES.stream()
                     .map(each -> House.root().resolve(Path.of(each, "target", "classes")))

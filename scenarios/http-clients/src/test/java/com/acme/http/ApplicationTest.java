@@ -53,7 +53,11 @@ import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
 
-/** What does not depend on the client library. */
+/**
+ * The guarding of Spring's HTTP clients, as far as it does not depend on the underlying client library. A guarded
+ * request that keeps failing makes five attempts if it is idempotent. The path selects the behaviour of the
+ * {@link StubServer}.
+ */
 @Tag("integration")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @SuppressWarnings("removal")

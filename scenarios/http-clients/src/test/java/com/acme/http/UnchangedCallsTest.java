@@ -34,7 +34,7 @@ import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 
-/** Calls that an application made before it set the property. */
+/** Calls that worked before an application set {@code reknit.http.enabled} keep working with guarded clients. */
 @Tag("integration")
 @SuppressWarnings("removal")
 class UnchangedCallsTest {

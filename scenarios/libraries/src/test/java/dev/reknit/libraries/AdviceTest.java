@@ -23,6 +23,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("integration")
 class AdviceTest {
     /**
+     * The members of a class with a mistake ({@code wrong}), and after following the advice ({@code right}).
+     *
      * @param advice words of the message, separated by {@code |}
      * @param shown the data after two steps with a kill in between
      */
@@ -49,6 +51,7 @@ class AdviceTest {
     private static final String LIST =
             "final List<Object> all = new ArrayList<>(); Object show() { return all.size(); } ";
 
+    /** The mistakes that the weaver reports. */
     private static final List<Case> OF_BUILD = List.of(
             new Case(
                     "Failure",
@@ -150,6 +153,7 @@ class AdviceTest {
                     "enum Kind { A } final Map<Kind, Integer> uses = new EnumMap<>(Kind.class); Object show() { return uses; } @Journaled void step() { uses.merge(Kind.A, 1, Integer::sum); }",
                     "{A=2}"));
 
+    /** The mistakes that show only when a call stores the value. */
     private static final List<Case> OF_CALLS = List.of(
             new Case(
                     "Sorted",

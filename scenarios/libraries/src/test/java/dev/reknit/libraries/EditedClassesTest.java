@@ -11,7 +11,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Two versions of a project of two modules. In the sources, {@code [[a|b]]} is {@code a} first, and then {@code b}. */
+/**
+ * Stored data survives edits of its classes, or the problem is reported. The tests run two versions of a project on one
+ * store. In the sources, {@code [[a|b]]} is {@code a} in the first version, and {@code b} in the second.
+ */
 @Tag("integration")
 class EditedClassesTest {
     private static final String MAIN = "com.acme.app.Main";

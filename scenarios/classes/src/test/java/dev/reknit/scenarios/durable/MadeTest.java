@@ -22,7 +22,11 @@ import net.bytebuddy.matcher.ElementMatchers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Container-generated subclasses of durable classes. */
+/**
+ * A subclass that a container generates is durable like its superclass, but a proxy must not take the identity of the
+ * real object. The names of the generated classes imitate those of an intercepted bean, a client proxy, and a subclass
+ * that was written by hand and not woven.
+ */
 @BeforeLoading(BeforeLoading.DURABLE)
 @OwnWeaver(OwnWeaver.DURABLE)
 class MadeTest {

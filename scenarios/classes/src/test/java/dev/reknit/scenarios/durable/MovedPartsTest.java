@@ -19,7 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each part has one owner, which saves its changes. All calls are verified, without fallback comparisons. */
+/**
+ * Each part has one owner, which saves its changes. All calls are verified, without fallback comparisons.
+ *
+ * <p>The parts are parcels that move between two depots. The assertions show a parcel as {@code weight [scans] [size]};
+ * {@code weigh}, {@code scan} and {@code measure} each change one of these.
+ */
 @BeforeLoading(BeforeLoading.DURABLE)
 @OwnWeaver(OwnWeaver.DURABLE)
 class MovedPartsTest {

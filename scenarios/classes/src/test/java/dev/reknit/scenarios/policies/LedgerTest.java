@@ -14,6 +14,10 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
+/**
+ * A failed checkpointed call is rolled back, also before a retry and within another call. {@code Script.failing(n)}
+ * makes the first n attempts fail.
+ */
 @ReknitTest
 class LedgerTest {
     private static final String EMPTY = "0[]";

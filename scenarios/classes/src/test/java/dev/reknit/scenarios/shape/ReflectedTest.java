@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Reflection sees a woven class as it was written, apart from what Reknit adds under its own names. */
 class ReflectedTest {
     private final Method shown = method("shown", List.class, int[].class);
 

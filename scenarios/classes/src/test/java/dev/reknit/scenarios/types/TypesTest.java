@@ -10,6 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
+/** Methods are guarded in every kind of type. The script fails twice, so a 3 in a result shows two retries. */
 @ReknitTest
 class TypesTest {
     private final Script script = Script.failing(2);

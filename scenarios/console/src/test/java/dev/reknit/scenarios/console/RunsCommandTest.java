@@ -208,6 +208,10 @@ class RunsCommandTest {
         assertThat(runs(2, folder, "--store other")).contains("only to a process");
     }
 
+    /**
+     * Runs {@code reknit runs} on a process id, folder or shared store, checks the exit code, and returns the output.
+     * The code is 1 if a blocked run is printed, 2 for wrong arguments, and 3 if the command fails.
+     */
     private static String runs(int exitCode, Object place, String arguments) {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text);

@@ -17,7 +17,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each call policy in each scenario, for suspend functions. */
+/**
+ * Each call policy in each scenario, for suspend functions.
+ *
+ * <p>A {@code Server} takes one of its steps for each attempt, and repeats the last. {@code after} advances the time,
+ * and returns the value or exception of a call, or "running".
+ */
 class SuspendMatrixTest extends CoroutineFixture {
     @ParameterizedTest
     @EnumSource
