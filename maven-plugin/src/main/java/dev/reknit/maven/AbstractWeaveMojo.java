@@ -15,6 +15,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.apache.maven.artifact.Artifact;
 import org.apache.maven.artifact.DependencyResolutionRequiredException;
+import org.apache.maven.model.Plugin;
+import org.apache.maven.model.PluginExecution;
 import org.apache.maven.plugin.AbstractMojo;
 import org.apache.maven.plugin.MojoExecution;
 import org.apache.maven.plugin.MojoExecutionException;
@@ -95,7 +97,7 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
 
     /**
      * Where the weave report is written, as text and as JSON, and where the plugin keeps the unwoven classes for later
-     * builds. If a goal has several executions, give each its own directory.
+     * builds. If executions of a goal select different classes, give each its own directory.
      */
     @Parameter(property = "reknit.reportDirectory", defaultValue = "${project.build.directory}/reknit")
     @SuppressWarnings("NullAway.Init") // set by Maven
@@ -149,8 +151,12 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
     private void weave(Directories directories, List<Path> ruleFiles)
             throws IOException, DependencyResolutionRequiredException, MojoFailureException {
         long start = System.nanoTime();
-        WeaveOptions options =
-                new WeaveOptions(includes, excludes, ruleFiles, tracking, failOnError, failOnWarning, state, coverage);
+        String id = execution == null ? "default" : execution.getExecutionId();
+        Path report = reportDirectory.toPath().resolve(fileName());
+        Executions executions = Executions.of(project, directories, report);
+        WeaveOptions options = executions.optionsOf(
+                new WeaveOptions(includes, excludes, ruleFiles, tracking, failOnError, failOnWarning, state, coverage),
+                hasOwnConfiguration(id));
         ProjectInputs inputs = new ProjectInputs(
                 project.getBasedir().toPath(),
                 directories.from(),
@@ -158,16 +164,11 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
                 List.copyOf(otherModules(directories)),
                 isForMainClasses(),
                 options);
-        DirectoryPass pass = new DirectoryPass(
-                directories,
-                inputs,
-                reportDirectory.toPath().resolve(fileName()),
-                weaverVersion(),
-                isEachSourceCompiledAlone());
-        claim(pass.stateFile(), options);
+        DirectoryPass pass =
+                new DirectoryPass(directories, inputs, report, weaverVersion(), isEachSourceCompiledAlone());
         DirectoryPass.Result result;
         try {
-            result = pass.run(new MavenTool(getLog(), plugin.getVersion()));
+            result = pass.run(new MavenTool(getLog(), plugin.getVersion(), line -> executions.shouldLog(id, line)));
         } catch (WeaveFailedException failure) {
             throw new MojoFailureException(failure.getMessage(), failure);
         }
@@ -177,19 +178,14 @@ abstract class AbstractWeaveMojo extends AbstractMojo {
         getLog().info(String.format(Locale.ROOT, "%s, %.1f s", result.summary(), (System.nanoTime() - start) / 1e9));
     }
 
-    /**
-     * Rejects two executions that share their state but select different classes, because they would undo each other's
-     * work.
-     */
-    private void claim(Path stateFile, WeaveOptions options) throws MojoFailureException {
-        String selection =
-                "includes " + options.includes() + ", excludes " + options.excludes() + ", rules " + options.rules();
-        Object earlier = project.getContextValue(stateFile.toString());
-        if (earlier != null && !earlier.equals(selection)) {
-            throw new MojoFailureException("Reknit: two executions weave " + classesDirectory() + ", one with "
-                    + earlier + " and one with " + selection + "; merge them, or give each its own reportDirectory");
-        }
-        project.setContextValue(stateFile.toString(), selection);
+    /** Returns whether the POM configures this execution differently from the plugin. */
+    private boolean hasOwnConfiguration(String id) {
+        Plugin declared = project.getPlugin(plugin.getPluginLookupKey());
+        return declared != null
+                && declared.getExecutions().stream()
+                        .filter(each -> id.equals(each.getId()))
+                        .map(PluginExecution::getConfiguration)
+                        .anyMatch(own -> own != null && !own.equals(declared.getConfiguration()));
     }
 
     /** Returns a version string for the weaver that also distinguishes builds of the same snapshot version. */

@@ -1,13 +1,20 @@
 package dev.reknit.maven;
 
 import dev.reknit.weaver.project.BuildTool;
+import java.util.function.Predicate;
 import org.apache.maven.plugin.logging.Log;
 
-/** Reports to Maven's log. */
-record MavenTool(Log log, String version) implements BuildTool {
+/**
+ * Reports to Maven's log.
+ *
+ * @param shouldLog selects the warnings to log
+ */
+record MavenTool(Log log, String version, Predicate<String> shouldLog) implements BuildTool {
     @Override
     public void warn(String line) {
-        log.warn(line);
+        if (shouldLog.test(line)) {
+            log.warn(line);
+        }
     }
 
     @Override
