@@ -69,6 +69,9 @@ final class StateGaps {
                             + " that one when the value has arrived");
         }
         checkFailedResult();
+        if (state.guard() == PolicyAnnotation.CHECKPOINTED && (plan.isJournaled() || plan.isAtomic())) {
+            return problems.all(); // The other annotation reports the fallback and the alternates.
+        }
         Applied fallback = plan.applied(PolicyAnnotation.FALLBACK);
         if (fallback != null && type.durable() != null && (plan.isJournaled() || plan.isAtomic())) {
             checkFallback(fallback.values().text("fallbackMethod"));

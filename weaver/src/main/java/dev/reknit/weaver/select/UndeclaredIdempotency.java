@@ -44,6 +44,10 @@ final class UndeclaredIdempotency {
     private final ClassIndex index;
     private final Configured configured;
     private final Problems problems = new Problems();
+
+    /** Whether the {@code @Resilient} of the class has been reported. One warning serves all its methods. */
+    private boolean hasWarnedOfClass;
+
     private @Nullable CodeUses code;
 
     /**
@@ -100,7 +104,8 @@ final class UndeclaredIdempotency {
             check.checkCalls(each);
             Applied retry = each.applied(PolicyAnnotation.RETRY);
             if (retry != null) {
-                check.checkClassifier(each.method(), retry.values(), check.of(each));
+                check.checkClassifier(
+                        each.method(), retry.values(), retry.source() == Applied.Source.CLASS, check.of(each));
             }
         }
         if (plan.type().isInterface()) {
@@ -133,26 +138,31 @@ final class UndeclaredIdempotency {
     /** Checks the abstract methods, which have no plan because a proxy guards them. */
     private void checkHttpInterface() {
         for (MethodModel each : type.methods()) {
-            AnnotationModel retry =
-                    each.has(Opcodes.ACC_ABSTRACT) ? annotation(find(type, each, PolicyAnnotation.RETRY)) : null;
+            Declarations.Found retry = each.has(Opcodes.ACC_ABSTRACT) ? find(type, each, PolicyAnnotation.RETRY) : null;
             if (retry != null) {
-                checkClassifier(each, new AnnotationValues(Retry.class, retry), of(type, each));
+                checkClassifier(
+                        each,
+                        new AnnotationValues(Retry.class, retry.annotation()),
+                        retry.on() == null,
+                        of(type, each));
             }
         }
     }
 
-    private void checkClassifier(MethodModel method, AnnotationValues retry, Qualifiers qualifiers) {
+    private void checkClassifier(MethodModel method, AnnotationValues retry, boolean isOnClass, Qualifiers qualifiers) {
         if (retry.written().presets() != null
+                && !(isOnClass && hasWarnedOfClass)
                 && !qualifiers.isDeclared()
                 && !qualifiers.hasClassifier()
                 && !configured.sets("Classify", type, method.name())
                 && HttpCalls.areMadeBy(type, method, index, this::isClassified)) {
+            hasWarnedOfClass |= isOnClass;
             problems.warning(
                     WeaveCode.HTTP_CLASSIFIER_MISSING,
                     new Subject(type, method, null, retry, index),
                     "is part of @Resilient on an HTTP call without a classifier, so it sends even a POST up to five"
                             + " times, and takes an exception for a 404 as a failure of the server; add"
-                            + " @Classify(HttpFailures.class)");
+                            + " @Classify(HttpFailures.class)" + (isOnClass ? " to the class" : ""));
         }
     }
 

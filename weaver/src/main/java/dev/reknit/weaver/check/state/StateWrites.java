@@ -49,23 +49,28 @@ public final class StateWrites {
             return called.owner().startsWith("java/util/")
                     && MUTATOR.matcher(called.name()).matches();
         }
-        for (ClassModel type : seen.add(called) ? superclasses(called) : List.<ClassModel>of()) {
+        return seen.add(called)
+                && accesses(called).stream()
+                        .filter(each -> isOfState(each, new HashSet<>()))
+                        .anyMatch(each -> each.use.isField() ? each.isWrite() : areIn(each.use, seen));
+    }
+
+    /** Returns the accesses of a method; none if it has a state annotation. */
+    private List<Access> accesses(Use called) {
+        for (ClassModel type : superclasses(called)) {
             MethodModel method = type.method(called.name(), called.descriptor()).orElse(null);
             if (method != null) {
-                return !isAnnotated(method)
-                        && classes
-                                .computeIfAbsent(type.name(), name -> MemberAccesses.of(name, index))
-                                .getOrDefault(called.member(), List.of())
-                                .stream()
-                                .filter(this::isOfState)
-                                .anyMatch(each -> each.use.isField() ? each.isWrite() : areIn(each.use, seen));
+                return isAnnotated(method)
+                        ? List.of()
+                        : classes.computeIfAbsent(type.name(), name -> MemberAccesses.of(name, index))
+                                .getOrDefault(called.member(), List.of());
             }
         }
-        return false;
+        return List.of();
     }
 
     /** Returns whether an access starts from the first local variable, and leads through saved fields only. */
-    private boolean isOfState(Access access) {
+    private boolean isOfState(Access access, Set<Use> getters) {
         boolean isSaved = !access.use.isField()
                 || superclasses(access.use).stream()
                         .flatMap(each -> each.field(access.use.name()).stream())
@@ -73,8 +78,21 @@ public final class StateWrites {
                         .anyMatch(State::has);
         return isSaved
                 && (access.origin instanceof Access before
-                        ? isOfState(before)
+                        ? isOfState(before, getters) && yieldsPart(before.use, getters)
                         : Integer.valueOf(0).equals(access.origin));
+    }
+
+    /** Returns whether a member yields a part of its receiver, as a getter does, and not a copy or a builder. */
+    private boolean yieldsPart(Use member, Set<Use> getters) {
+        if (member.isField() || RawClassFile.isPlatform(member.owner()) || !getters.add(member)) {
+            return true;
+        }
+        List<Access> body = accesses(member);
+        if (body.isEmpty()) {
+            return false;
+        }
+        Access last = body.get(body.size() - 1);
+        return isOfState(last, getters) && yieldsPart(last.use, getters);
     }
 
     private List<ClassModel> superclasses(Use use) {

@@ -1,0 +1,111 @@
+package dev.reknit.weaver.select;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.reknit.Checkpointed;
+import dev.reknit.Fallback;
+import dev.reknit.Journaled;
+import dev.reknit.preset.Resilient;
+import dev.reknit.runtime.event.WeaveCode;
+import dev.reknit.weaver.Weaver;
+import dev.reknit.weaver.check.Problem;
+import dev.reknit.weaver.model.ClassIndex;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/** A mistake is reported once, and a change of a copy is not taken for a change of state. */
+class NeedlessWarningsTest {
+    record Quote(long price) {
+        Builder toBuilder() {
+            return new Builder().price(price);
+        }
+    }
+
+    static class Builder {
+        private long price;
+
+        Builder price(long value) {
+            price = value;
+            return this;
+        }
+
+        Quote build() {
+            return new Quote(price);
+        }
+    }
+
+    @Checkpointed
+    static class Prices {
+        private Quote last = new Quote(1);
+        private List<Quote> history = new ArrayList<>();
+
+        @Journaled
+        @Fallback(fallbackMethod = "changeCopy")
+        Quote copying(Quote quote) {
+            last = quote;
+            return quote;
+        }
+
+        @Journaled
+        @Fallback(fallbackMethod = "changeThroughGetter")
+        Quote writing(Quote quote) {
+            last = quote;
+            return quote;
+        }
+
+        Quote changeCopy(Quote quote) {
+            return last.toBuilder().price(0).build();
+        }
+
+        Quote changeThroughGetter(Quote quote) {
+            history().add(quote);
+            return quote;
+        }
+
+        List<Quote> history() {
+            return history;
+        }
+    }
+
+    @Resilient
+    static class Client {
+        public int first(HttpURLConnection connection) throws IOException {
+            return connection.getResponseCode();
+        }
+
+        public int second(HttpURLConnection connection) throws IOException {
+            return connection.getResponseCode();
+        }
+
+        @Resilient(timeout = 100)
+        public int own(HttpURLConnection connection) throws IOException {
+            return connection.getResponseCode();
+        }
+    }
+
+    @Test
+    void fallback_isReportedOnce_andOnlyIfItChangesState() {
+        assertThat(warnings(Prices.class, WeaveCode.WRITE_NOT_COVERED))
+                .map(each -> each.member() + " " + each.attribute())
+                .containsExactly("writing(NeedlessWarningsTest$Quote) Journaled");
+    }
+
+    @Test
+    void missingClassifier_isReportedOnceForEachAnnotation() {
+        assertThat(warnings(Client.class, WeaveCode.HTTP_CLASSIFIER_MISSING))
+                .map(Problem::member)
+                .containsExactlyInAnyOrder("first(HttpURLConnection)", "own(HttpURLConnection)");
+    }
+
+    private static List<Problem> warnings(Class<?> type, WeaveCode code) {
+        ClassIndex index = ClassIndex.of(type.getClassLoader());
+        byte[] classFile = Objects.requireNonNull(index.read(type.getName().replace('.', '/')));
+        return Weaver.standard().weave(classFile, index).report().problems().stream()
+                .filter(each -> each.code() == code)
+                .toList();
+    }
+}
