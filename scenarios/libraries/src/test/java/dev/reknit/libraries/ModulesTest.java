@@ -24,7 +24,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Projects whose domain classes are in a module of their own. Runs end with a halt. */
+/**
+ * The objects of a domain module are saved and rolled back whether or not that module is woven. Where a class must be
+ * woven, the build or the run says so.
+ *
+ * <p>{@code module(true, …)} weaves a module as state. Projects in one folder share a store, so each run continues the
+ * previous one. Runs end with a halt, which is like a crash.
+ */
 @Tag("integration")
 class ModulesTest {
     private static final String MAIN = "com.acme.app.Shop";
@@ -68,6 +74,7 @@ class ModulesTest {
             }
             """;
 
+    /** The output of the first run of {@code SHOP} on a store; {@code SECOND} is that of the next run. */
     private static final String FIRST = "{0=true [2 of 0, 1 of 0]}";
     private static final String SECOND = "{0=true [3 of 0, 1 of 0, 1 of 0], 1=false [1 of 1]}";
 

@@ -9,14 +9,20 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Calls that use the parts of durable objects which they have not locked. */
+/**
+ * A call may use a part of a durable object that it has not locked. Such calls do not deadlock or roll back each
+ * other's changes, and their changes survive a kill.
+ */
 @Tag("integration")
 class OtherOwnersTest {
     private static final String MAIN = "com.acme.Main";
     private static final String ORDER = "package org.parts; public class Order { public int paid;"
             + " public synchronized void pay() { paid++; } public synchronized int paid() { return paid; } }";
 
-    /** Each case pays the first order of shops of its own once, so that no later commit saves a missed change. */
+    /**
+     * With an argument, each case pays the first order of its shops once. Without one, the program only prints the
+     * recovered payments. Each case has its own shops, so that no later commit saves a missed change.
+     */
     private static final String PROGRAM = """
             package com.acme;
             import org.parts.Order;

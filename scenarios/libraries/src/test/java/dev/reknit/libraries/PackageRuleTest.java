@@ -12,7 +12,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Projects of several jars that do not set {@code state}. */
+/**
+ * Projects of several jars that do not set {@code state}. The agent then applies the deprecated <i>package rule</i>: it
+ * weaves the classes of other jars as state because of their package.
+ */
 @Tag("integration")
 class PackageRuleTest {
     private static final String MAIN = "com.acme.app.Site";
@@ -44,7 +47,7 @@ class PackageRuleTest {
     @TempDir
     Path folder;
 
-    /** The release ran this program under its agent, with an argument. */
+    /** Release 5b2a88de wrote the store by running this program under its agent, with an argument. */
     @Test
     void storedTransientValue_isRejectedUntilAnOptionDecides() throws Exception {
         EarlierStoresTest.unpack("5b2a88de-transient", folder);

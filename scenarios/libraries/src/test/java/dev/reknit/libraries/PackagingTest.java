@@ -19,7 +19,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The same generated classes and random calls, in each way of packaging and weaving a project. */
+/**
+ * In each way of packaging and weaving a project, a field is rolled back and recovered as the weave report says, and a
+ * kill loses no acknowledged call.
+ *
+ * <p>The shop has nine generated parts, one for each class head and field modifier. Each part is incremented by a call
+ * that succeeds and by one that fails. The first line of output has a digit for each: 1 if the field is rolled back and
+ * 2 if not; after recovery, 1 if it is saved and 0 if not.
+ */
 @Tag("integration")
 class PackagingTest {
     private static final String MAIN = "com.acme.app.Shop";
@@ -136,6 +143,7 @@ class PackagingTest {
         BOOT_JAR
     }
 
+    /** How the domain classes are selected: by {@code state}, by the package rule of the agent, or not at all. */
     enum Setting {
         STATE,
         DEFAULT,

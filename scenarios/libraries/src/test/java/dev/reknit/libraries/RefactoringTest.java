@@ -25,6 +25,7 @@ class RefactoringTest {
     Path folder;
 
     private final SoftAssertions softly = new SoftAssertions();
+    /** The output of the last run, by the name of each case. */
     private Map<String, String> results = Map.of();
 
     @ParameterizedTest

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("integration")
 class RemediesTest {
     private static final String MAIN = "com.acme.Main";
+    /** The argument with which the generated program calls {@code step} on each object before it prints it. */
     private static final String STEP = "step";
     private static final String FAILED = " failed: ";
     private static final String UNWRITABLE = """

@@ -40,6 +40,7 @@ class SetupAdviceTest {
 
     @Test
     void withoutTracking_theBuildFails_untilTrackingIsOnOrStateIsOff() throws Exception {
+        // The arguments of weave are the excluded classes, and the parameters tracking and state.
         assertThat(compile(MAIN, SHOP, ORDER).weave(List.of(), false, false))
                 .anyMatch(each -> each.contains("tracking is switched off, and saving depends on it; switch it on"));
         assertThat(compile(ORDER).weave(List.of(), false, true))

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The journal mode and the names of comparators, with stores that releases wrote by running each program once. */
+/**
+ * Stored data stays valid when the journal mode of a class changes, or its comparators are edited or renamed. An
+ * unpacked store was written by the release in its name, which ran the program once.
+ */
 @Tag("integration")
 class StoredChoicesTest {
     private static final String MAIN = "com.acme.Main";

@@ -10,7 +10,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Comparators and clocks of top-level classes, which are not woven because no field declares them. */
+/**
+ * Comparators and clocks of top-level classes, which are not woven because no field declares them, survive recovery.
+ * The tests replace comments such as {@code MORE} in the source by code.
+ *
+ * <p>The shop prints the size and first element of its collections, once if they all agree, then the keys of its map
+ * and the time of its clock.
+ */
 @Tag("integration")
 class UndeclaredComparatorsTest {
     private static final String MAIN = "com.acme.Shop";

@@ -32,7 +32,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code reknit check} and {@link SavedStore}. In the sources, {@code [[a|b]]} is {@code a} first, and then {@code b}. */
+/**
+ * {@code reknit check} and {@link SavedStore} predict whether a new build can recover a store. The command exits with 0
+ * if it can, with 1 if there are differences, and with 3 if the check is not possible. In the sources, {@code [[a|b]]}
+ * is {@code a} in the first version, and {@code b} in the second.
+ */
 @Tag("integration")
 class CheckTest {
     private static final String CARTS = """
@@ -88,6 +92,7 @@ class CheckTest {
         return Build.of(folder, source.replaceAll("(?s)\\[\\[(.*?)\\|(.*?)]]", "$" + number));
     }
 
+    /** Builds the first version of a source, and runs it to write the store. */
     private Build deploy(String source) throws Exception {
         Build first = version(source, 1);
         first.run(Map.of("folder", store.toString()));

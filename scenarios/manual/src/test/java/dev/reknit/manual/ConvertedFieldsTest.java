@@ -21,7 +21,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Generated classes whose field changes between a list and a set. The former version supplies the expected elements. */
+/**
+ * A field that changes between a list and a set keeps its elements and their order. It is rejected if a list has
+ * duplicates, or another object refers to the collection too. The former version supplies the expected elements. In the
+ * sources, {@code [[a|b]]} is {@code a} in the first version, and {@code b} in the second.
+ */
 @Tag("integration")
 class ConvertedFieldsTest {
     private static final long SEED = Long.getLong("reknit.seed", 1);
@@ -114,6 +118,7 @@ class ConvertedFieldsTest {
         boolean toSet = number % 2 == 0;
         int kind = number / 2 % LISTS.size();
         int holder = random.nextInt(HOLDERS.size());
+        // The last kind of list is empty, and so cannot have a duplicate.
         boolean hasDuplicate = toSet && kind < 8 && number % 5 == 0;
         boolean hasAlias = kind < 4 && holder < 3 && number % 7 < 2;
         String source = CASE.replace("HOLDER", HOLDERS.get(holder))

@@ -21,7 +21,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code @Checkpointed(initializeAddedFields = true)}. */
+/**
+ * With {@code @Checkpointed(initializeAddedFields = true)}, recovery runs the initializers of fields that a stored
+ * object lacks, and saves their values. In the source, {@code [[a|b]]} is {@code a} in the first version, and {@code b}
+ * in the second.
+ */
 @Tag("integration")
 class InitializedFieldsTest {
     private static final String SHOP = """

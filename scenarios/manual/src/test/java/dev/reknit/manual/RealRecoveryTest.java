@@ -29,9 +29,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@link SavedStore#assertRecovers}, and the changes that recovery itself does not report. */
+/**
+ * {@link SavedStore#assertRecovers} runs a real recovery without side effects, and reports lost values, also those that
+ * recovery itself does not report. In the sources, {@code [[a|b]]} is {@code a} in the first version, and {@code b} in
+ * the second.
+ */
 @Tag("integration")
 class RealRecoveryTest {
+    /**
+     * Classes whose constructors put other objects into their final fields in the second version, and some that stay.
+     */
     private static final String CONSTRUCTED = """
             enum Status { OPEN, DONE[[|, LOST]] }
             @Checkpointed class Names { final Map<String, Integer> n = new [[HashMap<>(|TreeMap<>(String.CASE_INSENSITIVE_ORDER]]); }
@@ -79,6 +86,7 @@ class RealRecoveryTest {
             }
             """;
 
+    /** Changes that recovery accepts without an exception. */
     private static final String SILENT = """
             class Rate { static final Rate STANDARD = new Rate([[19|21]]); final int percent; Rate(int p) { percent = p; } }
             record OrderId(long value) { }

@@ -16,7 +16,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Each row in the manual's tables of differences names marks that a recipe sets, and the tables name all marks. */
+/**
+ * Each row in the manual's tables of differences names marks that a recipe sets, and the tables name all marks. A
+ * <i>mark</i> is a {@code Review…} annotation or comment with which a migration recipe points out a difference.
+ */
 @Tag("integration")
 class DifferenceTablesTest {
     private static final String IMPORTS = """

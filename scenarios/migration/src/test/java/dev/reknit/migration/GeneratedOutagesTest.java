@@ -32,6 +32,7 @@ import reactor.core.publisher.Mono;
 class GeneratedOutagesTest {
     private static final int CALLS = 120;
 
+    /** The methods for one name of the settings. {@code N} becomes that name, and {@code #} its index. */
     private static final String METHODS = """
             @CircuitBreaker(name = "N")
             public String broken#(Callable<String> s) throws Exception { return s.call(); }

@@ -72,6 +72,7 @@ class GeneratedRetriesTest {
             }
             binding.close();
         }
+        // Verifies that the generated cases have included a fallback, a failure and a retry.
         assertThat(String.join(" ", all)).contains("recovered", "IOException", "[0, 1003");
     }
 

@@ -25,12 +25,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** For the same generated settings, both libraries make the same attempts after the same waits, and reject alike. */
+/**
+ * For the same generated settings, both libraries make the same attempts after the same waits, and reject alike. The
+ * <i>peer</i> is the application with Resilience4j.
+ */
 @Tag("integration")
 @ReknitTest
 class GeneratedSettingsTest {
     private static final List<String> BLOCKING = List.of("retried", "broken", "limited", "all");
 
+    /** The virtual time of the peer: the sum of the waits of its retries. */
     private long peerMillis;
 
     static IntStream files() {

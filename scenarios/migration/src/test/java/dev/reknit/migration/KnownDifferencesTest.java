@@ -94,6 +94,9 @@ class KnownDifferencesTest {
         softly.assertAll();
     }
 
+    /**
+     * Asserts that the reference has a row for a situation, and that the calls give each library its stated outcome.
+     */
     private void row(String situation, String resilience4j, String reknit, Function<Example, String> calls)
             throws IOException {
         softly.assertThat(Files.readString(Path.of("../../docs/reference/resilience4j.md"))

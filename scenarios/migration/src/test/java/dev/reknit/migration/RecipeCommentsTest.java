@@ -18,7 +18,10 @@ import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.core.io.ByteArrayResource;
 
-/** The marks that are comments: at a key of the settings, or once for a module. */
+/**
+ * The recipes mark differences outside of Java code by {@code Review…} comments: at a key of the settings, or once for
+ * a module.
+ */
 @Tag("integration")
 class RecipeCommentsTest {
     private static final String RESOURCES = "src/main/resources/";
@@ -29,7 +32,10 @@ class RecipeCommentsTest {
         return new Project().java("", "main", Example.header(library) + "class Shop { " + members + " }");
     }
 
-    /** Asserts that a file gets the comments that it has in short, and that Spring reads the same values. */
+    /**
+     * Removes the marks from the expected file, and asserts that the recipe puts them back, and that Spring reads the
+     * same values. The expected marks lack their explanations.
+     */
     private static void assertMarks(String members, String name, String expected) throws IOException {
         for (String newline : List.of("\n", "\r\n")) {
             String before = expected.replaceAll("(?m)^ *[#!] Review.*\n", "").replace("\n", newline);

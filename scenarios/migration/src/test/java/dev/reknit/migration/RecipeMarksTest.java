@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The recipes mark each difference at its place, and nothing else. */
+/**
+ * The recipes mark each difference at its place with a {@code @Review…} annotation, and nothing else. The tables list
+ * the expected marks without that prefix.
+ */
 @Tag("integration")
 class RecipeMarksTest {
     private static final String SHOP = "src/main/java/Shop.java";

@@ -24,7 +24,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each pair of examples in {@code resilience4j.md} behaves alike. */
+/**
+ * Each pair of examples in {@code resilience4j.md} behaves alike. The <i>peer</i> is the example with Resilience4j.
+ *
+ * <p>A string such as {@code "i."} is the {@link Script} of one call. A result such as {@code "1 ok"} has the number of
+ * attempts and the outcome.
+ */
 @Tag("integration")
 class Resilience4jTest {
     private static Example peer;
@@ -48,6 +53,7 @@ class Resilience4jTest {
         Reknit.circuitBreakers().all().forEach(Control::reset);
     }
 
+    /** Makes the calls with both libraries, asserts that the results are equal, and returns them. */
     private static List<String> alike(Function<Example, List<String>> calls) {
         List<String> expected = calls.apply(peer);
         assertThat(calls.apply(reknit)).isEqualTo(expected);

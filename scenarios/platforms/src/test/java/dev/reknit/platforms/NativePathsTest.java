@@ -38,6 +38,7 @@ class NativePathsTest {
         }
     }
 
+    /** In a pattern, {@code |} stands for the separator of the platform, and {@code DATA} for the absolute folder. */
     @ParameterizedTest
     @ValueSource(strings = {"conf|keys", "conf/keys", ".|conf|keys|", "conf|*ys", "**|keys", "DATA|conf|keys"})
     void exclusionWithSeparators_applies(String pattern) {

@@ -128,6 +128,7 @@ class PortableProgramsTest {
         }
     }
 
+    /** Starts a program that appends each line of input to a durable text and prints that, or deletes it on request. */
     private Process notes(String store) throws IOException {
         return programs.start(STORE + "folder=" + folder.resolve(store), Notes.class.getName());
     }

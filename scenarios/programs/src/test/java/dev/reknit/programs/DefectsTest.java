@@ -124,7 +124,9 @@ class DefectsTest {
         }
     }
 
-    /** Random programs on the last object, which has all that effect logging has to detect. */
+    /**
+     * Random programs on the last object of the sample program, which has every case that effect logging must detect.
+     */
     static final class OfficePrograms implements Runnable {
         @Override
         public void run() {

@@ -18,7 +18,10 @@ class FoundProgramsTest {
     private final TreeSet<Integer> objects = new TreeSet<>();
     private final List<Leg> legs = new ArrayList<>();
 
-    /** Builds a run from operations, each given by its text and two numbers. */
+    /**
+     * Adds a run of the application, which ends as given. Each operation takes three arguments: its text in the sample
+     * program, and the two numbers from which its placeholders, such as {@code %a}, are filled.
+     */
     private FoundProgramsTest run(End end, Object... uses) {
         List<Step> steps = new ArrayList<>();
         for (int i = 0; i < uses.length; i += 3) {
@@ -51,6 +54,7 @@ class FoundProgramsTest {
         return Version.OF_THIS_BUILD;
     }
 
+    /** Executes the runs in order, and fails if the trial finds a difference. */
     private void isRight() throws Throwable {
         Trial.run(version(), new Plan(List.copyOf(objects), legs));
     }

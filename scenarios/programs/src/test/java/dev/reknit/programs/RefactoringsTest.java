@@ -63,6 +63,7 @@ class RefactoringsTest {
         assertThat(verdicts).contains(true, false);
     }
 
+    /** Asserts that the check and a recovery agree on one refactoring, and returns whether the check has passed. */
     private boolean compare(long seed) throws Exception {
         Random random = new Random(seed * 0x9E3779B97F4A7C15L);
         Kind kind = Kind.values()[Math.floorMod(seed, Kind.values().length)];
@@ -79,6 +80,7 @@ class RefactoringsTest {
                 .toList();
         Refactoring edit = Refactoring.of(kind, used, random);
         if (edit == null) {
+            // Nothing can be refactored in this way. Tries another seed that selects the same kind.
             return compare(seed + Kind.values().length * 1_000_003L);
         }
         Path folder = Files.createTempDirectory(temporary, "build");

@@ -40,6 +40,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * Policies follow {@code @Classify} and {@code @Idempotent}: these decide which failures and results count, and whether
+ * a call that may have been executed is repeated.
+ */
 @ReknitTest
 class ClassificationTest {
     private static final PolicySettings<Retry> RETRY = policy(Retry.class).with(Retry::jitter, 0L);
@@ -47,6 +51,7 @@ class ClassificationTest {
     private final AtomicInteger attempts = new AtomicInteger();
     private final Service service = new Service();
 
+    /** Treats the result "busy" as a transient failure, and an illegal argument as an answer. Throws for "bug". */
     static final class Words implements Classifier {
         @Override
         public Verdict classify(Throwable failure) {

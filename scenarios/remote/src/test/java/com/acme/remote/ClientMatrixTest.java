@@ -43,7 +43,7 @@ class ClientMatrixTest {
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final int ALL_ATTEMPTS = 3;
 
-    /** The columns of the table. */
+    /** The column of the tables that has the attempts for each behavior of a server. */
     private static final Map<Behavior, Integer> COLUMNS = Map.of(
             Behavior.NOT_FOUND, 2,
             Behavior.THROTTLED, 3,
@@ -53,6 +53,7 @@ class ClientMatrixTest {
             Behavior.HANGS, 6,
             Behavior.DIES, 7);
 
+    /** One case. A <i>declared</i> call states its idempotency by {@code @Idempotent}. */
     record Cell(
             Library library, Behavior behavior, boolean post, boolean asynchronous, boolean pooled, boolean declared) {}
 
@@ -145,7 +146,11 @@ class ClientMatrixTest {
         }
     }
 
-    /** By default, each client meets each behavior and method in one of the four kinds of call, and a third of the behaviors in a declared call too. */
+    /**
+     * Returns the cases. A call is blocking or asynchronous, and has a retry or a pool, which makes four kinds. By
+     * default, each client meets each behavior and method in one kind, and a third of the behaviors in a declared call
+     * too.
+     */
     static List<Cell> cells() {
         List<Cell> cells = new ArrayList<>();
         for (Library library : Library.values()) {

@@ -38,14 +38,19 @@ import org.springframework.web.client.HttpServerErrorException;
 import org.springframework.web.client.RestClient;
 import org.vendor.VendorClient;
 
-/** A declared call is repeated as its annotations say, however its code is arranged. */
+/**
+ * A call that is <i>declared</i> by {@code @Idempotent} is repeated as that annotation says, however its code is
+ * arranged.
+ */
 @ReknitTest
 @Tag("integration")
 class DeclaredCallsTest {
+    /** In place of a status: the connection is refused. */
     private static final int REFUSED = -1;
 
     private final Backend backend = new Backend();
 
+    /** Ten ways to arrange the code that sends one request. */
     interface Ways {
         String direct() throws Exception;
 

@@ -23,6 +23,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
+/**
+ * A policy closes each result that it discards, once. A result that the application receives or still holds stays open.
+ */
 @ReknitTest
 class DiscardedResultsTest {
     private final Handle bad = new Handle(false);
@@ -124,6 +127,7 @@ class DiscardedResultsTest {
         return List.of(handles).iterator()::next;
     }
 
+    /** Asserts that the given handles were closed once, and the others not at all. */
     private void assertClosed(Handle... expected) {
         for (Handle each : List.of(bad, worse, good)) {
             assertThat(each.closed).hasValue(List.of(expected).contains(each) ? 1 : 0);

@@ -51,6 +51,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * {@link GrpcFailures} decides from the status of a real gRPC call whether it is retried, and whether it counts against
+ * a circuit breaker. <i>Pushback</i> is the wait that the server requests in a trailer.
+ */
 @ReknitTest
 @Tag("integration")
 class GrpcTest {

@@ -37,7 +37,10 @@ import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.ClientRequest;
 import org.vendor.VendorApi;
 
-/** Requests that neither the outcome nor the guarded method itself shows. */
+/**
+ * A call is not repeated if it may have sent a request that is not idempotent, even if neither the outcome nor the
+ * guarded method shows that: behind a redirect, in a library, or on another thread.
+ */
 @ReknitTest
 @Tag("integration")
 class HiddenRequestsTest {

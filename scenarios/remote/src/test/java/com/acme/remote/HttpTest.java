@@ -55,6 +55,10 @@ import org.springframework.web.service.annotation.PostExchange;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
+/**
+ * {@link HttpFailures} decides from the status, the request method and {@code Retry-After} whether a call is repeated,
+ * with the clients of the JDK and of Spring.
+ */
 @ReknitTest
 @Tag("integration")
 class HttpTest {
@@ -152,6 +156,7 @@ class HttpTest {
 
     @ParameterizedTest
     @CsvSource({
+        // The statuses 0 and 1 are Backend.DROP and Backend.TRUNCATE.
         "GET,404,1",
         "GET,408,2",
         "GET,500,2",

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Retries and pools over real JDBC connections repeat only a write that had no effect, and leak no connection. */
 @ReknitTest
 @Tag("integration")
 class JdbcTest {

@@ -38,6 +38,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * How a {@code @Redundant} pool chooses its member, fails over, and ejects members. Its members are {@code a}, {@code
+ * b} and {@code c}, in this order, and each returns its name. By default, five failures eject a member.
+ */
 @ReknitTest
 class PoolCallsTest {
     private final Node a = new Node("a");

@@ -31,6 +31,10 @@ import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Sinks;
 
+/**
+ * A pool follows a changing list of members: it creates and probes new ones, keeps keys on their members, and closes a
+ * member that has left once its calls have ended.
+ */
 @ReknitTest
 class PoolMembersTest {
     private static final Duration EVERY = Duration.ofSeconds(10);
@@ -131,6 +135,7 @@ class PoolMembersTest {
         }
     }
 
+    /** Returns the name of the member that serves each of 1,000 keys. */
     private static List<String> placement(Service of) {
         return IntStream.range(0, 1000).mapToObj(of.api::byKey).toList();
     }

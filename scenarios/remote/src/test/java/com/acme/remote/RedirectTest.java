@@ -32,7 +32,10 @@ import org.springframework.web.client.support.RestClientAdapter;
 import org.springframework.web.service.annotation.PostExchange;
 import org.springframework.web.service.invoker.HttpServiceProxyFactory;
 
-/** The server executes a POST, and redirects to a port that refuses connections. */
+/**
+ * A refused connection does not prove that a call was not executed. Here, the server executes a POST and redirects to a
+ * port that refuses connections, so the call must not be repeated.
+ */
 @ReknitTest
 @Tag("integration")
 class RedirectTest {

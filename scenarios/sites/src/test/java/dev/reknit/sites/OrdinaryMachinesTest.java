@@ -38,7 +38,10 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** Locales, users, volumes and the options of operators. */
+/**
+ * Backups and restores work on ordinary machines: with any locale, other users, fresh volumes and wrong clocks, and
+ * with the options of operators. The first argument of {@code reknit} is the expected exit code.
+ */
 @EnabledOnOs(OS.LINUX)
 class OrdinaryMachinesTest extends Places {
     @Test

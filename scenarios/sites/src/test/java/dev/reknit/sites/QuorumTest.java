@@ -30,6 +30,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * A quorum keeps its values and leases while a minority of its members is lost, emptied or replaced. The members are
+ * the folders {@code a}, {@code b} and {@code c}. The first argument of {@code reknit} is the expected exit code.
+ */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class QuorumTest {
     @TempDir

@@ -35,7 +35,11 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Woven objects, settings and commands, as {@code docs/disaster-recovery.md} describes them. */
+/**
+ * A second store takes over from the data that the first has shipped to a site, as {@code docs/disaster-recovery.md}
+ * describes. The folders are {@code first}, {@code second} and {@code site}. The first argument of {@code reknit} and
+ * {@code takeOver} is the expected exit code.
+ */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TakeoverTest {
     @TempDir
@@ -79,7 +83,10 @@ class TakeoverTest {
                         .toArray());
     }
 
-    /** The site is reached through a link, which the test redirects to a file. */
+    /**
+     * Points a link at the folder {@code site}, or at the file {@code nowhere} to make the site unreachable. Returns
+     * the setting that ships through that link.
+     */
     private String link(String target) throws IOException {
         Files.createDirectories(at("site"));
         Files.writeString(at("nowhere"), "");

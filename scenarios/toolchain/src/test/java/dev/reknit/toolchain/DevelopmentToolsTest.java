@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What JaCoCo, a debugger, SpotBugs and the AOT cache make of woven classes. */
+/** JaCoCo, a debugger and SpotBugs work with woven classes, and an error names an AOT cache that prevents weaving. */
 class DevelopmentToolsTest {
     private static final int FIRST_LINE_OF_ADD = 5;
     private static final Map<String, String> TILL = Map.of("Till", """

@@ -18,7 +18,10 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A module without annotations, whose build sees the workflow engine, so that its records are rewritten. */
+/**
+ * The build rewrites the records of a module without annotations if it sees the workflow engine, so that a decoded
+ * record keeps the order of its sets and maps. Such a record must still work without Reknit.
+ */
 class PlainRecordsTest {
     private static final String TAGS = """
             package com.acme.api;

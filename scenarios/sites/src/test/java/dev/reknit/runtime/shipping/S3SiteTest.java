@@ -39,6 +39,7 @@ import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 
+/** Runs the contract tests of sites against an S3 server in this process, and tests credentials and traffic. */
 class S3SiteTest extends SiteContract {
     @TempDir
     static Path above;

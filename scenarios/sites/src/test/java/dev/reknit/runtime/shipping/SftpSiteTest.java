@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Runs the contract tests of sites against an SFTP server in this process, and tests logins and failures. */
 class SftpSiteTest extends SiteContract {
     @TempDir
     static Path above;
@@ -63,6 +64,7 @@ class SftpSiteTest extends SiteContract {
         }
     }
 
+    /** Writes a file of known hosts that has one key for the server. */
     private static void know(String file, KeyPair key) throws IOException {
         Files.writeString(
                 above.resolve(file),

@@ -29,6 +29,7 @@ class SuiteTest {
             |---|---|--:|--:|--:|--:|--:|--:|--:|
             """;
 
+    /** How often the tests whose outcomes are known to vary are run again. */
     private static final int MORE_RUNS = 3;
 
     private final Suite suite = Suite.ofThisModule();
