@@ -17,6 +17,7 @@ import java.util.concurrent.FutureTask;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
+/** {@link Chaos} injects failures, delays and hangs into exactly the attempts that a test selects. */
 @ReknitTest
 class ChaosTest {
     private static final Guard GUARD = Guard.of("prices", policy(Retry.class).with(Retry::maxRetries, 0));
@@ -38,6 +39,7 @@ class ChaosTest {
         assertThat(struck(chaos, faults -> faults.rate(1), 3)).containsExactly(1, 2, 3);
     }
 
+    /** Makes calls under a plan of faults, and returns the numbers of those that failed, counted from 1. */
     private List<Integer> struck(Chaos chaos, UnaryOperator<Faults> plan, int calls) {
         // Use a new guard, so that earlier faults do not affect it.
         String name = "guard " + System.identityHashCode(plan);

@@ -35,7 +35,12 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
+/**
+ * With {@link IsolatedStores}, each test has its own stores and policy state without any annotation. The tests run the
+ * nested sample classes in a JUnit launcher.
+ */
 class IsolatedStoresTest {
+    /** The folders of the default store that the samples have seen. */
     private static final Set<Path> FOLDERS = ConcurrentHashMap.newKeySet();
 
     @ParameterizedTest

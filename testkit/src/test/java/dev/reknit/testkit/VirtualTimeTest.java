@@ -15,6 +15,7 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Virtual time runs scheduled tasks in order as it moves. A sleep moves automatic time, and waits for manual time. */
 @Timeout(30)
 class VirtualTimeTest {
     private final VirtualTime auto = VirtualTime.autoAdvancing();

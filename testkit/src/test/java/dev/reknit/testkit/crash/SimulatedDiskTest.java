@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a simulated disk keeps and loses. */
 class SimulatedDiskTest {
+    // Seeds of a crash. A seed selects one of six patterns of loss, by its remainder.
     private static final long NOTHING_KEPT = 0;
     private static final long ALL_KEPT = 1;
     private static final long PROCESS_ONLY = 2;
