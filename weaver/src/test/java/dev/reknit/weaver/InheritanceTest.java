@@ -36,6 +36,7 @@ class InheritanceTest {
         return Weaver.standard().weave(RefusalsTest.classFile(type), INDEX);
     }
 
+    /** Returns a line for each guarded method, with the name, source and declaring supertype of each policy. */
     private static List<String> plan(Class<?> type) throws IOException {
         return weave(type).report().guards().stream().map(InheritanceTest::line).toList();
     }

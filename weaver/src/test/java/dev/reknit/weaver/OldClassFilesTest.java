@@ -33,7 +33,11 @@ class OldClassFilesTest {
         assertThat(subject.getAsInt()).isEqualTo(301);
     }
 
-    /** {@code getAsInt}: counts twice, fails twice, and returns 100 times the attempts plus the changes that are left. */
+    /**
+     * Generates a class with a retried and checkpointed {@code getAsInt}. Each attempt increments the transient field
+     * {@code attempts} and the field {@code changes}, and the first two fail. The method returns {@code 100 * attempts
+     * + changes}, which is 301 if the failed attempts were rolled back.
+     */
     private static byte[] subject(int version) {
         ClassWriter type = new ClassWriter(ClassWriter.COMPUTE_MAXS);
         String[] interfaces = {Type.getInternalName(IntSupplier.class)};

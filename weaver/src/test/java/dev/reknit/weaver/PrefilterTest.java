@@ -17,6 +17,10 @@ import net.bytebuddy.jar.asm.Type;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Test;
 
+/**
+ * {@link Prefilter} finds from the raw bytes whether a class mentions Reknit, and its <i>kin</i>: the types from which
+ * it may inherit annotations. It never throws on a damaged class file.
+ */
 class PrefilterTest {
     @Test
     void scan_answersTheQuestionsAboutLoadersAndMainClasses() throws IOException {

@@ -118,6 +118,7 @@ class ReadOnceTest {
         }
     }
 
+    /** Sets how many attempts fail before they read, in {@code refused}, or after they have read, in {@code broken}. */
     private void set(String field, int value) throws ReflectiveOperationException {
         uploads.getClass().getField(field).setInt(uploads, value);
     }

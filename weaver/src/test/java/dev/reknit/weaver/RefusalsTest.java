@@ -114,7 +114,7 @@ class RefusalsTest {
                         + " add the dependency dev.reknit:reknit-kotlin");
     }
 
-    /** A rule for all methods finds it. */
+    /** Nobody annotates this generated method, but a rule that selects all methods matches it. */
     @Test
     void coroutineBody_isRejected() {
         byte[] coroutine = kotlin(

@@ -148,7 +148,10 @@ class DurableRefusalsTest {
                         + " the class that it comes from, or override it");
     }
 
-    /** A folder of class files, as a build produces it. */
+    /**
+     * Weaves a class as a build would, after a survey of the classes in {@code seen}. The map {@code folder} has the
+     * class files that an earlier build has woven.
+     */
     private static Weaving weave(Class<?> type, Map<String, byte[]> folder, Class<?>... seen) {
         ClassIndex index = new ClassIndex(name -> folder.containsKey(name) ? folder.get(name) : INDEX.read(name));
         Weaver weaver = Weaver.standard().with(TrackingDecisions.ofAll(index));

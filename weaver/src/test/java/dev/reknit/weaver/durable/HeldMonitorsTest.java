@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Callers that synchronize on objects, as they did before the classes were woven. */
+/** Callers may synchronize on woven objects as they did before weaving. Each kind names a class in {@link Accounts}. */
 @Timeout(60)
 @Tag("integration")
 class HeldMonitorsTest {

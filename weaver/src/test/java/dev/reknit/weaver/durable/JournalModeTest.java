@@ -32,6 +32,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * A durable class logs effects, unless it requests or needs the replay of calls. The sample classes are nested in
+ * {@link Modes}.
+ */
 class JournalModeTest {
     private static final DurableLoader LOADER = new DurableLoader(Modes.class, UnaryOperator.identity());
 

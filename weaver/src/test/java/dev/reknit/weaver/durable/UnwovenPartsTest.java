@@ -59,6 +59,10 @@ class UnwovenPartsTest {
             }
             """;
 
+    /**
+     * The ways in which a durable class holds a part. Each has the class to leave unwoven, the fields, and the body of
+     * a method that counts its calls.
+     */
     enum Shop {
         FINAL("Item", "final Item it = new Item();", "return it.add();"),
         NOT_FINAL("Item", "Item it = new Item();", "return it.add();"),

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  */
 @Tag("integration")
 class FuzzTest {
+    /** Scales the number of samples; 1 is the short form of an ordinary build. */
     private static final int SIZE = Integer.getInteger("reknit.fuzz.size", 1);
 
     /** The short form is the same in every build. */

@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import net.bytebuddy.jar.asm.Type;
 import org.junit.jupiter.api.Test;
 
+/** The weave report has the text and JSON forms that {@code docs/weave-report.md} shows, and correct totals. */
 class WeaveReportTest {
     private static final Path DOCUMENT = Path.of("..", "docs", "weave-report.md");
 

@@ -12,8 +12,12 @@ import java.util.concurrent.BlockingQueue;
 import net.bytebuddy.jar.asm.ClassReader;
 import org.junit.jupiter.api.Test;
 
+/**
+ * A method is <i>exclusive</i> if it takes its object's monitor, and cannot wait for another thread outside of it.
+ * {@link ExclusiveMethods} finds exactly those methods.
+ */
 class ExclusiveMethodsTest {
-    /** The methods whose names begin with {@code yes} hold the monitor for their whole body. */
+    /** The methods whose names begin with {@code yes} are exclusive, and so is {@code exclusive}. */
     @SuppressWarnings({"unused", "EmptySynchronizedStatement"})
     private static class Cases {
         private final Object lock = new Object();

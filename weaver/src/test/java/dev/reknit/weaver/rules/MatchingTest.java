@@ -34,6 +34,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * The pointcut of a rule selects the methods that it selects in AspectJ. A match is shown with the location of its
+ * rule, such as {@code r:1} for the first line of the file {@code r}.
+ */
 class MatchingTest {
     private static final ClassIndex INDEX = ClassIndex.of(MatchingTest.class.getClassLoader());
     private static final Path ASSERTJ = Path.of(URI.create(assertThat("")

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** {@link RuleFile} parses rules into annotation values, and reports each mistake with its line and a remedy. */
 class RuleFileTest {
     private static final String ANY = "execution(* *(..)) => ";
 

@@ -171,6 +171,7 @@ class InnerCallsTest {
         int open = 1;
     }
 
+    /** The three values begin as 1. The outer call sets them to 2, and the inner call sets some of them to 9. */
     @ParameterizedTest
     @EnumSource
     void innerCallFails_outerSeesItsOwnChanges(Way way) throws Exception {

@@ -17,6 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * The members that tracking generates are hidden, and leave the signatures, annotations and behavior of a class intact.
+ */
 class MembersTest {
     private final TrackedLoader loader = new TrackedLoader(MemberCases.class);
     private final Class<?> rich = load(MemberCases.Rich.class);

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The scenarios detect code in which one kind of barrier is missing. */
+/**
+ * The scenarios of {@link TrackingTest} detect code in which one kind of barrier is missing. A defect names the
+ * instruction that loses its barrier, or the barrier method whose calls are removed.
+ */
 @Tag("integration")
 class MissingBarrierTest {
     @ParameterizedTest

@@ -12,7 +12,7 @@ import dev.reknit.weaver.report.StateField;
 import dev.reknit.weaver.report.StateField.Handling;
 import org.junit.jupiter.api.Test;
 
-/** A build also tracks fields that subclasses or classes of the same package write. */
+/** A build also tracks <i>near</i> fields: those that subclasses or other classes of the same package write. */
 class NearFieldsTest {
     @Test
     void fieldsWrittenByAnotherClassOfThePackage_areTracked() throws Throwable {

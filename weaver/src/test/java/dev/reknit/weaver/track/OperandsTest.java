@@ -14,7 +14,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * {@link Operands} simulates the height of the operand stack correctly, and follows the objects that a method creates.
+ */
 class OperandsTest {
+    /** The number of frames at which the height was compared. */
     private int checked;
 
     /** Wherever code falls through into a frame, the frame gives the expected stack height. */

@@ -21,7 +21,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Which classes are tracked depends on annotations, field types, nests and the loading order. */
+/**
+ * Which classes are tracked depends on annotations, field types, nests and the loading order. {@code tracked} presents
+ * classes of {@code com.acme} to the weaver in the given order, and returns those that it tracks.
+ */
 class TrackingDecisionsTest {
     private static final ClassIndex INDEX = ClassIndex.of(Shop.class.getClassLoader());
 

@@ -34,7 +34,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each member of the classes in {@code cases} is checked; what is said of it stands beside it. */
+/**
+ * Checks each member of the classes in the package {@code cases}. Its {@code @Expect} annotation lists the errors and
+ * warnings that it must get.
+ */
 class CasesTest {
     private static final String PACKAGE = "dev/reknit/weaver/check/cases/";
     private static final String EXPECT = "L" + PACKAGE + "Expect;";
@@ -71,7 +74,7 @@ class CasesTest {
             "ClassifyCases",
             "ReplicatedCases");
 
-    /** Attributes for which there is no rule, and why. */
+    /** The attributes that no expected message names, because any value is valid. */
     private static final Set<String> FREE = Set.of(
             "Atomic.arguments",
             "Atomic.rollBackFailedResult",
@@ -199,7 +202,7 @@ class CasesTest {
         assertThat(unheardOf).isEqualTo(FREE);
     }
 
-    /** Annotations that mean something only to others, which hold them to their rules. */
+    /** The annotations that have no check of their own, because only the checks of other annotations read them. */
     private static final Set<String> MARKS = Set.of(
             "dev.reknit.AfterRecovery",
             "dev.reknit.Configured",
@@ -241,8 +244,8 @@ class CasesTest {
     }
 
     /**
-     * Checks a class member by member; what stands on the class itself is expected of every covered method, or of the class where that is checked
-     * as such.
+     * Adds a case for each annotated member of a class. The {@code @Expect} of the class applies to each method that
+     * the class's annotations cover, or to the class itself if it has an annotation in {@code OF_OBJECTS}.
      */
     private static void collect(ClassModel type, List<Case> into) {
         List<String> ofClass = expected(type.annotation(EXPECT));

@@ -130,6 +130,10 @@ class SeededDefectsTest {
         }
     }
 
+    /**
+     * Runs random programs with a defect, and with state that is copied instead of tracked. Returns how many agreed
+     * before the first difference.
+     */
     private static int programsUntilFound(BiFunction<String, byte[], byte[]> defect) {
         Universe broken = Universe.builtWithDefect(defect);
         Random random = new Random(SEED);
