@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -265,7 +264,7 @@ final class LogScope extends CopyingScope {
 
     @Override
     public void succeeded() {
-        endInner();
+        endInnerOrFail();
         reportTouches();
         rejectForbiddenChanges();
         end();
@@ -273,8 +272,8 @@ final class LogScope extends CopyingScope {
 
     @Override
     public void succeeded(@Nullable Object result) {
+        endInnerOrFail();
         try {
-            endInner();
             CheckpointPlan plan = Objects.requireNonNull(this.plan);
             if (plan.rejects().test(self, result)) {
                 restore(plan, null);
@@ -291,12 +290,12 @@ final class LogScope extends CopyingScope {
 
     @Override
     public void succeeded(@Nullable Object result, HeldLocks unit) {
-        commit(unit, called -> rejects(called, result));
+        commit(unit, /* hasResult= */ true, result);
     }
 
     @Override
     public void committed(HeldLocks unit) {
-        commit(unit, called -> false);
+        commit(unit, /* hasResult= */ false, null);
     }
 
     @Override
@@ -338,11 +337,11 @@ final class LogScope extends CopyingScope {
         return committed;
     }
 
-    private void commit(HeldLocks unit, Predicate<CheckpointPlan> isRejected) {
+    private void commit(HeldLocks unit, boolean hasResult, @Nullable Object result) {
         try {
             endInner();
             CheckpointPlan called = Objects.requireNonNull(plan);
-            if (isRejected.test(called)) {
+            if (hasResult && rejects(called, result)) {
                 unit.takeBack();
                 restore(called, null);
             } else {
@@ -449,16 +448,32 @@ final class LogScope extends CopyingScope {
     }
 
     /**
-     * Releases the savepoints of this call. Also rolls back and closes the scopes of nested calls that overflowed the
-     * stack before they could close them.
+     * Releases the savepoints of this call. Also rolls back and closes the scopes of nested calls that exhausted the
+     * stack or the heap before they could close them. If that fails too, their entries pass to this scope.
      */
     private void endInner() {
-        while (log.depth() > depth + 1) {
-            LogScope inner = log.scope(log.depth() - 1);
-            if (inner.savepoint == null) {
-                inner.undo(new ArrayList<>(), /* handsOver= */ true);
+        try {
+            while (log.depth() > depth + 1) {
+                LogScope inner = log.scope(log.depth() - 1);
+                if (inner.savepoint == null) {
+                    inner.undo(new ArrayList<>(), /* handsOver= */ true);
+                }
+                inner.end();
             }
-            inner.end();
+        } catch (VirtualMachineError exhausted) {
+            for (int i = log.depth() - 1; i > depth; i--) {
+                log.scope(i).close();
+            }
+            throw exhausted;
+        }
+    }
+
+    private void endInnerOrFail() {
+        try {
+            endInner();
+        } catch (VirtualMachineError exhausted) {
+            failed(exhausted);
+            throw exhausted;
         }
     }
 
@@ -575,6 +590,7 @@ final class LogScope extends CopyingScope {
         close();
     }
 
+    /** The part of {@link #end} that may need heap. */
     private void report() {
         if (plan != null && plan.timed() != null) {
             TimedScopes.ending(plan.timed(), this, undone);
@@ -610,21 +626,26 @@ final class LogScope extends CopyingScope {
         if (isInterim) {
             log.interim().ended(this, !undone);
         }
+        if (depth > 0) {
+            LogScope outer = log.scope(depth - 1);
+            if (touches != null) {
+                outer.touches().adopt(touches);
+            }
+            if (caches != null) {
+                caches.end(outer.caches());
+            }
+            compensations.end(outer.compensations);
+        }
     }
 
+    /** Resets this scope, and releases its lock. Needs no heap. */
     private void close() {
         InstanceLock held = lock;
-        ScopeTouches own = touches;
-        if (own != null) {
-            touches = null;
-            if (depth > 0) {
-                log.scope(depth - 1).touches().adopt(own);
-            }
-        }
+        touches = null;
         if (caches != null) {
-            caches.end(depth == 0 ? null : log.scope(depth - 1).caches());
+            caches.end(null);
         }
-        compensations.end(depth == 0 ? null : log.scope(depth - 1).compensations);
+        compensations.end(null);
         plan = null;
         self = null;
         lock = null;

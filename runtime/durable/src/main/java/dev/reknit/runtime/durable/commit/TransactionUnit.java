@@ -103,20 +103,21 @@ public final class TransactionUnit implements PendingUnit {
 
     @Override
     public void commit() {
+        Runnable commit;
         try {
+            commit = () -> scope.committed(unit);
             unit.applyDeferred();
         } catch (Throwable failure) {
             takeBack();
             throw failure;
         }
-        end(unit, meters, () -> scope.committed(unit));
+        end(unit, meters, commit);
     }
 
     /** Commits a unit, waits until it is durable, and updates the meters and listeners. */
     public static void end(AtomicUnit unit, AtomicMeters meters, Runnable commit) {
         Environment environment = Environment.current();
-        boolean publishes = environment.wants(AtomicEvent.Committed.class);
-        long startNanos = publishes ? environment.clock().nanoTime() : 0;
+        long startNanos = startOfCommit(environment);
         try {
             commit.run();
         } catch (Throwable failure) {
@@ -137,6 +138,15 @@ public final class TransactionUnit implements PendingUnit {
         if (!unit.changed().isEmpty()) { // The changed objects are named only if a listener wants the event.
             long took = environment.clock().nanoTime() - startNanos;
             environment.publish(new AtomicEvent.Committed(unit.site(), unit.changed(), unit.size(), took));
+        }
+    }
+
+    /** Reads the clock, if a listener wants the duration. Does not throw, because only the commit releases the locks. */
+    private static long startOfCommit(Environment environment) {
+        try {
+            return environment.wants(AtomicEvent.Committed.class) ? environment.clock().nanoTime() : 0;
+        } catch (VirtualMachineError exhausted) {
+            return 0;
         }
     }
 
