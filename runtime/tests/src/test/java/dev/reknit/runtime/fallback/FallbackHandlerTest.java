@@ -28,6 +28,7 @@ class FallbackHandlerTest {
     @Fallback(Failing.class)
     interface ByFailingHandler {}
 
+    /** The result of a handler: the instance that was called, and the call that it received. */
     record Told(FallbackHandler<?> by, FailedCall call) {}
 
     private static final class Telling implements FallbackHandler<Object> {

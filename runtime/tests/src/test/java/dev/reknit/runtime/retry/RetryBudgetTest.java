@@ -15,6 +15,7 @@ import dev.reknit.testkit.VirtualTime;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
+/** Calls earn retries for a named budget, and a call is retried only while that budget lasts. */
 class RetryBudgetTest {
     @Retry(maxRetries = 5, jitter = 0, budget = "shared", budgetRatio = 0.5, budgetFloor = 0)
     interface Halved {}

@@ -78,6 +78,9 @@ class AtomicDefectsTest {
         assertRed(defect, AtomicSuite.OfRecovery.class);
     }
 
+    /**
+     * Asserts that a suite fails on a runtime with the defect, and not because the mutation or its loader is broken.
+     */
     private static void assertRed(Defect defect, Class<? extends Runnable> suite) {
         Mutant mutant = new Mutant(List.of(defect.mutation()));
         assertThatThrownBy(() -> mutant.run(suite))

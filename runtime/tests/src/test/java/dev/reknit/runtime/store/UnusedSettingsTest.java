@@ -11,6 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Settings for a store that the application does not open are reported, because its name may be misspelled. */
 class UnusedSettingsTest {
     private final Environment environment = new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, null);
     private final RecordedEvents events = new RecordedEvents();

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class WorkersInVirtualTimeTest {
     private static final int RUNS = Boolean.getBoolean("reknit.slow") ? 200 : 10;
 
+    /** A call takes 3,400 ms: three attempts with the default timeout of one second, and two delays of 200 ms. */
     @ParameterizedTest
     @EnumSource
     void hangingAttempts_eachTakeTheirTimeout(TimeoutMode mode, Chaos chaos, VirtualTime time) {

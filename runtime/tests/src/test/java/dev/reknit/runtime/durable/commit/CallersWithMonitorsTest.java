@@ -40,6 +40,7 @@ class CallersWithMonitorsTest {
         }
     }
 
+    /** The operations that wait for the store. */
     enum Wish {
         CHECKPOINT(Checkpoints::checkpoint),
         CHECKPOINT_ALL(seats -> Checkpoints.checkpointAll()),

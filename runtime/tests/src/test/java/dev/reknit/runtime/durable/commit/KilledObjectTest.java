@@ -78,7 +78,7 @@ class KilledObjectTest {
         return history;
     }
 
-    /** A line that the kill has truncated has no terminator. */
+    /** Adds a line to the history, unless the kill has truncated it, so that its last word is missing. */
     private static void note(String[] words, CounterHistory history) {
         if (words[0].equals("begun") && words.length == 4) {
             history.begun(Integer.parseInt(words[1]), words[2]);

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A writer cannot outrun compaction. */
 @Timeout(120)
 class CompactionBackpressureTest {
+    /** The limit of changed objects that is set on the compactor. */
     private static final int LIMIT = 10;
     private static final int USERS = 10 * LIMIT;
 

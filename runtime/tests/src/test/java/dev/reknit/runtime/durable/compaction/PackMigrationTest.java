@@ -77,6 +77,7 @@ class PackMigrationTest {
         }
     }
 
+    /** Returns a store with a checkpoint file for each object. Even keys have the count 1, and odd keys 2. */
     private static SimulatedDisk filePerKey(int objects) {
         SimulatedDisk disk = new SimulatedDisk();
         try (World world = new World(disk)) {

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * again, and reconstructed in the same process.
  */
 class IdleObjectsTest {
+    /** The seed of a crash that loses everything that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -43,6 +44,7 @@ class IdleObjectsTest {
         System.gc();
     }
 
+    /** Returns a purse with one cent, after the journal has been pruned past its checkpoint. */
     private Purse idle() {
         Purse idle = new Purse();
         idle.add(1);

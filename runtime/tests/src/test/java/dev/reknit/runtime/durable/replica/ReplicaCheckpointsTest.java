@@ -19,7 +19,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The import of a folder into a cluster, wherever the folder has an object. */
+/**
+ * The import of a folder into a cluster reads each object, whether it is in the journal, a checkpoint file or a pack.
+ */
 class ReplicaCheckpointsTest {
     private static final Member LOGGED = new Member("Effects", "logged");
     private static final Member WITH_FILE = new Member("Effects", "with file");
