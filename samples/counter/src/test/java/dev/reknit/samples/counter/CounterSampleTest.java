@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
+/** A failed call leaves the counter and the order book unchanged, and the command reports that. */
 @Tag("smoke")
 class CounterSampleTest {
     private final StringWriter out = new StringWriter();

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
+/** The sample's {@code torture} command kills a server while clients write, and finds every acknowledged change. */
 class FileStoreTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();

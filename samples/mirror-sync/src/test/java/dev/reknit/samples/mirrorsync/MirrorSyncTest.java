@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
+/** The command's help, and its messages for invalid options. */
 @Tag("integration")
 final class MirrorSyncTest {
     @TempDir

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** The progress line is redrawn in place, below the lines that are logged. */
 final class ProgressLineTest {
     private static final String ERASE = "\r\u001b[K";
     private static final Entry FILE = new Entry("a", 1_500_000, "00");

@@ -11,6 +11,10 @@ import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/**
+ * The text and JSON reports of a run. The ledger {@code done} counts the faults that the mirrors injected, and {@code
+ * noticed} those that Reknit noticed.
+ */
 final class ReportsTest {
     private final Ledger done = new Ledger();
     private final Ledger noticed = new Ledger();

@@ -14,6 +14,7 @@ import java.net.SocketTimeoutException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** The tally counts Reknit's events, and attributes each failure of a mirror to that mirror once. */
 final class TallyTest {
     private static final Site SITE = new Site(TallyTest.class, "copy(Entry)");
 

@@ -13,6 +13,10 @@ import dev.reknit.samples.mirrorsync.server.Level;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/**
+ * The problems that a run reports. The ledger {@code done} counts the faults that the mirrors injected, and {@code
+ * noticed} those that Reknit noticed.
+ */
 final class VerdictTest {
     private final Ledger done = new Ledger();
     private final Ledger noticed = new Ledger();

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** The comparison of a copy with its source names each file that differs, is missing or is extra. */
 final class VerifierTest {
     @TempDir
     private Path source;

@@ -24,6 +24,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.web.client.RestClient;
 
+/**
+ * The shop is killed while an order waits for a row that the test has locked. After a restart, it completes that order
+ * once.
+ */
 @Timeout(600)
 @EnabledIfSystemProperty(named = "reknit.slow", matches = "true")
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")

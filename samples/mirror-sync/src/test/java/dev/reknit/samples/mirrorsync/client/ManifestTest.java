@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** A manifest is read back as it was written. A damaged one, or one with a path outside the tree, is rejected. */
 final class ManifestTest {
     private static final Manifest MANIFEST = new Manifest(
             List.of(new Entry("a/b c.jar", 12, Sha256.of(new byte[12])), new Entry("ü", 0, Sha256.of(new byte[0]))));

@@ -11,8 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** The seed and the level determine which requests to a mirror get which faults. */
 final class FaultPlanTest {
     private static final int MIRRORS = 3;
+    /** The number of requests that fail for the blacked-out file, on whichever mirror. */
     private static final int BLACKOUT = 9;
     private static final String OTHER = "not blacked out";
     private static final List<Entry> FILES = IntStream.range(0, 20)
@@ -88,6 +90,7 @@ final class FaultPlanTest {
         return fates(plan, 0, requests);
     }
 
+    /** Returns the fault of each of a mirror's next requests, or null for a request that gets none. */
     private static List<Fault> fates(FaultPlan plan, int mirror, int requests) {
         List<Fault> fates = new ArrayList<>();
         for (int i = 0; i < requests; i++) {
