@@ -7,6 +7,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** After random edits of a project with two modules, an incremental Maven build equals the build of a fresh copy. */
 class MavenTest {
     private static final String COORDINATES = "<groupId>shop</groupId><artifactId>%s</artifactId><version>1</version>";
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Classifiers, idempotence, named configurations and probes change what a policy does. */
 @ReknitTest
 @Tag("smoke")
 class ModifiersTest {

@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
+/** {@code @Resilient} takes effect on a method, in a composed annotation and on a superclass. */
 class ResilientCallsTest {
     private final ResilientCalls calls = new ResilientCalls();
 
@@ -48,6 +49,7 @@ class ResilientCallsTest {
         assertThat(calls.once(failsOnce())).isEqualTo("fallback");
     }
 
+    /** Returns which timeout is in force: the long one that the fixture specifies, the preset one, or none. */
     private static String timeout() {
         return Deadline.remaining()
                 .map(left -> left.toMinutes() > 3 ? "written" : "preset")

@@ -13,6 +13,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.WebClient;
 
+/** The read timeout of a Spring Boot HTTP client, here one hour, determines the deadline of each attempt. */
 @Tag("integration")
 class ClientTimeoutsTest {
     @ParameterizedTest

@@ -8,7 +8,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A failed atomic call on an unwoven part of an object that it has not locked. */
+/**
+ * A failed atomic call has used an unwoven part of an object that it has not locked, while another thread used that
+ * object. An error is logged only if a change of the failed call stays.
+ */
 @Tag("integration")
 class SkippedRollbackTest {
     @Test

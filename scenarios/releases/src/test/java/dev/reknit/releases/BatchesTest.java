@@ -11,7 +11,9 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A release's child runs, published values, continuations and whole comparators open whole. */
+/**
+ * This build reads and continues the child runs, published values, continuations and comparators that a release stored.
+ */
 @Tag("integration")
 class BatchesTest {
     @TempDir

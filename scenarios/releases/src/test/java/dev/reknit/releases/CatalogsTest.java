@@ -11,7 +11,10 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A release's final fields, JDK values, workflow exceptions and patches open whole, also after it has copied them. */
+/**
+ * This build reads and continues the final fields, JDK values, workflow exceptions and patches that a release stored,
+ * also in a store that the release has copied.
+ */
 @Tag("integration")
 class CatalogsTest {
     private static final String CAUGHT = "[rejected, lid, {post=[PT48H]}, class com.acme.released.Cart, file:/returns,"

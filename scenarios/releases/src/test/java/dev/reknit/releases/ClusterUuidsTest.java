@@ -18,7 +18,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster generates strong UUIDs as soon as all of its members can, and never goes back. */
+/** A cluster generates strong (unpredictable) UUIDs as soon as all of its members can, and never goes back. */
 @Tag("integration")
 @EnabledOnOs(OS.LINUX)
 class ClusterUuidsTest {

@@ -7,7 +7,9 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The compacted store of a release opens whole, also from its backups and its site, and takes further writes. */
+/**
+ * A release's compacted store is recovered completely, also from its backups and its site, and takes further writes.
+ */
 @Tag("integration")
 class PacksTest {
     @TempDir

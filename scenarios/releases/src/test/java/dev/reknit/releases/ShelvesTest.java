@@ -15,7 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A release's comparators with two names, enum arrays, initialized added fields and retried children open whole. */
+/**
+ * This build reads and continues what a release stored: comparators with two names, enum arrays, added fields with
+ * initializers, and retried child runs.
+ */
 @Tag("integration")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the fixtures record paths under /proc/self/cwd")
 class ShelvesTest {

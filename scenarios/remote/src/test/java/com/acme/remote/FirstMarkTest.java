@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The first non-idempotent call of a process starts within a call that has begun without a mark. */
+/**
+ * An enclosing retry learns whether a non-idempotent call was executed, even if that is the first such call of the
+ * process and so starts after the enclosing call has begun.
+ */
 @Tag("integration")
 class FirstMarkTest {
     static final class Program {

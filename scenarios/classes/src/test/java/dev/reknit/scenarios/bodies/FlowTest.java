@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
+/** Weaving preserves the control flow of a body: handlers, branches, loops, recursion and monitors. */
 @ReknitTest
 class FlowTest {
     private static final int DEEP = 5_000;

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
+/** Policies take effect in a class loader whose parent does not see the application. */
 class IsolatedTest {
     /** Loads the class path as a container might, invisible to the parent loader. */
     private static URL[] application() {
@@ -32,6 +33,7 @@ class IsolatedTest {
                 .toArray(URL[]::new);
     }
 
+    /** The fallback returns 100 times the number of attempts, plus the state, which the rollbacks have reset to 0. */
     @Test
     @BeforeLoading(BeforeLoading.COPY)
     @OwnWeaver(OwnWeaver.LOADER)

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 
+/** A failure that no policy handles reaches the caller as the same instance. */
 @ReknitTest
 class FailuresTest {
     private final Failures failures = new Failures();

@@ -8,6 +8,7 @@ import dev.reknit.scenarios.Script;
 import dev.reknit.testkit.ReknitTest;
 import org.junit.jupiter.api.Test;
 
+/** Which policies apply to inherited and overriding methods, as shown by the number of attempts. */
 @ReknitTest
 class InheritanceTest {
     private final Script script = Script.failingAlways();

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
+/** Methods of every visibility and modifier are retried. A result ends with the number of its attempt. */
 @ReknitTest
 class KindsTest {
     private static final Map<String, BiFunction<Kinds, Script, String>> CALLS = Map.ofEntries(

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
+/** A synchronized method holds its monitor during attempts and rollbacks, but not between attempts or in a fallback. */
 @ReknitTest
 class MonitorsTest {
     private final Monitors monitors = new Monitors(Script.failing(1));

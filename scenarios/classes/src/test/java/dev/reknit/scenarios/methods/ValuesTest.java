@@ -6,6 +6,7 @@ import dev.reknit.scenarios.Script;
 import dev.reknit.testkit.ReknitTest;
 import org.junit.jupiter.api.Test;
 
+/** Arguments and results of every type pass unchanged through a guarded method. */
 @ReknitTest
 class ValuesTest {
     private static Values values() {

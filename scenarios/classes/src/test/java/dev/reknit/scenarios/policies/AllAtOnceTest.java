@@ -9,6 +9,10 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/**
+ * A fallback, a retry, an alternate and a rollback on one method. The body, the alternate and the fallback each find
+ * the state of the start of the call.
+ */
 @ReknitTest
 @Tag("smoke")
 class AllAtOnceTest {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Uses its own environment, so that no other process holds the locks. */
+/** Locks and leadership in one process. The test has its own environment, so that no other process holds the locks. */
 @Timeout(60)
 @BeforeLoading(BeforeLoading.EXCLUSIVE)
 @Tag("smoke")

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs in real time. */
+/** Hedges, retries of futures, last good results and retry budgets, in real time. */
 @Timeout(60)
 @Tag("smoke")
 class HedgedTest {

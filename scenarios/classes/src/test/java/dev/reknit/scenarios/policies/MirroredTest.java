@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
+/** A redundant field distributes calls among its mirrors, and fails over from a broken one. */
 @ReknitTest
 @BeforeLoading(BeforeLoading.FIELD)
 class MirroredTest {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
+/** A pool returns the right answer although one of its members fails, hangs or returns a wrong result. */
 @ReknitTest
 @BeforeLoading(BeforeLoading.FIELD)
 class PooledTest {
@@ -36,6 +37,7 @@ class PooledTest {
         }
     }
 
+    /** Returns a pool with one member for each answer: 0 fails, -1 is a wrong result, and -2 hangs as a stage. */
     private static Pooled over(int... answers) {
         return new Pooled(java.util.Arrays.stream(answers)
                 .mapToObj(each -> (Node) new Fake(each))

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import org.junit.jupiter.api.Test;
 
+/** Policies take effect in classes that were compiled for Java 8 and 11. */
 @ReknitTest
 class OldClassFilesTest {
     private final Script script = Script.failing(2);

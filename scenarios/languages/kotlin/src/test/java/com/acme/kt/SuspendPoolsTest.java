@@ -8,6 +8,9 @@ import java.util.concurrent.CancellationException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+/**
+ * Pools of suspend functions replace a failed, hanging or wrong answer, and pass a cancellation on to their members.
+ */
 class SuspendPoolsTest extends CoroutineFixture {
     /** In the order of {@link Mirrors#pools}. */
     enum Pool {

@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The woven module with Reknit's, linked to a program that needs no JDK. */
+/** A runtime image that {@code jlink} builds from the woven module and Reknit's modules runs without a JDK. */
 class ImageTest {
     @TempDir
     private Path folder;

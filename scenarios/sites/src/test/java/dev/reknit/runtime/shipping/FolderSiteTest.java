@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** A local folder fulfils the contracts of a site, the place to which a store is shipped. */
 class FolderSiteTest extends SiteContract {
     @TempDir
     Path above;
