@@ -12,6 +12,7 @@ import dev.reknit.runtime.Guard;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
+/** A test can set the state of a circuit breaker, which it selects by its name or by that of its guard. */
 @ReknitTest
 class BreakersTest {
     private static final Guard OWN = Guard.of("own", policy(CircuitBreaker.class));

@@ -9,6 +9,7 @@ import dev.reknit.runtime.event.Site;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** The queries of recorded events, by type and by code. */
 class RecordedEventsTest {
     private final Site site = new Site(String.class, "m()");
     private final Event first = new Event.CallRecovered(site, 2);
