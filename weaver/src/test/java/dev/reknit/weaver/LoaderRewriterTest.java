@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** A rewritten class loader first looks for Reknit's classes in the <i>home</i>, the loader that holds them. */
 class LoaderRewriterTest {
     /** Finds nothing, and records the requested names. */
     public static class Blind extends ClassLoader {

@@ -9,6 +9,7 @@ import net.bytebuddy.jar.asm.ModuleVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import org.junit.jupiter.api.Test;
 
+/** Which parts of the runtime an application's module reads and opens its packages to, and how a part is added. */
 class ModuleDeclarationTest {
     private boolean reads(RuntimePart part, String required, int access) {
         return declare(required, access).reads(part);

@@ -10,7 +10,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** One annotation on a class guards one call, however many methods of the object take part in it. */
+/**
+ * One annotation on a class guards one call, however many methods of the object take part in it. Each case names a
+ * method of {@code Chains} and the number of attempts that one call makes.
+ */
 class OneFailureTest {
     private static Throwable failure(Object on, String method) {
         return catchThrowable(() -> {

@@ -8,7 +8,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
+/** Retries, a fallback and a rollback take effect in one class, woven before loading or as if already loaded. */
 class WeaverSmokeTest {
+    /**
+     * Joins the outcomes of its guarded methods with commas. The last is the size of the log and the count after the
+     * rollback, and the number of suppressed exceptions.
+     */
     static final class Subject implements Callable<String> {
         private int calls;
 

@@ -8,6 +8,9 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+/**
+ * By default, a policy's list of handled failures covers every runtime exception, and its list of exclusions is empty.
+ */
 class FailureListsTest {
     private static final Map<PolicyAnnotation, List<String>> LISTS = Map.of(
             PolicyAnnotation.FALLBACK, List.of("applyOn", "skipOn"),

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Which class files the include and exclude patterns of a build select. */
 class ClassFilterTest {
     @ParameterizedTest
     @CsvSource({

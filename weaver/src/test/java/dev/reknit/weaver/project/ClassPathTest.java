@@ -12,6 +12,7 @@ import java.util.zip.ZipEntry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** The weaver finds class files in the directories and jars of a class path, in order, and in the JDK. */
 class ClassPathTest {
     @TempDir
     private Path directory;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares the weaver's computation with the JDK's. */
+/** The weaver computes the default {@code serialVersionUID} as the JDK does, and pins it if weaving would change it. */
 @SuppressWarnings("serial")
 class SerialVersionTest {
     public abstract static class Rich implements Comparator<String>, Serializable {

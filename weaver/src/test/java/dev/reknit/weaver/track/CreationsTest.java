@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+/** Woven code creates a tracked subclass, the <i>twin</i>, in place of a JDK collection. */
 class CreationsTest {
     @Test
     void collectionsInFields_areTracked() throws Exception {

@@ -8,7 +8,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Has each scenario write to objects that a keeper watches. */
+/**
+ * A write outside of a scope is reported to the object's watcher, here {@link Written}; a write in a scope and a read
+ * are not.
+ */
 class DirtyFlagsTest {
     private final Written written = new Written();
 

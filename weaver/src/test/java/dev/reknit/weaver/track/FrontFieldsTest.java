@@ -12,6 +12,10 @@ import dev.reknit.weaver.select.ClassPlan;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/**
+ * For a replicated class, {@code new} returns a proxy without state (the <i>front</i>). The weaver therefore rejects
+ * access to its fields from outside the object, and rejects subclasses.
+ */
 class FrontFieldsTest {
     private static final ClassIndex INDEX = ClassIndex.of(FrontFieldsTest.class.getClassLoader());
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** The weaver recognizes methods that write fields by reflection, and warns if a durable class reaches one. */
 class ReflectionTest {
     @Checkpointed
     static final class Patched {

@@ -12,6 +12,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import net.bytebuddy.jar.asm.Type;
 import org.junit.jupiter.api.Test;
 
+/** Which initializers of transient fields can also run for a recovered object. */
 class TransientInitializersTest {
     static class Part {
         private final transient Lock lock = new ReentrantLock(true);

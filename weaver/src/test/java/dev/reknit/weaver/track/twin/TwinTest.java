@@ -24,8 +24,11 @@ import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 @AddLifecycleHook(value = TwinTest.Seeded.class, propagateTo = PropagationMode.ALL_DESCENDANTS)
 @Tag("integration")
 class TwinTest {
+    /** Logs changes, and is woven class by class, as by the agent. */
     private static final Universe TRACKED = Universe.tracked();
+    /** Logs changes, and is woven after a survey of all its classes, as in a build. */
     private static final Universe BUILT = Universe.built();
+    /** The reference, which copies everything when a scope opens. */
     private static final Universe COPIED = Universe.copied();
 
     @Property
