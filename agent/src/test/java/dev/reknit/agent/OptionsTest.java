@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
 
+/** The agent's options, from its argument string and from system properties. */
 class OptionsTest {
     private static Options parse(String arguments) {
         return Options.parse(arguments, new Properties());

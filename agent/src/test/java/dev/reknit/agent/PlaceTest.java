@@ -13,6 +13,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
+/** The agent reads class files directly from a {@link Place}: a jar or folder of a class loader. */
 class PlaceTest {
     private static final String NAME = "com/acme/Flaky";
 

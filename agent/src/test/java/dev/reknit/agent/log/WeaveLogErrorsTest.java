@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
+/** The thread that publishes the weaver's events survives an error, here from a class loader's {@code hashCode}. */
 class WeaveLogErrorsTest {
     @Test
     void errorInThePublisher_losesNoEvent() throws InterruptedException {
