@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Applications with random parameters, in virtual time. */
+/**
+ * Simulated applications with random parameters, in virtual time. A share of their calls uses keys that the server
+ * answers slowly, with a failure or never.
+ */
 @Tag("integration")
 class RandomSituationsTest {
     private final long seed = Long.getLong("reknit.seed", System.nanoTime());

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The figures of a contender that never rolls back, or always does, would be worthless. */
+/**
+ * The libraries that the state benchmarks compare (the contenders) commit and roll back correctly. The figures of one
+ * that never rolls back, or always does, would be worthless.
+ */
 class ContendersTest {
     private static final long[] IDS = {99, 0, 41};
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** All contenders do the same work. */
+/** The libraries that the store benchmarks compare (the contenders) all do the same work. */
 @Tag("integration")
 class StoreContendersTest {
     private static final int RECORDS = 2_500;
