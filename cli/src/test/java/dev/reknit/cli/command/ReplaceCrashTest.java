@@ -33,6 +33,8 @@ import org.junit.jupiter.api.Timeout;
 class ReplaceCrashTest {
     private final BackupRepository backups = BackupRepository.open(new SimulatedDisk().open(), null);
     private final Shops shops = new Shops();
+
+    /** The sales at {@code position}, to which the store is restored. */
     private final Map<String, Integer> then = new TreeMap<>();
     private long position;
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
+/** Arguments that name a file, folder or store are validated before a command changes anything. */
 class LocationArgumentsTest {
     @TempDir
     Path folder;

@@ -9,7 +9,7 @@ import javax.management.MalformedObjectNameException;
 import javax.management.ObjectName;
 import org.junit.jupiter.api.Test;
 
-/** No bean hides another. */
+/** Each MBean gets a short name that is distinct from the others, so that none hides another. */
 class BeanSubjectsTest {
     private static Set<String> subjects(String... properties) {
         return BeanSubjects.of(Stream.of(properties).map(BeanSubjectsTest::bean).collect(Collectors.toSet()))
