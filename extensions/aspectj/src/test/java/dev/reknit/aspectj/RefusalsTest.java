@@ -16,6 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Features that AspectJ cannot provide, rule files and durable objects, are reported with a reason. */
 class RefusalsTest {
     @TempDir
     Path directory;

@@ -13,7 +13,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs in real time. */
+/**
+ * Policies that AspectJ applies, also beside another aspect, and the reports of those that it cannot apply. Runs in
+ * real time.
+ */
 @Timeout(60)
 class ReknitAspectTest {
     private final Subject subject = new Subject();
