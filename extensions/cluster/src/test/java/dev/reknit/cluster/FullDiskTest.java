@@ -11,6 +11,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * A member whose disk is full reports it, acknowledges nothing that it cannot write, and keeps its data. Member
+ * {@code a} runs in a child process, whose disk the tests fill; {@code b} and {@code c} run in this JVM.
+ */
 @Timeout(300)
 @EnabledIf("dev.reknit.cluster.MemberProcess#canFillDisk")
 @Tag("integration")

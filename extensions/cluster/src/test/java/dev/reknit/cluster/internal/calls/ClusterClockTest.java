@@ -9,6 +9,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * A member's cluster time ignores a minority of wrong clocks. The arguments of {@code read} are another member, the
+ * time that it reported, and the round-trip time; all times are in milliseconds.
+ */
 class ClusterClockTest {
     private static final long DAY = Duration.ofDays(1).toMillis();
     private static final long START = 1_000 * DAY;

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Whether a member has caught up with the leader, or is stalled. The arguments of {@code sample} are three log indexes
+ * (applied here, committed, applied by the leader) and the time. Lag and standstill are tolerated for 10 ns.
+ */
 class ProgressTest {
     private final Progress progress = new Progress(Duration.ofNanos(10));
 

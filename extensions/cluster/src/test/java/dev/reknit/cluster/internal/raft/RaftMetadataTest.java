@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+/** A member's term and member list are restored after their files were emptied, as Ratis does on a full disk. */
 @Timeout(120)
 class RaftMetadataTest {
     @TempDir

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** An error in the thread that runs a replica's queued tasks does not keep the remaining tasks from running. */
 class LiveReplicaErrorsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

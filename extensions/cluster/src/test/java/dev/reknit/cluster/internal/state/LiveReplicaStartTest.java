@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
+/** If the thread that runs a replica's queued tasks cannot be created, the tasks still run. */
 class LiveReplicaStartTest {
     private final Replica replica = (Replica) Proxy.newProxyInstance(
             getClass().getClassLoader(),
