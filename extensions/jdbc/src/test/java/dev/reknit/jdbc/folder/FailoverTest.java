@@ -28,6 +28,7 @@ import org.postgresql.ds.PGSimpleDataSource;
 @Timeout(300)
 @Tag("integration")
 class FailoverTest {
+    /** The number of acknowledged writes; the failover begins after half of them. */
     private static final int ENOUGH = 200;
 
     private PostgresServer primary;

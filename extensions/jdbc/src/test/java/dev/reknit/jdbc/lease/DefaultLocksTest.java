@@ -57,6 +57,7 @@ class DefaultLocksTest {
         }
     }
 
+    /** Starts a {@code Job} with the given home and temporary folders. Its {@code append} sends one line. */
     private StoreUser start(String home, String temporary, String... properties) throws IOException {
         List<String> all = new ArrayList<>(List.of(properties));
         all.add("user.home=" + Files.createDirectories(folder.resolve(home)));

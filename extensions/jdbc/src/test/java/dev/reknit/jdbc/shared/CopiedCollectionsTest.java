@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The other changes of a foreign commit for which a collection is copied. */
+/**
+ * A commit of another process is applied correctly if it changes an array together with a list, or the hash code of a
+ * key. {@code here} and {@code there} are the same shared object in two processes.
+ */
 @Tag("integration")
 class CopiedCollectionsTest {
     private final DataSource database = TestDatabase.emptyInMemory();

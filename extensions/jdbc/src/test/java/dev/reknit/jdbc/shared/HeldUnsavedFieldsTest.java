@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A change of another process neither erases the unsaved fields of a held element, nor leaves a stale cache. */
+/**
+ * A change of another process neither erases the unsaved (transient) fields of an element that the application still
+ * holds, nor leaves a stale cache. {@code here} and {@code there} are the same shared object in two processes.
+ */
 @Timeout(300)
 @Tag("integration")
 class HeldUnsavedFieldsTest {
