@@ -27,6 +27,10 @@ import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
+/**
+ * An application that is a cluster member is ready only while there is a quorum. Member {@code a} is the Spring
+ * context; {@code b} runs in a separate environment.
+ */
 @Timeout(180)
 @Tag("integration")
 class ClusterProbesTest {

@@ -24,6 +24,7 @@ import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.util.ClassUtils;
 
+/** The health indicator is down while a store fails calls, or while a breaker named in its settings is open. */
 @ReknitTest
 class HealthTest {
     private static String health(String... needed) {

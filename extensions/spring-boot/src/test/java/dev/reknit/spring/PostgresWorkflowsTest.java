@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** The same with a shared store in the application's PostgreSQL, and with commits that the server rejects. */
+/**
+ * Runs the tests of {@link WorkflowsTest} with a shared store in the application's PostgreSQL, and adds commits that
+ * the server rejects.
+ */
 @EnabledIf("dev.reknit.samples.postgres.PostgresServer#isExpected")
 @Tag("integration")
 class PostgresWorkflowsTest extends WorkflowsTest {

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
+/** Spring properties set the attributes of {@code @Resilient} that concern the whole call, not one attempt. */
 class ResilientAttributesBeanTest {
     static class Stock {
         final List<Duration> deadlines = new ArrayList<>();

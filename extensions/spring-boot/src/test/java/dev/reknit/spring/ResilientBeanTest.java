@@ -11,6 +11,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
+/**
+ * Spring properties for a policy that {@code @Resilient} includes, here the retry, apply to woven beans and to proxies.
+ */
 class ResilientBeanTest {
     private final AtomicInteger attempts = new AtomicInteger();
 
