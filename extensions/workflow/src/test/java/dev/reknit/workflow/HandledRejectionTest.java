@@ -15,7 +15,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A key that is in use depends on data, whereas the other rejections are bugs. */
+/**
+ * Starting a run under a key that is in use is rejected. That depends on data, so a step may translate the rejection
+ * into its own exception, which fails the run. Other rejections are bugs, and block the run.
+ */
 class HandledRejectionTest extends VirtualTimeFixture {
     @TempDir
     Path folder;
