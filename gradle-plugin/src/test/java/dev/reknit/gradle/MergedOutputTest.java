@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** The outputs of several compilers are merged into one folder, in which woven classes replace their originals. */
 class MergedOutputTest {
     @TempDir
     private Path folder;
