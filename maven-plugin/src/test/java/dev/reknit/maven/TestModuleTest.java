@@ -12,6 +12,7 @@ import net.bytebuddy.jar.asm.ModuleVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import org.junit.jupiter.api.Test;
 
+/** The JVM options that let the woven tests of a named module use Reknit's runtime. */
 class TestModuleTest {
     /** Has the package {@code open}, which is open to the runtime. */
     private static List<String> options(String required, RuntimePart needed, String... packages) {
