@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** The backups that retention rules keep. */
 class RetentionTest {
     private static final Instant END = Instant.parse("2026-12-24T20:30:00Z");
 
