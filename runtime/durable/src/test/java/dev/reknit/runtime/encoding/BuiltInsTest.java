@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** The serializers of JDK types are found by class for writing, and by stored name for reading. */
 class BuiltInsTest {
     @ParameterizedTest
     @ValueSource(

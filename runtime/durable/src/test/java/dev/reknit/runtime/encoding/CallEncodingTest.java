@@ -7,6 +7,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/**
+ * The arguments of a journaled call are decoded with their shared references, also after the parameters have changed.
+ */
 class CallEncodingTest {
     private static final StateTypes TYPES =
             StateTypes.of(CallEncodingTest.class.getClassLoader(), List.of(Node.class.getName()));

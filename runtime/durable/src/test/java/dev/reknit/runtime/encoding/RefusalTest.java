@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
+/** An object that cannot be saved is rejected when it is encoded, with its place and the reason. */
 class RefusalTest {
     private final Book book = new Book("main");
 

@@ -10,6 +10,10 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+/**
+ * A write that races with the encoding of an object may be missed. {@link SecondLook} detects it by comparing the
+ * objects with their encoded form once more.
+ */
 class SecondLookTest {
     private final ObjectTable table = new ObjectTable();
     private final Saved saved = new Saved();

@@ -10,6 +10,9 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/**
+ * The hash of a saved graph depends on its values, but not on the order of hash tables or on the sharing of objects.
+ */
 class StateHashTest {
     private static StateHash hash(Object value) {
         Node root = new Node(1);

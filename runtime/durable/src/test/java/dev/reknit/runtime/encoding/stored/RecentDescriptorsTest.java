@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** The cache of class descriptors returns an entry only for exactly the bytes from which it was read. */
 class RecentDescriptorsTest {
     /** Longer than the bytes that select a slot, so that all versions of the class compete for one. */
     private static final String NAME = "com.acme." + "Long".repeat(40);

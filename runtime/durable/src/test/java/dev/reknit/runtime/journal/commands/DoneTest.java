@@ -5,7 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+/**
+ * {@link Done} decides from three hashes whether a replayed call had the same effects as the original: the hashes of
+ * the old values that it replaced, of its changes to collections, and of the values that it wrote. The last has the
+ * number of writes in its lower 16 bits.
+ */
 class DoneTest {
+    /** The hash of the collections if it is unknown, because the call copied an untracked object. */
     private static final int COPIED = 0;
 
     private static Done did(long replaced, int collections) {
