@@ -51,6 +51,7 @@ class DeadlineOfCallTest {
         }
     }
 
+    /** A clock that advances by 10 ns at each reading. */
     private static final class Hasty implements Clock {
         long now;
 

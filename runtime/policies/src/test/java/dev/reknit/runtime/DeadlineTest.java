@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
+/** The time that remains for a thread, within a call that has a time limit or with a deadline bound to it. */
 class DeadlineTest {
     private static final Duration HOUR = Duration.ofHours(1);
 

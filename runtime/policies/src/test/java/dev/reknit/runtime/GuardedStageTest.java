@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
+/** The stage that the caller of an asynchronous method receives: how it follows attempts, fails and is cancelled. */
 class GuardedStageTest {
     /** Starts each task before the caller has its handle. */
     private static final Scheduler AT_ONCE = (nanos, task) -> {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** The calls that {@code ClassCode} reads from a class file, compared with the output of {@code javap}. */
 class ClassCodeTest {
     private static final Pattern CALL =
             Pattern.compile("\\d+: invoke[vsi].*Method (?:\\S+\\.)?\"?([^.:\"]+)\"?:(\\S+)");

@@ -13,6 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/**
+ * Durations in settings are converted exactly into the unit of their attribute. The "twin" is the JDK's
+ * {@code Duration}, which computes the expected values.
+ */
 class DurationsTest {
     private static final Map<ChronoUnit, String> SUFFIXES = Map.of(
             ChronoUnit.NANOS, "ns",

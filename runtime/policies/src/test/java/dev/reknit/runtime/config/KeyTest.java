@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** The syntax of configuration keys, and the errors for keys that would have no effect. */
 class KeyTest {
     private static final Policies POLICIES = Policies.of(List.of(Retry.class, Fallback.class, Marker.class));
 

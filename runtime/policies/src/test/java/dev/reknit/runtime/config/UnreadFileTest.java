@@ -11,7 +11,10 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When the file in the working directory keeps stores and locks from opening. */
+/**
+ * Stores and locks do not open while the configuration file in the working directory exists but has never been read
+ * successfully.
+ */
 class UnreadFileTest {
     private static final String MALFORMED = "reknit.store.default.user = corp\\ulla";
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** The string of a setting is parsed by the type of its attribute. The attributes are those of {@code Everything}. */
 class ValuesTest {
     @Test
     void string_isParsedByTheTypeOfTheAttribute() {

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.MDC;
 
+/** A caller's context, such as the MDC, is captured and then restored around work on another thread. */
 class ContextsTest {
     @AfterEach
     void clear() {

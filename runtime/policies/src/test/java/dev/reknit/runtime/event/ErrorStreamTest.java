@@ -11,6 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** The log on stderr limits each event code separately, and retains no class loader. */
 @Timeout(60)
 class ErrorStreamTest {
     /** A class of an application. */

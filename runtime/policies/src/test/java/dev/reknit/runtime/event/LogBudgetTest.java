@@ -9,6 +9,10 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.LongRange;
 import net.jqwik.api.constraints.Size;
 
+/**
+ * A token bucket limits log lines to a burst of ten, and then one a second. {@code take} returns -1 for a suppressed
+ * line, and otherwise the number of lines suppressed since the last one. The "twin" is the model {@code Bucket}.
+ */
 class LogBudgetTest {
     @Example
     void burst_tenLinesThenNone() {

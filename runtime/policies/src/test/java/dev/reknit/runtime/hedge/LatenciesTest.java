@@ -8,6 +8,7 @@ import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 
+/** The quantile of recent latencies, from which a hedge takes its delay. */
 class LatenciesTest {
     @Test
     void fewCalls_useTheFixedDelay() {

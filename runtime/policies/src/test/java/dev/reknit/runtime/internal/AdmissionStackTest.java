@@ -8,6 +8,10 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Each thread has its own stack of the attempts that breakers and bulkheads have admitted, even if thread ids map to
+ * the same slot of the lookup table.
+ */
 class AdmissionStackTest {
     /** Runs a task on a thread that wants the same slot as all other such threads. */
     private static <T> T inOneSlot(Callable<T> task) throws Exception {

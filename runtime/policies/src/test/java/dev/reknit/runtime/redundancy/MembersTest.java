@@ -13,6 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** The instances of a redundant field follow the lines of a file, or the addresses of a host. */
 class MembersTest {
     private final World world = new World();
 

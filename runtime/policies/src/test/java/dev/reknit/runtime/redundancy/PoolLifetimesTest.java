@@ -14,6 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+/** The failures, repairs, uptime and downtime of a pool and of each of its instances. */
 class PoolLifetimesTest {
     private static final long SECOND = 1_000_000_000;
 
@@ -31,6 +32,7 @@ class PoolLifetimesTest {
         world.close();
     }
 
+    /** Returns the figures of the pool for {@code ""}, or of an instance for a slash and its name. */
     private Lifetimes seen(String subject) {
         return Lifetimes.of(Environment.current()).stream()
                 .filter(each -> each.subject().equals(getClass().getName() + ".mirror" + subject))

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
+/** When all instances have failed, the retry hint is the shortest of theirs. Zero means that there is no hint. */
 class RetryAfterOfAllTest {
     private static final class Busy extends Exception implements RetryAfter {
         private static final long serialVersionUID = 1;
