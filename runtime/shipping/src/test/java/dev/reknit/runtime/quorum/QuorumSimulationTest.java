@@ -15,6 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/**
+ * Runs the quorum protocol in a simulation. A schedule is one simulated run, which its seed determines. No schedule may
+ * give a lease two holders or lose a value, unless a defect is seeded to show that the checks detect it.
+ */
 @Tag("integration")
 class QuorumSimulationTest {
     private static final int SCHEDULES = Boolean.getBoolean("reknit.slow") ? 100_000 : 300;
