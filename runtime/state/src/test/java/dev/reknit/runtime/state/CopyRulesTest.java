@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Date;
 import org.junit.jupiter.api.Test;
 
+/** An object need not be copied for a rollback if all its fields are final and hold immutable values. */
 class CopyRulesTest {
     /** Typical of library classes. */
     private static class Fraction extends Number {

@@ -10,6 +10,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
+/**
+ * The lock of a checkpointed object belongs to its identity, and detects deadlocks. The argument of {@code leave} is
+ * the thread's hold count before the call.
+ */
 class InstanceLockTest {
     private static final Site ONE = new Site(InstanceLockTest.class, "one()");
     private static final Site OTHER = new Site(InstanceLockTest.class, "other()");

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/** A call that must copy a large untracked map for its rollback is reported, from 10,000 entries on. */
 class LargeCopiesTest {
     private static List<Event> told(Map<Integer, Integer> held, int calls) {
         List<Event> events = new ArrayList<>();

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** Each thread finds its own undo log inside a scope and none outside, although threads share the lookup table. */
 @Timeout(60)
 class ScopeSlotTest {
     /** More threads than slots, so that many share a slot with threads inside or outside of scopes. */

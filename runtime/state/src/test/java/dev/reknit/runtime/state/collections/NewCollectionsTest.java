@@ -12,6 +12,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * The factories of tracked collections. {@code fitting} converts a linked map to the tracked class for the running Java
+ * version.
+ */
 class NewCollectionsTest {
     static List<IntFunction<Object>> factories() {
         return List.of(

@@ -19,6 +19,7 @@ class RacingPollTest {
 
     private final List<Calendar> ofOtherWorker = new ArrayList<>();
 
+    /** Runs the task in {@code WHEN_COPIED} once, while it is being copied. */
     private static final class Due extends GregorianCalendar {
         private static final long serialVersionUID = 1;
 

@@ -7,6 +7,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** Applies the same random operations to a tracked bit set and a {@code BitSet}, and compares them. */
 class TrackedBitSetTest {
     private static final List<Twin.Step<BitSet>> STEPS = List.of(
             (set, r) -> of(() -> set.set(bit(r))),

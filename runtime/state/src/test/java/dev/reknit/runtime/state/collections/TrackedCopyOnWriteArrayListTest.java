@@ -12,6 +12,10 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tracked copy-on-write lists and sets behave like those of the JDK. The rollback of a list keeps the elements that
+ * other threads have added.
+ */
 class TrackedCopyOnWriteArrayListTest {
     @Test
     @Tag("integration")

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** A tracked enum map behaves like an {@code EnumMap}, and a rollback undoes its changes. */
 class TrackedEnumMapTest {
     private final TrackedEnumMap<TimeUnit, Object> map =
             new TrackedEnumMap<>(Map.of(TimeUnit.DAYS, "day", TimeUnit.HOURS, "hour"));

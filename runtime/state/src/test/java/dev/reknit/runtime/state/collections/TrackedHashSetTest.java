@@ -10,6 +10,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** A tracked hash set behaves like a {@code HashSet}, and a rollback undoes its changes. */
 class TrackedHashSetTest {
     private final TrackedHashSet<String> set = new TrackedHashSet<>(List.of("a", "b", "c"));
 

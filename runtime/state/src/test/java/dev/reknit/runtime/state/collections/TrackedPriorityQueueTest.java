@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/** A tracked priority queue behaves like a {@code PriorityQueue}, including the order of the elements in its heap. */
 class TrackedPriorityQueueTest {
     /** Throws after a given number of comparisons. */
     private static final class Failing implements Comparator<Item> {
