@@ -53,6 +53,7 @@ class InlineStoreTimerTest {
         long unused = to.append(1, buffer -> buffer.putInt(7), Durability.ASYNC);
     }
 
+    /** Signals the first sync of a folder that has files, which shows that a record was committed. */
     private static final class WatchedFolder extends MemoryFolder implements RemoteFolder {
         final CountDownLatch synced = new CountDownLatch(1);
 
