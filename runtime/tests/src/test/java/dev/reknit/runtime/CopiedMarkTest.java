@@ -9,7 +9,11 @@ import dev.reknit.runtime.time.SystemTime;
 import dev.reknit.testkit.RecordedEvents;
 import org.junit.jupiter.api.Test;
 
-/** A mark that reflection has copied decodes to random bits, which may name a keeper that once existed. */
+/**
+ * A mark is the field of a tracked object that names its keeper, the listener for its changes. A mark that reflection
+ * has copied decodes to random bits, which may name a keeper that once existed. A write to such an object must not be
+ * reported as a lost change.
+ */
 class CopiedMarkTest {
     private static final long UNUSED_NUMBER_BIT = 1L << 34;
 

@@ -13,6 +13,7 @@ import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+/** A plain {@code Future} is adapted to a stage by polling it. */
 class FutureStageTest {
     private final VirtualTime time = VirtualTime.autoAdvancing();
     private final Environment environment = new Environment(time, time, null);

@@ -27,6 +27,7 @@ class TranslatingFutureTest {
         V get(long timeout, TimeUnit unit);
     }
 
+    /** Like the futures of some libraries, translates the checked exceptions of {@code get} into an unchecked one. */
     static final class Task extends FutureTask<String> implements Unchecked<String> {
         Task() {
             super(() -> {

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A journaled call writes an external value into an object that cannot log its changes. */
 class CopiedValuesTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
     private static final ThreadLocal<Integer> STAMP = new ThreadLocal<>();
 

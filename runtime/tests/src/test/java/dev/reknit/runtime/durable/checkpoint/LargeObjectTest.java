@@ -22,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class LargeObjectTest {
     private static final int MILLION = 1_000_000;
+
+    /** The limit of the factor by which ten times the entries may raise time and memory. */
     private static final double MOST = 13;
 
     @TempDir

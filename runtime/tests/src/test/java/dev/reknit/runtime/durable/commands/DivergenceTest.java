@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Calls that diverge during replay because they read a static field. */
 class DivergenceTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     private static final ThreadLocal<int[]> LAST = ThreadLocal.withInitial(() -> new int[1]);

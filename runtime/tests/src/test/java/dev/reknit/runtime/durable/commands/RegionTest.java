@@ -20,6 +20,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** Calls that are replayed with a different time zone and locale. */
 @Isolated
 class RegionTest {
+    /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
 
     private final SimulatedDisk disk = new SimulatedDisk();
