@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the ids of new messages under the lock of their shard, and so in the order of their commits. */
+/**
+ * Reports the messages of one run in a folder store to its execution. Collects the ids of new messages under the lock
+ * of their shard, and so in the order of their commits.
+ */
 final class FolderFeed implements RunStore.Feed {
     private final FolderRunStore store;
     private final Claim claim;

@@ -85,6 +85,7 @@ public final class FolderRunStore implements RunStore {
 
     final Map<FolderFeed.Claim, FolderFeed> feeds = new ConcurrentHashMap<>();
 
+    /** The prefix that a claim adds to the reason of a run, by workflow version; see {@link #markClaims}. */
     private final Map<String, String> patchMarks = new ConcurrentHashMap<>();
     private volatile LongSupplier testOffsetMillis = () -> 0;
 
@@ -227,7 +228,7 @@ public final class FolderRunStore implements RunStore {
         put(
                 shard,
                 changed(run, run.state(), Math.min(run.due(), now()), run.epoch(), run.claims(), run.reason()),
-                false);
+                /* owned= */ false);
         CallingThread.afterTransaction(() -> {
             StoredRun current = find(run.name(), run.key());
             if (current == null || BY_DUE.compare(current, run) != 0) { // Keep the entry if the change was rolled back.
@@ -544,7 +545,7 @@ public final class FolderRunStore implements RunStore {
                             run.keep(),
                             run.epoch(),
                             run.claims(),
-                            true,
+                            /* cancelled= */ true,
                             run.reason()),
                     shard.isOwned(run, session));
             return true;
@@ -569,6 +570,7 @@ public final class FolderRunStore implements RunStore {
         return change(shard(run.key()), shard -> remove(shard, run, Long.MAX_VALUE));
     }
 
+    /** Removes a run if it has ended and is due no later than {@code dueBy}. Returns whether it did. */
     private static boolean remove(RunShard shard, StoredRun expected, long dueBy) {
         StoredRun run = current(shard, expected);
         if (run == null || !run.state().hasEnded() || run.due() > dueBy) {

@@ -109,13 +109,13 @@ public final class SavedHistories {
                     UUID.randomUUID(),
                     Integer.parseInt(header.get(2)),
                     RunState.RUNNING,
-                    0,
-                    0,
-                    0,
-                    0,
-                    0,
-                    false,
-                    "");
+                    /* created= */ 0,
+                    /* due= */ 0,
+                    /* keep= */ 0,
+                    /* epoch= */ 0,
+                    /* claims= */ 0,
+                    /* cancelled= */ false,
+                    /* reason= */ "");
             history = lines.stream().skip(1).map(each -> parse(columns(each))).toList();
         } catch (IllegalArgumentException | IndexOutOfBoundsException malformed) {
             throw new IllegalArgumentException(

@@ -68,7 +68,11 @@ public final class WorkflowCrashes {
         private static final long serialVersionUID = 1;
 
         Crash() {
-            super("simulated crash", null, false, false);
+            super(
+                    "simulated crash",
+                    /* cause= */ null,
+                    /* enableSuppression= */ false,
+                    /* writableStackTrace= */ false);
         }
     }
 }

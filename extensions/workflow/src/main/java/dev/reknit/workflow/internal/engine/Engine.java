@@ -79,6 +79,7 @@ public final class Engine implements RunOwner {
     /** The workers by the name of their workflow, without a version. */
     private final Map<String, Workers> workers = new ConcurrentHashMap<>();
 
+    /** The poller and the upkeep thread. */
     private final List<Thread> pollers;
 
     /**

@@ -137,7 +137,7 @@ public final class RunHandle implements WorkflowRun {
         if (store.cancel(run)) {
             StoredRun current = current();
             if (current.state() == RunState.BLOCKED) {
-                store.reset(current, RunState.WAITING, store.now(), "", Integer.MAX_VALUE);
+                store.reset(current, RunState.WAITING, store.now(), "", /* records= */ Integer.MAX_VALUE);
             }
             engine.wake(name());
         }
@@ -151,7 +151,7 @@ public final class RunHandle implements WorkflowRun {
 
     @Override
     public void forceRetry() {
-        new Operations(store).retry(current(), true);
+        new Operations(store).retry(current(), /* force= */ true);
         engine.wake(name());
     }
 

@@ -138,7 +138,7 @@ public final class Served extends WorkflowVersion {
         try {
             new RunHandle(this, run, null).await(CANCELLATION_WAIT);
         } catch (Exception outcome) {
-            // The next poll of the store shows the outcome.
+            // The caller rereads the run, so its outcome does not matter here.
         }
     }
 

@@ -94,7 +94,7 @@ final class Workers {
      * count against the limit or too many runs are waiting.
      */
     static Wait beginWait() {
-        return beginWait(false);
+        return beginWait(/* forChild= */ false);
     }
 
     /** Begins a wait. One for a child frees its slot under any limit, because the child may need that slot. */

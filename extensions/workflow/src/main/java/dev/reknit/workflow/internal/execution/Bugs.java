@@ -29,6 +29,7 @@ public final class Bugs {
     /** The exceptions that steps have thrown into the body, with their records. */
     private final Map<Throwable, StoredRecord> delivered = new IdentityHashMap<>(2);
 
+    /** The outcome of the latest step; null before the first. */
     private @Nullable StoredRecord latest;
 
     /** The position of the step whose bug has ended the body; otherwise 0. */

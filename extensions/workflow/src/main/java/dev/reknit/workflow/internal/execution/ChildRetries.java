@@ -161,6 +161,10 @@ final class ChildRetries {
                         .isEmpty();
     }
 
+    /**
+     * Creates the record of a retry. Its payload has the position of the first record to set aside, or 0, and then the
+     * position and attempt of each child.
+     */
     private StoredRecord retryRecord(Child<?> failed, Map<Integer, Integer> attempts) {
         int firstSetAside = recordsAfterException(failed).stream()
                 .filter(each -> each.kind() != Kind.CLOCK)
@@ -201,6 +205,7 @@ final class ChildRetries {
         return true;
     }
 
+    /** Makes a child due for the attempt that its parent expects, unless done already. Always returns true. */
     private boolean resume(Child<?> child) {
         RunStore store = execution.engine.store();
         StoredRun parent = execution.run;
@@ -224,7 +229,7 @@ final class ChildRetries {
         return true;
     }
 
-    /** Replaces the second record of a failed child, and makes the child due. Only its owner can write records. */
+    /** Replaces a failed child's link to its parent, and makes the child due. Only its owner can write records. */
     private void relink(StoredRun child, StoredRecord link, List<StoredRecord> following) {
         RunStore store = execution.engine.store();
         StoredRun owned = store.reset(child, RunState.WAITING, 0, "", /* records= */ 1)

@@ -175,6 +175,7 @@ public final class ChildRuns {
                         each -> Objects.requireNonNull(own(each).report).index()));
     }
 
+    /** Returns the child behind a handle. Throws unless this thread executes the body that has started it. */
     private Child<?> own(ChildRun<?> run) {
         if (run instanceof Child<?> child && child.parent() == Execution.current()) {
             return child;

@@ -89,6 +89,7 @@ public final class Execution {
     private volatile RunStore.@Nullable SlowStep step;
 
     final WorkflowVersion served;
+    /** Whether a worker executes the run, instead of the direct caller of the workflow method. */
     final boolean background;
 
     private final RunEnding ending;
@@ -715,7 +716,7 @@ public final class Execution {
         return halt(RunState.BLOCKED, now(), describe(reason, cause), cause);
     }
 
-    /** Blocks a run whose code does not fit its history. */
+    /** Blocks a <em>misfit</em>: a run whose code does not fit its history or its values. */
     Halt blockAsMisfit(String problem, @Nullable Throwable cause) {
         return blockUntilReplayed(RunReason.MISFIT + problem, cause);
     }

@@ -91,7 +91,7 @@ public final class Patches {
         }
     }
 
-    /** Returns the mark to store with a record. */
+    /** Returns the {@linkplain PatchMarks mark}, a list of patches, to store with a record. */
     String markWith(StoredRecord record) {
         return betweenSteps || isProgress(record) ? ownMark : PatchMarks.of(patchesOfAllOwners);
     }

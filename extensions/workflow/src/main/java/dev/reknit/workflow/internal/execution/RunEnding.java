@@ -142,7 +142,7 @@ public final class RunEnding {
         StoredRecord last = execution.record(0, Kind.END, execution.bugs.origin(failure), 0, failure, payload);
         ParentLink parent = ParentLink.in(execution.history().records());
         long keep = retention(state);
-        execution.notifyListeners(last.index(), false);
+        execution.notifyListeners(last.index(), /* durable= */ false);
         engine.tests()
                 .remember(run, state, keep, reason, last, execution.history().records());
         Runnable release = () -> engine.store().release(run, state, execution.now() + keep, reason, last);
@@ -221,6 +221,7 @@ public final class RunEnding {
         return FailureReport.of(failure, true).encode();
     }
 
+    /** Returns the exception for a caller that gets no outcome: the run is blocked, cancelled or still active. */
     public static WorkflowException unfinished(
             StoredRun run, RunState state, String reason, @Nullable Throwable cause) {
         String what = switch (state) {

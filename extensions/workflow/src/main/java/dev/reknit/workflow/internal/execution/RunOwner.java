@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What an execution needs from the engine that has claimed its run: the store, threads and events. Thread-safe. */
 public interface RunOwner {
+    /** The interval at which the store is polled for due runs and for changes of a run. */
     long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     RunStore store();
@@ -41,6 +42,7 @@ public interface RunOwner {
     /** Claims the due runs of a workflow now, or as soon as it has a free slot. */
     void wake(String workflow);
 
+    /** Wakes the run with a key, because a message for it has been stored. */
     void messageSent(String workflow, String key);
 
     /** Returns whether this thread can wait without delaying another run. */

@@ -77,6 +77,7 @@ public final class StepCall implements DurableAttempts {
     /** The result that an atomic attempt has written. It becomes the outcome if the attempt commits. */
     private @Nullable StoredRecord staged;
 
+    /** The thread's current step before {@link #begin}, which {@link #finish} restores. */
     private @Nullable StepCall outer;
     /** The number of recorded failed attempts, including those of earlier executions. */
     private int failed;
@@ -84,6 +85,7 @@ public final class StepCall implements DurableAttempts {
     private long firstFailure;
     private String lastError = "";
     private volatile long nextCancelCheck;
+    /** Whether a check has found the run cancelled or no longer owned. Once true, it stays true. */
     private volatile boolean unwanted;
 
     public StepCall(Execution execution, Operation operation, @Nullable Object self, @Nullable Object[] arguments) {

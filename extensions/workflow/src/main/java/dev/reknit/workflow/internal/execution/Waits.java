@@ -148,7 +148,10 @@ public final class Waits {
     /** Waits for the outcome of any child, and returns the record of its message or of the timeout. */
     StoredRecord receiveOutcome(long due, Method called, String children) {
         StoredRecord record = take(
-                new Wanted(execution.nextPosition(), Message.INTERNAL, called, children), due, false, message -> {});
+                new Wanted(execution.nextPosition(), Message.INTERNAL, called, children),
+                due,
+                /* beginsNow= */ false,
+                message -> {});
         execution.continueAfterWait(record.time());
         return record;
     }
@@ -325,7 +328,7 @@ public final class Waits {
                 && (execution.isUndoing() || Unwinding.isSafe(workflow, called))) {
             throw execution.park(due, reason);
         }
-        awaitOnThread(due, false, () -> false);
+        awaitOnThread(due, /* forChild= */ false, () -> false);
     }
 
     private void awaitOnThread(long due, boolean forChild, BooleanSupplier endsEarly) {

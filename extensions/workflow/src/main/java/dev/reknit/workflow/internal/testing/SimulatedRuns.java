@@ -75,7 +75,7 @@ final class SimulatedRuns implements Simulation.Source {
                 expires,
                 run.keep(),
                 run.epoch(),
-                0,
+                /* claims= */ 0,
                 run.cancelled(),
                 reason);
         ended.put(

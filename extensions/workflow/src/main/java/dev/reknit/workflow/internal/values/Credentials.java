@@ -43,6 +43,7 @@ public final class Credentials {
                         || Stream.of(type.getInterfaces()).anyMatch(Credentials::isRequest));
     }
 
+    /** Returns whether a field of Spring's WebClient exception may hold the URL or headers of its request. */
     static boolean isOfRequest(Field field) {
         return field.getDeclaringClass().getName().equals(WEB_CLIENT)
                 && !field.getName().equals("method");

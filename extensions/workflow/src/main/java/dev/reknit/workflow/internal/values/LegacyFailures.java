@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class LegacyFailures {
     private LegacyFailures() {}
 
+    /** Rebuilds an exception from its class name, message, cause and encoded fields, in that order. */
     static Throwable rebuild(Object[] parts, Values values) {
         String name = (String) parts[0];
         String message = (String) parts[1];
@@ -84,6 +85,7 @@ final class LegacyFailures {
         }
     }
 
+    /** Removes and returns the first candidate of a type; the zero value of that type if there is none. */
     private static @Nullable Object take(Class<?> type, List<@Nullable Object> candidates) {
         for (int i = 0; i < candidates.size(); i++) {
             if (GuardedMethod.boxed(type).isInstance(candidates.get(i))) {
