@@ -18,7 +18,7 @@ final class BackupVerification {
     private final List<String> damage;
 
     /** For each chunk that was read, whether it is intact. */
-    private final Map<ChunkId, Boolean> whole = new HashMap<>();
+    private final Map<ChunkId, Boolean> intact = new HashMap<>();
 
     private final Set<Long> packs = new TreeSet<>();
     private long bytes;
@@ -52,21 +52,22 @@ final class BackupVerification {
         }
     }
 
+    /** Returns whether all given chunks are intact. Reads each unchecked one, even after it has found damage. */
     boolean areWhole(Collection<ChunkId> pieces) throws IOException {
         boolean all = true;
         for (ChunkId each : pieces) {
-            Boolean known = whole.get(each);
+            Boolean known = intact.get(each);
             if (known == null) {
                 bytes += reader.length(each);
-                known = isWhole(each);
-                whole.put(each, known);
+                known = isIntact(each);
+                intact.put(each, known);
             }
             all &= known;
         }
         return all;
     }
 
-    private boolean isWhole(ChunkId piece) throws IOException {
+    private boolean isIntact(ChunkId piece) throws IOException {
         try {
             return reader.read(piece) != null;
         } catch (StoreException damaged) {
@@ -87,8 +88,8 @@ final class BackupVerification {
     /** Returns the intact chunks that the backups need. */
     Set<ChunkId> whole() {
         Set<ChunkId> pieces = new HashSet<>();
-        whole.forEach((piece, isWhole) -> {
-            if (isWhole) {
+        intact.forEach((piece, isIntact) -> {
+            if (isIntact) {
                 pieces.add(piece);
             }
         });

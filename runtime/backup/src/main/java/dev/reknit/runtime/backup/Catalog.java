@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The backups of a repository at one moment, and the sources that they belong to. */
 final class Catalog {
+    /** The type of the record that holds a manifest. */
     private static final int MANIFEST = 1;
 
     /** Manifests up to this version of the file format may use chunks under other keys than their own. */
@@ -51,10 +52,12 @@ final class Catalog {
         }
     }
 
+    /** Returns how many files of a repository are read in parallel. */
     static int readers(Folder folder) {
         return folder instanceof RemoteFolder ? Parallel.TRANSFERS : 1;
     }
 
+    /** Adds a backup to the readable, locked or damaged ones, unless it was deleted. Always returns true. */
     private boolean load(long number) throws IOException {
         try (BackupFileReader file = BackupFileReader.open(folder, BackupFile.BACKUP, number, keys)) {
             RuntimeException lacking = RepositoryKeys.lacking(file, keys);

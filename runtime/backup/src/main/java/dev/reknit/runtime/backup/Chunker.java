@@ -29,23 +29,24 @@ final class Chunker {
         }
     }
 
-    private final int least;
-    private final int usual;
-    private final int most;
-    private final long strict;
-    private final long lax;
+    private final int minBytes;
+    private final int targetBytes;
+    private final int maxBytes;
+    private final long strictMask;
+    private final long laxMask;
 
+    /** Creates a chunker whose target size is 2 to the power of {@code bits} bytes. */
     private Chunker(int bits) {
-        usual = 1 << bits;
-        least = usual / 4;
-        most = usual * 4;
-        strict = -1L << (Long.SIZE - bits - 2);
-        lax = -1L << (Long.SIZE - bits + 2);
+        targetBytes = 1 << bits;
+        minBytes = targetBytes / 4;
+        maxBytes = targetBytes * 4;
+        strictMask = -1L << (Long.SIZE - bits - 2);
+        laxMask = -1L << (Long.SIZE - bits + 2);
     }
 
     /** Returns the maximum length of a chunk, in bytes. */
     int maxBytes() {
-        return most;
+        return maxBytes;
     }
 
     /**
@@ -55,19 +56,19 @@ final class Chunker {
      *     stream
      */
     int cut(byte[] bytes, int from, int to) {
-        int end = Math.min(to, from + most);
-        int border = Math.min(end, from + usual);
+        int end = Math.min(to, from + maxBytes);
+        int border = Math.min(end, from + targetBytes);
         long hash = 0;
-        int at = from + least;
+        int at = from + minBytes;
         for (; at < border; at++) {
             hash = (hash << 1) + RANDOM[bytes[at] & 0xff];
-            if ((hash & strict) == 0) {
+            if ((hash & strictMask) == 0) {
                 return at + 1 - from;
             }
         }
         for (; at < end; at++) {
             hash = (hash << 1) + RANDOM[bytes[at] & 0xff];
-            if ((hash & lax) == 0) {
+            if ((hash & laxMask) == 0) {
                 return at + 1 - from;
             }
         }

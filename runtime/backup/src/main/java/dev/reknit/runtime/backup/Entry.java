@@ -15,7 +15,7 @@ import java.util.List;
  * @param modified the modification time, in nanoseconds since the epoch
  * @param changed the time of the last change to content or metadata (ctime), in nanoseconds since the epoch; 0 forces
  *     the next backup to read the file
- * @param file the inode number
+ * @param file the inode number; for a journal segment of a store, the position that follows its last record
  * @param target the target of a symbolic link, or the first path of a hard link; otherwise empty
  * @param pieces the chunks of a file's content
  */
@@ -74,7 +74,7 @@ record Entry(
                 pieces);
     }
 
-    /** Returns a copy with the content that was read. */
+    /** Returns a copy with the content that was read. With {@code readAgain}, the next backup rereads the file. */
     Entry with(ContentWriter.Stored read, boolean readAgain) {
         long seen = readAgain ? 0 : changed;
         return new Entry(path, kind, mode, user, group, modified, seen, file, read.bytes(), target, read.pieces());

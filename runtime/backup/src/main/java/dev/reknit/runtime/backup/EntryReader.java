@@ -24,13 +24,13 @@ final class EntryReader implements Iterator<Entry> {
     private @Nullable Entry load() {
         try {
             in.mark(1);
-            return in.read() < 0 ? null : back();
+            return in.read() < 0 ? null : resetAndRead();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private Entry back() throws IOException {
+    private Entry resetAndRead() throws IOException {
         in.reset();
         return Entry.read(in);
     }

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Exclusions {
     private static final String ESCAPE_OR_CLASS = "\\\\.|\\[[^]]*]";
+    /** One token of a glob: an escape, a character class, a group in braces, two asterisks, or one character. */
     private static final Pattern TOKEN =
             Pattern.compile("(?s)" + ESCAPE_OR_CLASS + "|\\{(?:" + ESCAPE_OR_CLASS + "|[^}])*}|\\*\\*|.");
 
@@ -84,7 +85,8 @@ final class Exclusions {
     private static Pattern regex(String glob) {
         PathMatcher unused = FileSystems.getDefault().getPathMatcher("glob:" + glob);
         return Pattern.compile(
-                translate(glob, false), Pattern.DOTALL | (File.separatorChar == '/' ? 0 : Pattern.CASE_INSENSITIVE));
+                translate(glob, /* inGroup= */ false),
+                Pattern.DOTALL | (File.separatorChar == '/' ? 0 : Pattern.CASE_INSENSITIVE));
     }
 
     private static String translate(String glob, boolean inGroup) {
@@ -100,7 +102,7 @@ final class Exclusions {
             case '?' -> "[^/]";
             case ',' -> inGroup ? "|" : ",";
             case '\\' -> Pattern.quote(token.substring(1));
-            case '{' -> "(?:" + translate(token.substring(1, token.length() - 1), true) + ")";
+            case '{' -> "(?:" + translate(token.substring(1, token.length() - 1), /* inGroup= */ true) + ")";
             case '[' ->
                 "(?!/)["
                         + token.substring(1).replaceAll("[\\\\\\[&^]", "\\\\$0").replaceFirst("^!", "^");

@@ -19,6 +19,7 @@ import java.util.HexFormat;
 final class FileNames {
     private static final int ESCAPE = 0xDC00;
     private static final int ASCII = 0x80;
+    /** Whether file names are sequences of bytes, as on Unix. */
     private static final boolean BYTES = File.separatorChar == '/';
 
     /** Nothing exists below this path, so {@link Path#toUri} appends no slash and touches no mount. */
@@ -59,6 +60,7 @@ final class FileNames {
         return text(folder.relativize(file)).replace(File.separatorChar, '/');
     }
 
+    /** Returns whether the JDK's conversion of a name is certain to be lossless. A question mark may be a lost byte. */
     private static boolean isExact(String text) {
         for (int i = 0; BYTES && i < text.length(); i++) {
             if (text.charAt(i) >= ASCII || text.charAt(i) == '?') {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * of arrival. A nested attempt does not wait for the attempts that enclose it. Thread-safe.
  */
 final class FileTurn {
+    /** The waiting and granted turns, in order of arrival. Its monitor also guards {@link #holds}. */
     private static final Set<FileTurn> ALL = new LinkedHashSet<>();
     private static final ThreadLocal<@Nullable FileTurn> CURRENT = new ThreadLocal<>();
 

@@ -37,6 +37,7 @@ record Manifest(Backup backup, Origin origin, boolean isFinished, List<ChunkId> 
         return new Manifest(backup.named(name), origin, isFinished, list, rest, key);
     }
 
+    /** Returns a copy with the id of another encryption key. */
     Manifest under(String otherKey) {
         return new Manifest(backup, origin, isFinished, list, rest, otherKey);
     }

@@ -41,10 +41,10 @@ final class ReplacedStoreBackup {
         storage.recover();
         Catalog catalog = storage.catalog();
         if (!hasReadableEnd()) {
-            return new BackupRun(storage, catalog, clock, separate(false), OPTIONS)
+            return new BackupRun(storage, catalog, clock, separate(/* isStore= */ false), OPTIONS)
                     .run((known, writer) -> addAsFiles(writer));
         }
-        BackupRun.Source subject = source == null ? separate(true) : continuing(catalog, source);
+        BackupRun.Source subject = source == null ? separate(/* isStore= */ true) : continuing(catalog, source);
         return new BackupRun(storage, catalog, clock, subject, OPTIONS).run((known, writer) -> {
             StoreBackup backup = known.store(store, "", writer).ofReplaced(info);
             for (Entry each : backup.run().values()) {
@@ -72,6 +72,7 @@ final class ReplacedStoreBackup {
         return new BackupRun.Source(source, id, true, false);
     }
 
+    /** Returns a new source, to which no earlier backup belongs. */
     private BackupRun.Source separate(boolean isStore) throws IOException {
         String path = Sources.location(store);
         String id = Origin.id(path, NAME + " " + BackupNumbers.last(storage.folder()));

@@ -39,6 +39,7 @@ record Selection(Manifest manifest, String wanted, Path target, boolean besideSt
                         && !Files.isReadable(place(path)));
     }
 
+    /** Returns whether a restore leaves a file in place although the backup lacks it. */
     boolean spares(Path file) {
         return others.test(file) || (file.endsWith(StoreLayout.LOST_AND_FOUND) && Files.isDirectory(file));
     }
@@ -51,6 +52,7 @@ record Selection(Manifest manifest, String wanted, Path target, boolean besideSt
         return !(besideStore && path.isEmpty());
     }
 
+    /** Returns where a path of the backup is restored. Throws if that lies outside of the target. */
     Path place(String path) throws IOException {
         Path place = path.equals(wanted)
                 ? target
@@ -96,6 +98,7 @@ record Selection(Manifest manifest, String wanted, Path target, boolean besideSt
                 || (entry.kind() == Entry.Kind.FILE && !FolderRestore.hasContent(place, entry, reader));
     }
 
+    /** Reports the deletions at and below a place, and returns whether the place itself would be deleted. */
     private boolean previewDeletions(Path place, Set<Path> restored, BiConsumer<String, String> changes)
             throws IOException {
         boolean isDeleted = !restored.contains(place);

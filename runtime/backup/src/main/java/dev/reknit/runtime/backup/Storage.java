@@ -13,6 +13,7 @@ final class Storage {
     private final @Nullable KeyProvider keys;
     private final int packBytes;
     private @Nullable ChunkIndex index;
+    /** The highest pack number that a manifest has recorded. */
     private long lastPack;
 
     Storage(Folder folder, @Nullable KeyProvider keys, int packBytes) {

@@ -18,6 +18,7 @@ final class StoreFolders {
 
     private StoreFolders() {}
 
+    /** Returns whether a folder holds a store or a repository; false if it cannot be read. */
     static boolean isOne(Path folder) {
         try {
             return Files.exists(folder.resolve(StoreLayout.LOCK))

@@ -16,7 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Assembles a store's state at a point in time from its backups: the snapshots of the last earlier backup, and the
- * journal from there on, as later backups extend it. Only the backups that lead to one {@link History} are combined. Among those, a backup whose journal does not continue the earlier ones is skipped: it belongs to a branch that has no id.
+ * journal from there on, as later backups extend it. Only the backups that lead to one {@link History} are combined.
+ * Among those, a backup whose journal does not continue the earlier ones is skipped: it belongs to a branch that has no
+ * id.
+ *
+ * <p>For a journal segment, {@link Entry#file} is not an inode number, but the position that follows its last record.
  */
 final class StoreHistory {
 
@@ -73,28 +77,31 @@ final class StoreHistory {
     }
 
     /**
-     * Extends a backup with the journals of the backups from an index on. If the journal forks without a new id, also tries the second branch.
+     * Extends a backup with the journals of the backups from an index on. If the journal forks without a new id, also
+     * tries the second branch.
+     *
+     * @param index the index of the backup to extend; -1 to begin with an empty journal
      */
     private @Nullable Found extend(int index, int from, Predicate<Backup> isBehind) throws IOException {
         Backup base = index < 0 ? null : oldestFirst.get(index).backup();
         Map<String, Entry> files =
                 index < 0 ? new TreeMap<>() : oldestFirst.get(index).files(reader);
         Map<String, Entry> history = new TreeMap<>();
-        boolean isThere = base != null && isBehind.test(base);
+        boolean reachesPoint = base != null && isBehind.test(base);
         int fork = -1;
-        for (int i = from; i < oldestFirst.size() && !isThere; i++) {
+        for (int i = from; i < oldestFirst.size() && !reachesPoint; i++) {
             Map<String, Entry> later = oldestFirst.get(i).files(reader);
-            if (goesOn(log(files), log(later))) {
+            if (continues(log(files), log(later))) {
                 log(later)
                         .forEach((name, entry) -> files.merge(
                                 name, entry, (before, after) -> before.file() < after.file() ? after : before));
                 history.putAll(later);
-                isThere = isBehind.test(oldestFirst.get(i).backup());
+                reachesPoint = isBehind.test(oldestFirst.get(i).backup());
             } else if (fork < 0 && !history.isEmpty()) {
                 fork = i;
             }
         }
-        if (!isThere) {
+        if (!reachesPoint) {
             return fork < 0 ? null : extend(index, fork, isBehind);
         }
         history.putAll(files);
@@ -108,7 +115,7 @@ final class StoreHistory {
     }
 
     /** Returns whether a later journal continues an earlier one, without a gap or a divergence. */
-    private boolean goesOn(Map<String, Entry> log, Map<String, Entry> later) throws IOException {
+    private boolean continues(Map<String, Entry> log, Map<String, Entry> later) throws IOException {
         if (later.isEmpty()) {
             return false;
         }
@@ -124,6 +131,7 @@ final class StoreHistory {
         return after == null ? first(later) == before.file() : beginsWith(after, before);
     }
 
+    /** Returns the position at which a journal begins, from the name of its first segment. */
     private static long first(Map<String, Entry> log) {
         String name = log.keySet().iterator().next();
         return Long.parseLong(name.substring(0, name.indexOf('.')));

@@ -55,6 +55,7 @@ final class SuddenLoss {
         return all.stream().filter(wanted).reduce((one, later) -> later);
     }
 
+    /** Describes what a source has lost between two backups; null if there is no sudden loss. */
     private static @Nullable String between(Manifest before, Manifest after) {
         boolean sawFolder = after.origin().otherBytes() >= 0;
         for (Origin.StoreMark was : before.origin().stores()) {
