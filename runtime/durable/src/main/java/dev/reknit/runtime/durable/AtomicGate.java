@@ -119,7 +119,13 @@ public final class AtomicGate {
             @Nullable Object self, @Nullable Object @Nullable [] arguments, AtomicUnit enclosing) {
         enclosing.enter();
         try {
-            return new AtomicCall(gate.open(self, arguments, enclosing), enclosing, this, null, 0, 0);
+            return new AtomicCall(
+                    gate.open(self, arguments, enclosing),
+                    enclosing,
+                    this,
+                    /* meters= */ null,
+                    /* sampleWeight= */ 0,
+                    /* began= */ 0);
         } catch (Throwable refused) {
             enclosing.leave();
             throw refused;

@@ -22,6 +22,7 @@ final class FewChanges {
      */
     private final @Nullable Object[] pairs = new @Nullable Object[2 * CAPACITY];
 
+    /** A buffer that {@link #writeTo} reuses for the keys of one object. */
     private final List<@Nullable Object> keys = new ArrayList<>(0);
     private int end;
 

@@ -24,6 +24,7 @@ final class Triggers {
 
     private final ObjectContext object;
     private final CheckpointRequests requests;
+    /** Whether a checkpoint that a trigger has requested is pending. */
     private final AtomicBoolean requested = new AtomicBoolean();
 
     /** Whether a trigger has fired while a checkpoint was pending. */

@@ -74,6 +74,7 @@ public final class SharedUnits {
         }
     }
 
+    /** Asks the decider of each unit in doubt, and records the outcome durably. */
     private void settle(Function<String, @Nullable StoreContext> others, Deciders deciders) {
         RecoveredMeters counted = new RecoveredMeters(Environment.current().metrics(), name);
         meters = counted;

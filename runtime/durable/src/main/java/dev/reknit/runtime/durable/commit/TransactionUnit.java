@@ -82,7 +82,8 @@ public final class TransactionUnit implements PendingUnit {
     private static @Nullable AtomicUnit begin(OuterTransaction transaction, CheckpointGate gate, AtomicMeters meters) {
         AtomicUnit unit = new AtomicUnit(gate.site(), meters, UnitChanges::join);
         // Reserves the database connections before the scope opens.
-        Scope scope = PoolOrder.open(gate.site(), PoolOrder.Call.OTHER, () -> gate.open(null, null, unit));
+        Scope scope = PoolOrder.open(
+                gate.site(), PoolOrder.Call.OTHER, () -> gate.open(/* self= */ null, /* arguments= */ null, unit));
         if (scope.log() == null) { // The call runs unguarded.
             return null;
         }
