@@ -36,7 +36,7 @@ final class BlockingQueues {
                             to.putBoolean(Shown.by(queue).stream()
                                     .anyMatch(each -> each instanceof ReentrantLock lock && lock.isFair()));
                         },
-                        (from, size) -> new ArrayBlockingQueue<>(capacity(from), from.takeBoolean())),
+                        (from, size) -> new ArrayBlockingQueue<>(takeCapacity(from), from.takeBoolean())),
                 /* comparesElements= */ false);
         add(
                 PriorityBlockingQueue.class,
@@ -59,7 +59,7 @@ final class BlockingQueues {
                 new Basis<>(
                         CAPACITY,
                         (queue, to) -> to.putInt(capacity(queue)),
-                        (from, size) -> make.apply(capacity(from))),
+                        (from, size) -> make.apply(takeCapacity(from))),
                 /* comparesElements= */ false);
     }
 
@@ -78,7 +78,7 @@ final class BlockingQueues {
         }
     }
 
-    private static int capacity(StateReader from) {
+    private static int takeCapacity(StateReader from) {
         int capacity = from.takeInt();
         if (capacity <= 0) {
             throw from.damaged("a queue with the capacity " + capacity);

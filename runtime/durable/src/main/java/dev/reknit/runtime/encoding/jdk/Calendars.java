@@ -90,6 +90,7 @@ final class Calendars {
         calendar.setTimeInMillis(from.takeLong());
     }
 
+    /** Writes the id of a time zone. Rejects a zone that could not be restored from its id alone. */
     private static void write(TimeZone zone, StateWriter to) {
         TimeZone standard = TimeZone.getTimeZone(zone.getID());
         boolean isSameOffset = !zone.useDaylightTime()

@@ -50,6 +50,7 @@ final class Enums {
         throw from.damaged("expected an enum constant");
     }
 
+    /** Returns any constant of a set's enum, even if the set is empty. */
     private static <E extends Enum<E>> Enum<?> sample(EnumSet<E> set, StateWriter to) {
         EnumSet<E> some = set.isEmpty() ? EnumSet.complementOf(set) : set;
         if (some.isEmpty()) {

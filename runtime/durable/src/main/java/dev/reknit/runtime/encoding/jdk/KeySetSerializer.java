@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeySetSerializer extends Serializer {
 
+    /** The stored fields. {@code own} says whether the map is a plain, untracked {@code ConcurrentHashMap}. */
     private static final String FIELDS = "\n=own Z\n=value Ljava/lang/Object;\n=map Ljava/util/Map;";
 
     static final Serializer PLAIN = new KeySetSerializer(

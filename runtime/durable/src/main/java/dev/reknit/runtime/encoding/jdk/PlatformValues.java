@@ -48,9 +48,9 @@ final class PlatformValues {
                 "",
                 (source, to) -> {},
                 from -> InstantSource.system());
-        sql("java.sql.Date", false);
-        sql("java.sql.Time", false);
-        sql("java.sql.Timestamp", true);
+        sql("java.sql.Date", /* hasNanos= */ false);
+        sql("java.sql.Time", /* hasNanos= */ false);
+        sql("java.sql.Timestamp", /* hasNanos= */ true);
     }
 
     private PlatformValues() {}

@@ -48,6 +48,8 @@ final class AssignedFinals {
 
     private final ObjectLoader loader;
     private final List<Runnable> afterFinals;
+
+    /** The slots whose saved objects are assigned to final fields, in place of the constructed ones. */
     private final BitSet replacedSlots = new BitSet(0);
 
     /** The mutable objects in generated fields, whose own final fields may hold the generated value. */

@@ -77,7 +77,7 @@ final class ConstructionParameters {
         ByteInput in = new ByteInput(saved.bytes, saved.at, saved.end);
         byte tag = in.one();
         if (tag == Tag.OBJECT) {
-            return value != null && matchesSaved(value, stored.slot(in.number()));
+            return value != null && matchesSavedObject(value, stored.slot(in.number()));
         }
         if (tag == Tag.VALUE && stored.stored(in.count()).descriptor.name().equals(Descriptor.CONSTRUCTOR_VALUE)) {
             return value != null; // Only the name of a lambda is saved.
@@ -97,7 +97,8 @@ final class ConstructionParameters {
         }
     }
 
-    private boolean matchesSaved(Object value, int slot) {
+    /** Compares a value with the object in a slot: by identity if the slot has one, and otherwise with its record. */
+    private boolean matchesSavedObject(Object value, int slot) {
         Object bound = stored.slots().objects[slot];
         if (bound != null || visited.get(slot)) {
             return bound == null || bound == value;

@@ -32,6 +32,8 @@ final class LoadOrder {
     private final EagerObjects eager;
     private final BitSet underWay;
     private final FillQueue queue = new FillQueue();
+
+    /** The postponed slots that are not loaded yet. {@link #postponedInOrder} may still list loaded ones. */
     private final BitSet postponed = new BitSet();
     private final FillQueue postponedInOrder = new FillQueue();
 
@@ -112,8 +114,8 @@ final class LoadOrder {
         if (nested > MAX_NESTED) {
             makeDeepestFirst(parts);
         }
-        Deque<Integer> ahead = new ArrayDeque<>(parts);
-        for (Integer next = ahead.poll(); next != null; next = ahead.poll()) {
+        Deque<Integer> toVisit = new ArrayDeque<>(parts);
+        for (Integer next = toVisit.poll(); next != null; next = toVisit.poll()) {
             if (!reached.get(next)
                     && stored.slots().objects[next] != null
                     && (nested <= MAX_NESTED || !isWoven(next))) {
@@ -124,7 +126,7 @@ final class LoadOrder {
                     loader.deferred().fillIfWaiting(next, eager::isNeededBy);
                     loadAndFill();
                 }
-                stored.scan().object(stored, next, each -> ahead.add(stored.slot(each)));
+                stored.scan().object(stored, next, each -> toVisit.add(stored.slot(each)));
             }
         }
         nested--;

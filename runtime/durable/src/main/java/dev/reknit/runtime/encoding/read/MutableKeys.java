@@ -90,7 +90,7 @@ final class MutableKeys {
         });
         hashes.clear();
         if (mayHaveMoved || !classesWithNewHash.isEmpty()) {
-            tables.values().removeIf(each -> !verify(each, classesWithNewHash));
+            tables.values().removeIf(each -> !verifyTable(each, classesWithNewHash));
         }
         mayHaveMoved = false;
     }
@@ -100,7 +100,7 @@ final class MutableKeys {
      * the first key whose hash cannot change, so that a table of strings costs nothing, unless the table is known to
      * have held other keys too.
      */
-    private boolean verify(Object table, Set<Class<?>> classesWithNewHash) {
+    private boolean verifyTable(Object table, Set<Class<?>> classesWithNewHash) {
         Set<?> keys = table instanceof Map<?, ?> map ? map.keySet() : (Set<?>) table;
         for (Object each : keys) {
             if (each != null && (CopyRules.isStable(each) || !HAS_HASH_CODE.get(each.getClass()))) {

@@ -29,11 +29,13 @@ final class OrderedSplices implements PieceTable.Observer {
     private final Scan scan;
     private final boolean isMap;
     private final List<Splice> splices = new ArrayList<>(2);
+
+    /** The size of the collection after the splices so far. */
     private int size;
     /** Whether all splices so far can be applied to the live collection, without refilling it. */
     private boolean isDirect = true;
 
-    /** @param keepsKeys whether only the values of a map are replaced */
+    /** The replacement of a range of elements. With {@code keepsKeys}, only the values of a map are replaced. */
     private record Splice(ByteInput removed, int removedCount, ByteInput added, boolean isAtEnd, boolean keepsKeys) {}
 
     private OrderedSplices(Object collection, Scan scan, int size) {

@@ -101,6 +101,7 @@ final class PatchClasses {
 
     private void addFields(Serializer serializer) {
         Class<?> type = serializer.type();
+        // Unsaved fields prevent patches, except in a durable class or an independent one.
         boolean mayHaveUnsaved =
                 independent.contains(type) || (serializer instanceof SaveableSerializer woven && woven.owns());
         allowPatches &= !Settling.of(type).hasCallbacks();

@@ -107,8 +107,8 @@ public final class UnknownSerializer extends Serializer {
     }
 
     @Override
-    public void clear(Object there) {
-        ((UnknownObject) there).contents.clear();
+    public void clear(Object existing) {
+        ((UnknownObject) existing).contents.clear();
     }
 
     /** Applies stored changes by key to the contents of a map or set. */

@@ -24,11 +24,11 @@ public final class KeyFold {
         long putCount = changes.values().stream().filter(Change::there).count();
         // The first field is the expected size. It only sizes the table, so removals need not be subtracted.
         to.putInt((int) Math.min(Integer.MAX_VALUE, in.signedInt() + putCount));
-        int fields = in.at;
+        int fieldsStart = in.at;
         for (Shape.Field each : type.fields().subList(1, type.fields().size())) {
             stored.scan().skip(each.letter(), in, /* numbers= */ null);
         }
-        to.putBytes(in.bytes, fields, in.at - fields);
+        to.putBytes(in.bytes, fieldsStart, in.at - fieldsStart);
         copyUnchanged(in, changes, isMap, to);
         for (Piece each : pieces) {
             // A MORE chunk continues the original contents; a CHANGES chunk has puts and removals.

@@ -31,6 +31,7 @@ public final class ComparatorConstants {
     private static final Class<?> REVERSING =
             Collections.reverseOrder(String.CASE_INSENSITIVE_ORDER).getClass();
 
+    /** The accessible static final fields of a class that are declared as comparators. */
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
         @Override
         protected List<Field> computeValue(Class<?> type) {
@@ -66,7 +67,7 @@ public final class ComparatorConstants {
     }
 
     static boolean isReversedByConstant(Object order) {
-        Name name = find(order, null);
+        Name name = find(order, /* types= */ null);
         return name != null && name.index() == REVERSED;
     }
 
@@ -130,6 +131,7 @@ public final class ComparatorConstants {
         }
     }
 
+    /** Returns the comparator in a field, or for {@link #REVERSED} the one that it reverses; null if there is none. */
     private static @Nullable Object value(Field field, int index) {
         try {
             Comparator<?> order = (Comparator<?>) field.get(null);

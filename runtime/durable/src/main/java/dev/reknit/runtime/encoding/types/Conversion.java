@@ -78,21 +78,21 @@ public final class Conversion {
         if (value == null || letter == 'L' || letter == '[') {
             return value;
         }
-        long whole = value instanceof Character c ? c : value instanceof Number n ? n.longValue() : 0;
-        double real = value instanceof Character c ? c : value instanceof Number n ? n.doubleValue() : 0;
+        long asLong = value instanceof Character c ? c : value instanceof Number n ? n.longValue() : 0;
+        double asDouble = value instanceof Character c ? c : value instanceof Number n ? n.doubleValue() : 0;
         if (value instanceof Boolean != (letter == 'Z')
                 || !(value instanceof Number || value instanceof Character || value instanceof Boolean)) {
             throw new StateReadException("The saved state has " + value + " for the field " + field.name() + " of type "
                     + name(field.type()) + ", which cannot hold it.");
         }
         return switch (letter) {
-            case 'B' -> (byte) whole;
-            case 'S' -> (short) whole;
-            case 'C' -> (char) whole;
-            case 'I' -> (int) whole;
-            case 'J' -> whole;
-            case 'F' -> (float) real;
-            case 'D' -> real;
+            case 'B' -> (byte) asLong;
+            case 'S' -> (short) asLong;
+            case 'C' -> (char) asLong;
+            case 'I' -> (int) asLong;
+            case 'J' -> asLong;
+            case 'F' -> (float) asDouble;
+            case 'D' -> asDouble;
             default -> value;
         };
     }

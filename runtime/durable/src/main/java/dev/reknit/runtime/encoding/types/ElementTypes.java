@@ -50,6 +50,7 @@ public final class ElementTypes {
         return converted;
     }
 
+    /** Creates the failure for elements that need a conversion, in a container that cannot be changed or replaced. */
     public static StateReadException unchangeable(Variable variable) {
         return new StateReadException("The elements of " + variable.name()
                 + " had another type when they were saved, and are in an immutable container. " + variable.remedy());
@@ -109,12 +110,12 @@ public final class ElementTypes {
             now.add(convert(key, one));
             now.add(convert(value, another));
         });
-        Map<@Nullable Object, @Nullable Object> into = isImmutable(map) ? new HashMap<>() : map;
-        into.clear();
+        Map<@Nullable Object, @Nullable Object> target = isImmutable(map) ? new HashMap<>() : map;
+        target.clear();
         for (int i = 0; i < now.size(); i += 2) {
-            into.put(now.get(i), now.get(i + 1));
+            target.put(now.get(i), now.get(i + 1));
         }
-        return into == map ? map : Map.copyOf(into);
+        return target == map ? map : Map.copyOf(target);
     }
 
     private Object convertElements(ResolvedType declared, Collection<@Nullable Object> all) {
@@ -148,6 +149,6 @@ public final class ElementTypes {
                             + type.getName() + " now. " + variable.remedy());
         }
         converted = true;
-        return Conversion.to(letter, value, new Shape.Field(variable.name(), type.descriptorString(), false));
+        return Conversion.to(letter, value, new Shape.Field(variable.name(), type.descriptorString(), /* isFinal= */ false));
     }
 }

@@ -27,14 +27,14 @@ public record FieldMapping(
         int[] sources, List<Shape.Field> stored, List<Shape.Field> today, int[] unknown, int finals) {
 
     /** Returns the mapping from a stored descriptor to the current shapes; null if nothing has changed. */
-    public static @Nullable FieldMapping between(Descriptor then, String owner, List<Shape> shapes) {
+    public static @Nullable FieldMapping between(Descriptor storedType, String owner, List<Shape> shapes) {
         Descriptor now =
-                Descriptor.of(then.kind(), shapes.stream().map(Shape::bare).toList());
-        if (then.fields().equals(now.fields())
-                && then.levels().size() == now.levels().size()) {
+                Descriptor.of(storedType.kind(), shapes.stream().map(Shape::bare).toList());
+        if (storedType.fields().equals(now.fields())
+                && storedType.levels().size() == now.levels().size()) {
             return null;
         }
-        List<Declared> stored = inOrder(then.levels());
+        List<Declared> stored = inOrder(storedType.levels());
         List<Declared> current = inOrder(shapes);
         int[] sources = new int[current.size()];
         boolean[] taken = new boolean[stored.size()];
@@ -51,7 +51,7 @@ public record FieldMapping(
             }
         }
         // An earlier release preserves the second name of a reversed comparator as fields of this wrapper.
-        boolean dropsUnknown = then.name().equals("java.util.Collections.reverseOrder");
+        boolean dropsUnknown = storedType.name().equals("java.util.Collections.reverseOrder");
         int[] unknown = new int[taken.length];
         int count = 0;
         for (int i = 0; i < taken.length; i++) {
@@ -59,7 +59,7 @@ public record FieldMapping(
                 unknown[count++] = i;
             }
         }
-        return new FieldMapping(sources, then.fields(), now.fields(), Arrays.copyOf(unknown, count), now.finals());
+        return new FieldMapping(sources, storedType.fields(), now.fields(), Arrays.copyOf(unknown, count), now.finals());
     }
 
     /** Returns the positions of the current non-final fields that were not stored. */

@@ -69,7 +69,7 @@ public final class FormSerializer extends Serializer {
     public static List<@Nullable Object> contents(Object object) {
         try {
             return Serializers.of(object.getClass()) instanceof FormSerializer
-                    ? FormWriter.write(object, null)
+                    ? FormWriter.write(object, /* types= */ null)
                     : List.of();
         } catch (IOException failure) {
             throw new StateReadException(
@@ -89,7 +89,7 @@ public final class FormSerializer extends Serializer {
         }
         List<Object> contents = ImmutableCollectionSerializers.takeAll(from);
         from.finishParts(); // Deserialization may use the contents, so they must be loaded.
-        return read(contents, null, from);
+        return read(contents, /* target= */ null, from);
     }
 
     /** Reads the form into an existing object, unless that is deferred until other objects are complete. */

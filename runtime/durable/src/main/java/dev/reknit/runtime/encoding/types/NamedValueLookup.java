@@ -61,11 +61,11 @@ public final class NamedValueLookup {
     private static List<Field> successors(Name name, @Nullable Class<?> owner, StateTypes types) {
         Predicate<Field> isNamed = each -> each.getName().equals(name.field())
                 || EnumSerializer.formerNames(each).contains(name.field());
-        List<Field> own = owner == null
+        List<Field> declaredByOwner = owner == null
                 ? List.of()
                 : Instances.fieldsOf(owner).stream().filter(isNamed).toList();
-        if (!own.isEmpty()) {
-            return own;
+        if (!declaredByOwner.isEmpty()) {
+            return declaredByOwner;
         }
         List<Field> all = types.wovenClasses().stream()
                 .flatMap(each -> Instances.fieldsOf(each).stream())

@@ -21,6 +21,8 @@ public final class ObjectQueue {
     private final NumberQueue numbers = new NumberQueue();
     private @Nullable Object[][] pages = {new @Nullable Object[INITIAL_CAPACITY]};
     private int capacity = INITIAL_CAPACITY;
+
+    /** The index of the next object to take; {@link #end} is the index after the last one. */
     private int first;
     private int end;
 

@@ -54,11 +54,11 @@ public final class ReferencePath {
             trace.current++;
             boolean isWritten = write(object, to);
             if (object == failed) {
-                Step own = trace.steps.get(trace.current);
+                Step reachedBy = trace.steps.get(trace.current);
                 // If writing stopped at a reference, the path ends there. Otherwise it ends at this object.
                 boolean isValueItself = isWritten || to.references() == 0;
                 return isValueItself
-                        ? trace.endAt(own.from, own.reference)
+                        ? trace.endAt(reachedBy.from, reachedBy.reference)
                         : trace.endAt(trace.current, to.references());
             }
         }

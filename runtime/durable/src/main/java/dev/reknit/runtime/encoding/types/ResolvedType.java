@@ -63,7 +63,7 @@ public record ResolvedType(Class<?> raw, List<ResolvedType> arguments) {
             return arguments; // The JDK's generic containers pass their parameters on unchanged.
         }
         Map<Type, ResolvedType> bound = new HashMap<>();
-        bindOwn(bound);
+        bindParameters(bound);
         try {
             return Stream.concat(Stream.ofNullable(raw.getGenericSuperclass()), Stream.of(raw.getGenericInterfaces()))
                     .map(each -> of(each, bound).passedTo(container))
@@ -85,7 +85,7 @@ public record ResolvedType(Class<?> raw, List<ResolvedType> arguments) {
             bindDown(subtype, bound);
             for (Class<?> each = subtype; each != null; each = each.getSuperclass()) {
                 if (each.getGenericSuperclass() instanceof ParameterizedType above) {
-                    of(above, bound).bindOwn(bound);
+                    of(above, bound).bindParameters(bound);
                 }
             }
         } catch (TypeNotPresentException missing) {
@@ -95,7 +95,7 @@ public record ResolvedType(Class<?> raw, List<ResolvedType> arguments) {
         return bound;
     }
 
-    private void bindOwn(Map<Type, ResolvedType> bound) {
+    private void bindParameters(Map<Type, ResolvedType> bound) {
         TypeVariable<?>[] variables = raw.getTypeParameters();
         for (int i = 0; i < variables.length && i < arguments.size(); i++) {
             bound.put(variables[i], arguments.get(i));
@@ -108,7 +108,7 @@ public record ResolvedType(Class<?> raw, List<ResolvedType> arguments) {
      */
     private void bindDown(Class<?> subtype, Map<Type, ResolvedType> bound) {
         if (subtype == raw) {
-            bindOwn(bound);
+            bindParameters(bound);
             return;
         }
         List<Type> supertypes = new ArrayList<>(Arrays.asList(subtype.getGenericInterfaces()));

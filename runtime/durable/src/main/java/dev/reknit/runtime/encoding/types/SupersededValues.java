@@ -52,7 +52,7 @@ public final class SupersededValues {
                 ByteBuffer key = stored.scan().reference(in);
                 ByteInput value = new ByteInput(in.bytes, in.at, in.end);
                 if (present) {
-                    stored.scan().skip('L', in, null);
+                    stored.scan().skip('L', in, /* numbers= */ null);
                 }
                 value.end = in.at;
                 ByteInput earlier = lastValues.put(key, value);
@@ -90,7 +90,7 @@ public final class SupersededValues {
         if (offsets == null || !offsets.get(in.at)) {
             return false;
         }
-        stored.scan().skip('L', in, null);
+        stored.scan().skip('L', in, /* numbers= */ null);
         return true;
     }
 }

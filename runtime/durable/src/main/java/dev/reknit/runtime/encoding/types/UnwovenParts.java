@@ -89,6 +89,7 @@ public final class UnwovenParts {
         }
     }
 
+    /** Adds those of a class and its superclasses that are {@linkplain #isLeftOut left out} of the root's weaving. */
     private static void addUnwoven(Class<?> type, Object root, Set<Class<?>> unwoven) {
         List<Class<?>> found = new ArrayList<>();
         Class<?> level = type;

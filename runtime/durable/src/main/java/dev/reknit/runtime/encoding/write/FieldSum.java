@@ -18,6 +18,7 @@ public final class FieldSum extends StateWriter {
     /** The instance for the objects that these fields refer to; created on first use. */
     private @Nullable FieldSum inner;
 
+    /** Whether a sum is in progress, so that a nested {@link #ofAll} must use {@link #inner}. */
     private boolean busy;
     private long sum;
     private int depth;

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 public final class GraphWalk {
     private final ObjectTable table;
     private final Object root;
-    private final Deque<Object> ahead = new ArrayDeque<>();
+    private final Deque<Object> toVisit = new ArrayDeque<>();
     private final NumberSet numbered = new NumberSet();
     private final Set<Object> unnumbered = Collections.newSetFromMap(new IdentityHashMap<>(0));
     private final Consumer<Object> meet = this::meet;
@@ -35,12 +35,12 @@ public final class GraphWalk {
     }
 
     public boolean isDone() {
-        return ahead.isEmpty();
+        return toVisit.isEmpty();
     }
 
     /** Returns the object that {@link #read} visits next. */
     public Object next() {
-        return ahead.element();
+        return toVisit.element();
     }
 
     /**
@@ -50,7 +50,7 @@ public final class GraphWalk {
      *     object was skipped as a leaf, or cannot be saved
      */
     public boolean read() {
-        Object object = ahead.remove();
+        Object object = toVisit.remove();
         metUnnumbered = false;
         if (object != root && !mayHoldParts(object)) {
             return false;
@@ -79,6 +79,7 @@ public final class GraphWalk {
         return incomplete;
     }
 
+    /** Returns whether the object with a number has been visited or queued. */
     public boolean hasMet(long number) {
         return numbered.has(number);
     }
@@ -88,22 +89,24 @@ public final class GraphWalk {
         return metUnnumbered;
     }
 
+    /** Returns false for a primitive array and for a durable object, which the walk does not enter. */
     private static boolean mayHoldParts(Object object) {
         return object.getClass().isArray()
                 ? object instanceof Object[]
                 : !(InstanceLock.listenerOf(object) instanceof StateOwner);
     }
 
+    /** Queues an object, unless the walk has reached it before. */
     private void meet(Object object) {
         long number = table.number(object);
         if (number == 0) {
             metUnnumbered |= table.reportsWrites(object) && !SaveableSerializer.isOwner(object);
             if (unnumbered.add(object)) {
-                ahead.add(object);
+                toVisit.add(object);
             }
         } else if (!numbered.has(number)) {
             numbered.add(number);
-            ahead.add(object);
+            toVisit.add(object);
         }
     }
 }

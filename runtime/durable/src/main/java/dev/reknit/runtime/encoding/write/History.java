@@ -42,6 +42,7 @@ abstract sealed class History permits EditHistory, FieldHistory {
         return forFile ? fileBase : journalBase;
     }
 
+    /** Notes that the newest revision has been encoded, for a checkpoint file or for the journal. */
     final void encoded(boolean forFile) {
         if (forFile) {
             encodedForFile = count;

@@ -62,11 +62,11 @@ public final class ReloadedParts {
                     .<Object, Long>build()
                     .asMap();
         }
-        Deque<Object> ahead = new ArrayDeque<>(List.of(part));
-        for (Object next = ahead.poll(); next != null; next = ahead.poll()) {
+        Deque<Object> toVisit = new ArrayDeque<>(List.of(part));
+        for (Object next = toVisit.poll(); next != null; next = toVisit.poll()) {
             if (!(next instanceof Marked || Serializers.of(next) instanceof FormSerializer)
                     && replaced.putIfAbsent(next, table.number(next)) == null) {
-                table.forEachCompared(next, ahead::add);
+                table.forEachCompared(next, toVisit::add);
             }
         }
     }
