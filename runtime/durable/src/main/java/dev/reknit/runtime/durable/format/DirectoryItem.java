@@ -79,7 +79,7 @@ public record DirectoryItem(
         if ((flags & TOMBSTONE) != 0) {
             long millis = (flags & REMOVED) == 0 ? 0 : from.getLong();
             List<Long> numbers = (flags & (ERASED | REMOVED)) == 0 ? null : longs(from);
-            return new DirectoryItem(identity, null, numbers, millis, (flags & ERASED) != 0);
+            return new DirectoryItem(identity, /* entry= */ null, numbers, millis, (flags & ERASED) != 0);
         }
         long number = from.getLong();
         List<String> formerNames = new ArrayList<>();
@@ -88,7 +88,7 @@ public record DirectoryItem(
         }
         List<Long> checkpoints = (flags & HAS_CHECKPOINTS) == 0 ? List.of() : longs(from);
         return new DirectoryItem(
-                identity, new CheckpointDirectory.Entry(number, formerNames, checkpoints), null, 0, false);
+                identity, new CheckpointDirectory.Entry(number, formerNames, checkpoints), /* numbers= */ null, /* millis= */ 0, /* isErasure= */ false);
     }
 
     static byte[] encodeEntry(Identity identity, CheckpointDirectory.Entry entry) {

@@ -22,6 +22,8 @@ public final class ObjectSource implements RecordSource {
     private final Identity identity;
     private final List<StoredCheckpoint> files;
     private final @Nullable PackedObject packed;
+
+    /** The position up to which the packs replace the journal. */
     private final long packedUpTo;
     private final DirectAccess.@Nullable LogRanges ranges;
     private final @Nullable LoggedObject logged;

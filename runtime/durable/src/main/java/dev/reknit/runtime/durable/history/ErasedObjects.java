@@ -33,8 +33,14 @@ public final class ErasedObjects {
     private final Map<Long, Long> tombstonesByNumber = new HashMap<>();
 
     private final Map<Identity, Long> tombstonesByIdentity = new HashMap<>();
+
+    /** The erased objects that still have an entry in a pack. */
     private final Set<Identity> inPacks = new HashSet<>();
+
+    /** The numbers of the erased objects of which the store still has data. */
     private final Set<Long> withRemains = new HashSet<>();
+
+    /** The position of the last erasure of an object without a number; 0 for none. */
     private long lastUnnumbered;
 
     private ErasedObjects() {}
@@ -54,7 +60,7 @@ public final class ErasedObjects {
         }
         if (!erased.withRemains.isEmpty()) {
             StoreFiles.erase(
-                    folder, 0, keys, RecordErasure.ofObjects(erased.tombstonesByIdentity, erased.tombstonesByNumber));
+                    folder, /* from= */ 0, keys, RecordErasure.ofObjects(erased.tombstonesByIdentity, erased.tombstonesByNumber));
             try (FolderStore store =
                     FolderStore.open(ForwardingFolder.borrow(folder), StoreFiles.settings(folder, keys))) {
                 erased.eraseFiles(store);
@@ -87,8 +93,8 @@ public final class ErasedObjects {
         if (record instanceof JournalRecord.Declared declared && tombstonesByNumber.containsKey(declared.object())) {
             Declaration declaration = declared.declaration();
             noteIfErased(declared.object(), new Identity(declaration.name(), declaration.key()));
-        } else if (record instanceof JournalRecord.OfObject own && tombstonesByNumber.containsKey(own.object())) {
-            withRemains.add(own.object());
+        } else if (record instanceof JournalRecord.OfObject ofObject && tombstonesByNumber.containsKey(ofObject.object())) {
+            withRemains.add(ofObject.object());
         } else if (record instanceof JournalRecord.Commit redo) {
             redo.commit().sections().stream()
                     .filter(each -> each.isInline() && tombstonesByNumber.containsKey(each.object()))

@@ -50,17 +50,17 @@ public final class SourceCopies {
 
     /** Returns those copies at a site that belong to the source. Skips a copy that cannot be read. */
     public List<JournalCopy> atSite(List<JournalCopy> states) throws IOException {
-        List<JournalCopy> own = new ArrayList<>();
+        List<JournalCopy> ofSource = new ArrayList<>();
         for (JournalCopy each : states) {
             try {
                 if (hasSourceStoreId(each.files()) && mayHaveCopyId(each.info().copyId())) {
-                    own.add(each);
+                    ofSource.add(each);
                 }
             } catch (IOException | StoreException damaged) {
                 // The restore reports it if the other copies do not reach its moment.
             }
         }
-        return own;
+        return ofSource;
     }
 
     /** Returns the intact part of a closed store; null if the folder has no state of the source. */
@@ -84,13 +84,13 @@ public final class SourceCopies {
         Flaw flaw = view.flaw();
         // A torn last write was never acknowledged as durable. Other damage, or being a standby, may mean missing
         // calls.
-        boolean isWhole = (flaw == null || flaw.kind() == Flaw.Kind.TORN)
+        boolean isUpToDate = (flaw == null || flaw.kind() == Flaw.Kind.TORN)
                 && StoreLayout.checkBounds(folder).isEmpty()
                 && !folder.list().contains(FolderStore.STANDBY);
         return new JournalCopy(
                 StoreFiles.until(ForwardingFolder.borrow(folder), view.durable()),
                 new CopyInfo(History.of(folder), view.durable(), copyId, /* isRecorded= */ true),
-                /* asOf= */ isWhole ? Instant.MAX : Instant.EPOCH);
+                /* asOf= */ isUpToDate ? Instant.MAX : Instant.EPOCH);
     }
 
     /**
@@ -128,8 +128,8 @@ public final class SourceCopies {
     }
 
     private boolean mayHaveCopyId(@Nullable String copyId) {
-        String own = Objects.requireNonNull(newestBackup).info().copyId();
-        return own == null || copyId == null || own.equals(copyId);
+        String sourceCopyId = Objects.requireNonNull(newestBackup).info().copyId();
+        return sourceCopyId == null || copyId == null || sourceCopyId.equals(copyId);
     }
 
     /**

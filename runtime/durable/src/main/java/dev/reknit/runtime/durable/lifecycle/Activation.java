@@ -28,6 +28,8 @@ public final class Activation {
     private final boolean movable;
     private final Thread thread = Thread.currentThread();
     private final CountDownLatch ended = new CountDownLatch(1);
+
+    /** The object that had the identity first; null unless {@link #lostTo} was called. */
     private @Nullable Object winner;
     private @Nullable UndoLog callerLog;
 

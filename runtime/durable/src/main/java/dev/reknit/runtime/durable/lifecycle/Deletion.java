@@ -56,8 +56,8 @@ final class Deletion {
             addNumbersInJournal(known);
         }
         Map<Identity, Long> positions = new HashMap<>();
-        known.forEach((identity, ownNumbers) -> positions.put(
-                identity, store.directory().giveUp(store.storage(), Map.of(identity, ownNumbers), /* erases= */ true)));
+        known.forEach((identity, objectNumbers) -> positions.put(
+                identity, store.directory().giveUp(store.storage(), Map.of(identity, objectNumbers), /* erases= */ true)));
         store.storage().awaitDurable(Collections.max(positions.values()));
         positions.forEach((identity, position) -> resume(identity, known.getOrDefault(identity, Set.of()), position));
     }
@@ -66,15 +66,15 @@ final class Deletion {
         store.storage().read(store.storage().first(), JournalRecord.reader(record -> {
             if (record instanceof JournalRecord.Declared declared) {
                 Declaration declaration = declared.declaration();
-                Set<Long> ownNumbers = known.get(new Identity(declaration.name(), declaration.key()));
-                if (ownNumbers != null) {
-                    ownNumbers.add(declared.object());
+                Set<Long> objectNumbers = known.get(new Identity(declaration.name(), declaration.key()));
+                if (objectNumbers != null) {
+                    objectNumbers.add(declared.object());
                 }
             }
             for (DirectoryItem each : DirectoryItem.in(record)) {
-                Set<Long> ownNumbers = known.get(each.identity());
-                if (ownNumbers != null && each.numbers() != null) {
-                    ownNumbers.addAll(each.numbers());
+                Set<Long> objectNumbers = known.get(each.identity());
+                if (objectNumbers != null && each.numbers() != null) {
+                    objectNumbers.addAll(each.numbers());
                 }
             }
         }));
@@ -103,10 +103,10 @@ final class Deletion {
      *
      * @param position the position of the deletion record
      */
-    void resume(Identity identity, Collection<Long> ownNumbers, long position) {
+    void resume(Identity identity, Collection<Long> objectNumbers, long position) {
         identities.put(identity, position);
-        erasureRecords.add(() -> JournalRecord.Erasure.append(store.storage(), ownNumbers, position));
-        ownNumbers.forEach(each -> numbers.put(each, position));
+        erasureRecords.add(() -> JournalRecord.Erasure.append(store.storage(), objectNumbers, position));
+        objectNumbers.forEach(each -> numbers.put(each, position));
         store.contents().discard(store.checkpointIndex().takeBefore(identity, position));
         store.resolver().forget(identity);
     }

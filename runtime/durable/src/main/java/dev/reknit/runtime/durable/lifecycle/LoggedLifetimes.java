@@ -37,6 +37,8 @@ final class LoggedLifetimes implements RecordReader {
     private final Store store;
     private final Environment environment;
     private final LifetimeHistory history;
+
+    /** The newest journal record of each subject. */
     private final Map<String, Written> written = new HashMap<>();
     private volatile boolean isWriting;
 
@@ -56,7 +58,7 @@ final class LoggedLifetimes implements RecordReader {
         long run = data.getLong();
         Lifeline.Tally seen = new Lifeline.Tally(
                 data.getLong(), data.getLong() * MILLISECOND, data.getLong(), data.getLong() * MILLISECOND);
-        Lifetimes totals = Lifetimes.of(StandardCharsets.UTF_8.decode(data).toString(), seen, 0, 0);
+        Lifetimes totals = Lifetimes.of(StandardCharsets.UTF_8.decode(data).toString(), seen, /* members= */ 0, /* needed= */ 0);
         written.put(totals.subject(), new Written(totals, position));
         if (run != history.run()) { // The totals of this run of the application are already in memory.
             history.take(totals);
@@ -110,7 +112,7 @@ final class LoggedLifetimes implements RecordReader {
 
     private boolean isDue(Lifetimes now, long minElapsedNanos) {
         Written last = written.get(now.subject());
-        Lifetimes then = last == null ? Lifetimes.of(now.subject(), Lifeline.Tally.NONE, 0, 0) : last.totals;
+        Lifetimes then = last == null ? Lifetimes.of(now.subject(), Lifeline.Tally.NONE, /* members= */ 0, /* needed= */ 0) : last.totals;
         return now.failures() != then.failures()
                 || now.repairs() != then.repairs()
                 || now.upNanos() + now.downNanos() - then.upNanos() - then.downNanos() >= minElapsedNanos;

@@ -50,6 +50,10 @@ final class Removal {
         }
     }
 
+    /**
+     * Closes the live objects and appends the tombstones, then frees the identities. Returns whether the object
+     * existed.
+     */
     private boolean remove(List<DurableObject> live) {
         // A changed object exists even if the store has nothing of it yet.
         existed = live.stream().anyMatch(each -> each.context().hasChangesToSave());
@@ -89,9 +93,9 @@ final class Removal {
      * Appends the tombstones for all names of the object in one record, so that a crash cannot expose an older state.
      */
     private void appendTombstones() {
-        Identity own = identities.get(0);
+        Identity current = identities.get(0);
         Map<Identity, Set<Long>> found = new LinkedHashMap<>();
-        List<Identity> aliases = store.resolver().aliases(own);
+        List<Identity> aliases = store.resolver().aliases(current);
         Stream.concat(identities.stream(), aliases.stream())
                 .filter(each -> aliases.contains(each) || store.contents().has(each))
                 .forEach(each -> found.put(each, Deletion.numbers(store, each)));
@@ -99,7 +103,7 @@ final class Removal {
             existed = true;
             found.keySet().forEach(identity -> store.context().extensions().forEach(each -> each.removing(identity)));
             long position = store.directory().giveUp(store.storage(), found, /* erases= */ false);
-            store.resolver().forget(own);
+            store.resolver().forget(current);
             store.storage().awaitDurable(position);
             store.context().extensions().forEach(StoreExtension::removed);
         }

@@ -50,7 +50,7 @@ final class UnclaimedNames {
             if (CLASS_NAME.matcher(each).matches()
                     && !isDurable(each, type.type().getClassLoader())
                     && claimedOrReported.add(each)) {
-                report(each, identity.name());
+                reportUnclaimed(each, identity.name());
             }
         }
     }
@@ -90,7 +90,7 @@ final class UnclaimedNames {
         }
     }
 
-    private void report(String former, String name) {
+    private void reportUnclaimed(String former, String name) {
         store.report(StoreCode.RECOVERY_CLASS_UNCLAIMED, former, name);
     }
 }

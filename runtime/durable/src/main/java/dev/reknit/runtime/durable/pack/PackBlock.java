@@ -68,6 +68,7 @@ final class PackBlock {
         return null;
     }
 
+    /** Moves to the next entry, and returns false if there is none. */
     private boolean advance() {
         if (!from.hasRemaining()) {
             return false;

@@ -27,6 +27,8 @@ public final class PackFinder {
     private final List<Flaw> missing = new ArrayList<>();
     private final List<Long> numbers = new ArrayList<>();
     private Packs packs = Packs.NONE;
+
+    /** The file number of the pack that the journal announced last; 0 if it announced none. */
     private long announcedNumber;
     private long announcedPosition;
 

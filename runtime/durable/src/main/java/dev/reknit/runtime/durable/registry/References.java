@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class References implements StateOwners {
     private final Durables durables;
+
+    /** The object whose state has the references. */
     private final DurableObject from;
 
     References(Durables durables, DurableObject from) {

@@ -54,7 +54,7 @@ final class ReplicaTrial implements ReplicatedStore.Trial {
 
     @Override
     public byte[] fingerprint() {
-        return fingerprint(null);
+        return fingerprint(/* model= */ null);
     }
 
     @Override
