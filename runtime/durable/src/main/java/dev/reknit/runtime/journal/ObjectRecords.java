@@ -53,8 +53,8 @@ final class ObjectRecords {
             JournalRecord record = JournalRecord.read(position, type, data);
             if (record instanceof JournalRecord.Commit redo) {
                 redo.commit().sections().forEach(each -> keep(each.object(), position, type, data.duplicate()));
-            } else if (record instanceof JournalRecord.OfObject own && !(record instanceof JournalRecord.Abort)) {
-                keep(own.object(), position, type, data);
+            } else if (record instanceof JournalRecord.OfObject ofObject && !(record instanceof JournalRecord.Abort)) {
+                keep(ofObject.object(), position, type, data);
             }
         }
 

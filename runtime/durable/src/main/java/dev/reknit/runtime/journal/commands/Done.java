@@ -32,7 +32,7 @@ public final class Done {
     private long written;
 
     /** Whether {@link #written} covers all writes. */
-    private boolean whole;
+    private boolean coversAllWrites;
 
     /**
      * Computes the digest of a call.
@@ -52,12 +52,12 @@ public final class Done {
                 Digest.mix(Digest.mix(before, digests.fields()), outcome),
                 folded == 0 && changes != 0 ? 1 : folded, // 0 is reserved for an unknown hash.
                 values == null ? WrittenHash.UNKNOWN : values.value());
-        whole = values != null && values.isWhole();
+        coversAllWrites = values != null && values.isWhole();
     }
 
     /** Computes the digest as the first format of the journal did. */
     void digestAsFirstVersion(UndoLog log, int changesStart, long before, long outcome) {
-        set(Digest.mix(Digest.mix(before, log.digestSince(changesStart)), outcome), 0, WrittenHash.UNKNOWN);
+        set(Digest.mix(Digest.mix(before, log.digestSince(changesStart)), outcome), /* ofCollections= */ 0, WrittenHash.UNKNOWN);
     }
 
     /** Notes that the call has changed an untracked collection, which recovery may restore as a tracked one. */
@@ -99,11 +99,11 @@ public final class Done {
         // If the old values are equal, this leaves only the original's hash of the new values, in the upper bits.
         long difference = original.after() ^ replaced;
         boolean replacedSame = difference << WrittenHash.BITS == 0;
-        boolean wroteOther = WrittenHash.differ(difference >>> WRITTEN_SHIFT, written);
+        boolean wroteOtherValues = WrittenHash.differ(difference >>> WRITTEN_SHIFT, written);
         if ((original.collections() == 0) != (collections == 0)) {
-            return !(replacedSame && wroteOther);
+            return !(replacedSame && wroteOtherValues);
         }
-        return replacedSame && original.collections() == collections && !wroteOther;
+        return replacedSame && original.collections() == collections && !wroteOtherValues;
     }
 
     /**
@@ -111,7 +111,7 @@ public final class Done {
      * incomplete if the call copied objects.
      */
     boolean isComparedWhole(Entry original) {
-        return whole
+        return coversAllWrites
                 && original.collections() != 0
                 && collections != 0
                 && WrittenHash.areComparable((original.after() ^ replaced) >>> WRITTEN_SHIFT, written);

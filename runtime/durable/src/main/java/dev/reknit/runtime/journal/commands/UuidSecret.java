@@ -49,10 +49,12 @@ public final class UuidSecret {
         return version4(bits.getLong(), bits.getLong());
     }
 
+    /** Returns the 32 secure random bytes with an index. */
     byte[] block(long index) {
         return derive(FOR_BYTES, index);
     }
 
+    /** Derives the secret of a nested call. */
     UuidSecret nested(long index) {
         return new UuidSecret(derive(FOR_NESTED_CALL, index));
     }
