@@ -23,6 +23,7 @@ final class Bypass {
         way = Way.ofBypass(method);
     }
 
+    /** Calls the woven method with this thread marked. Wraps a failure that occurs while the mark is still set. */
     @Nullable
     Object enter(Attempt entry) throws Throwable {
         Bypass outer = MARK.get();
@@ -62,7 +63,7 @@ final class Bypass {
     Run runBody(@Nullable Object self, @Nullable Object[] arguments) {
         ContainerTransactions container = isMarked() ? null : lackingTransaction(self);
         MARK.set(null);
-        Run run = new Run(way, self, arguments, null, null, 0);
+        Run run = new Run(way, self, arguments, /* tickets= */ null, /* body= */ null, /* timedFor= */ 0);
         try {
             run.succeed(
                     container == null || self == null

@@ -19,7 +19,7 @@ final class CallDriver {
      * @throws Throwable the final failure of the call
      */
     static Run returned(Run run, @Nullable Object result) throws Throwable {
-        run.memory().recall(null);
+        run.memory().recall(/* failure= */ null);
         return drive(run, run.layers().firstReturned(result));
     }
 
@@ -41,7 +41,7 @@ final class CallDriver {
         while (true) {
             switch (step) {
                 case DONE -> {
-                    run.attempts().occupyThread(false);
+                    run.attempts().occupyThread(/* again= */ false);
                     Throwable failure = run.failure();
                     if (failure != null) {
                         throw failure;
@@ -49,25 +49,25 @@ final class CallDriver {
                     return run;
                 }
                 case WAIT -> {
-                    run.attempts().occupyThread(true);
+                    run.attempts().occupyThread(/* again= */ true);
                     step = waitFor(run);
                 }
                 case ADMISSION -> step = admission(layers);
                 case AWAIT -> step = layers.settle();
                 case ATTEMPT -> {
                     run.attempts().begin();
-                    run.attempts().occupyThread(true);
+                    run.attempts().occupyThread(/* again= */ true);
                     Invoker attempt = run.attempts().next();
                     if (attempt == null) {
-                        return run;
+                        return run; // The woven method runs its body.
                     }
-                    step = make(attempt, run);
+                    step = invokeAttempt(attempt, run);
                 }
             }
         }
     }
 
-    private static Step make(Invoker attempt, Run run) {
+    private static Step invokeAttempt(Invoker attempt, Run run) {
         try {
             run.succeed(attempt.invoke(run.self(), run.arguments()));
         } catch (Throwable failure) {

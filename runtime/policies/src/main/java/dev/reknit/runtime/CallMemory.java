@@ -68,7 +68,7 @@ public final class CallMemory {
     /** Leaves content for the next attempt, on this thread or another. */
     public void leave(Object content) {
         this.content = content;
-        LEFT.set(new Remainder(new WeakReference<>(self), method, content, null));
+        LEFT.set(new Remainder(new WeakReference<>(self), method, content, /* thrown= */ null));
     }
 
     /** Notes that the attempt ends with a failure, and that the next one continues the same call. */

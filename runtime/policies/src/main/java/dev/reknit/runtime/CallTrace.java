@@ -12,10 +12,12 @@ final class CallTrace {
     private static final String FUNCTION = "code.function.name";
 
     private final Environment environment;
-    private final Subscription wanted;
+    private final Subscription subscription;
     private final Site site;
     private final Tracing.Parent caller;
     private final long beganNanos;
+
+    /** The span of the call, which is the parent of those of its attempts; null until a span is written. */
     private @Nullable Span call;
     private int attempts;
 
@@ -33,24 +35,24 @@ final class CallTrace {
             long endedNanos,
             @Nullable Throwable failure) {}
 
-    private CallTrace(Environment environment, Subscription wanted, Site site) {
+    private CallTrace(Environment environment, Subscription subscription, Site site) {
         this.environment = environment;
-        this.wanted = wanted;
+        this.subscription = subscription;
         this.site = site;
-        this.caller = wanted.tracing().current();
+        this.caller = subscription.tracing().current();
         this.beganNanos = environment.clock().nanoTime();
     }
 
     /** Starts the trace of a call on the caller's thread; returns null if tracing is off or fails. */
     static @Nullable CallTrace begin(Environment environment, Site site) {
-        Subscription wanted = environment.tracing();
-        if (wanted == null) {
+        Subscription subscription = environment.tracing();
+        if (subscription == null) {
             return null;
         }
         try {
-            return new CallTrace(environment, wanted, site);
+            return new CallTrace(environment, subscription, site);
         } catch (RuntimeException | LinkageError broken) {
-            environment.broken(wanted.tracing(), broken);
+            environment.broken(subscription.tracing(), broken);
             return null;
         }
     }
@@ -59,7 +61,7 @@ final class CallTrace {
         try {
             writePending();
         } catch (RuntimeException | LinkageError broken) {
-            environment.broken(wanted.tracing(), broken);
+            environment.broken(subscription.tracing(), broken);
         }
         pending = new Ended(++attempts, sinceNanos, environment.clock().nanoTime(), failure);
     }
@@ -72,14 +74,14 @@ final class CallTrace {
             end("fallback", null);
         } else if (attempts > 1) {
             end("recovered", null);
-        } else if (wanted.spans() == Spans.ALL) {
+        } else if (subscription.spans() == Spans.ALL) {
             end("returned", null);
         }
     }
 
     /** Writes the spans of a call that the caller has cancelled. */
     void cancelled() {
-        if (call != null || (pending != null && isFault(pending.failure())) || wanted.spans() == Spans.ALL) {
+        if (call != null || (pending != null && isFault(pending.failure())) || subscription.spans() == Spans.ALL) {
             end("cancelled", null);
         }
     }
@@ -91,12 +93,12 @@ final class CallTrace {
     private void end(String outcome, @Nullable Throwable failure) {
         try {
             writePending();
-            Span whole = call();
-            whole.set("reknit.attempts", attempts);
-            whole.set("reknit.outcome", outcome);
-            close(whole, environment.clock().instant(), failure);
+            Span callSpan = call();
+            callSpan.set("reknit.attempts", attempts);
+            callSpan.set("reknit.outcome", outcome);
+            close(callSpan, environment.clock().instant(), failure);
         } catch (RuntimeException | LinkageError broken) {
-            environment.broken(wanted.tracing(), broken);
+            environment.broken(subscription.tracing(), broken);
         }
     }
 

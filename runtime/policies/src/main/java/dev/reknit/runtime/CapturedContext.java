@@ -64,7 +64,7 @@ public final class CapturedContext {
         if (attempt != null) {
             AttemptStack.push(attempt);
         }
-        long admittedBefore = AdmissionStack.bind(admitted, true);
+        long admittedBefore = AdmissionStack.bind(admitted, /* hides= */ true);
         try (Environment.Binding inEnvironment = environment == Environment.current() ? () -> {} : environment.bind();
                 Environment.Binding withDeadline = deadline.bind();
                 AttemptMark.Binding marked = mark.bind();

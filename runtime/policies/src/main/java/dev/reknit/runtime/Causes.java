@@ -18,13 +18,18 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Examines the causes of a failure, and the failures of a pool's members. */
+/**
+ * Examines the causes of a failure, and the failures of a pool's members. Also classifies single exceptions by whether
+ * a request may have been sent before them.
+ */
 final class Causes {
     /** Limits the length of a cause chain, since causes may form a cycle. */
     static final int MAX_DEPTH = 20;
 
+    /** The SQL states that report a lost connection or an unknown outcome. */
     private static final Set<String> SQL_STATES_IN_DOUBT = Set.of("08003", "08006", "08007", "08S02", "25S03", "40003");
 
+    /** The exception classes that {@link #connectsOnce} accepts, with their subclasses. */
     private static final Set<String> CONNECT_ONCE =
             Set.of("java.sql.SQLException", "io.grpc.StatusException", "io.grpc.StatusRuntimeException");
 

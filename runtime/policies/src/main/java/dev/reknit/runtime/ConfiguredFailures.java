@@ -37,22 +37,23 @@ final class ConfiguredFailures {
         ConfiguredFailures check = new ConfiguredFailures(annotations);
         for (Annotation each : annotations) {
             if (each instanceof Retry retry) {
-                check.lists(each, "retryOn", retry.retryOn(), "abortOn", retry.abortOn());
+                check.checkLists(each, "retryOn", retry.retryOn(), "abortOn", retry.abortOn());
             } else if (each instanceof CircuitBreaker breaker) {
-                check.lists(each, "failOn", breaker.failOn(), "skipOn", breaker.skipOn());
+                check.checkLists(each, "failOn", breaker.failOn(), "skipOn", breaker.skipOn());
             } else if (each instanceof Fallback fallback) {
-                check.lists(each, "applyOn", fallback.applyOn(), "skipOn", fallback.skipOn());
+                check.checkLists(each, "applyOn", fallback.applyOn(), "skipOn", fallback.skipOn());
             } else if (each instanceof Redundant redundant) {
-                check.lists(each, "failOn", redundant.failOn(), "skipOn", redundant.skipOn());
+                check.checkLists(each, "failOn", redundant.failOn(), "skipOn", redundant.skipOn());
             }
         }
         return check.found;
     }
 
-    private void lists(Annotation policy, String onName, Class<?>[] onTypes, String exceptName, Class<?>[] others) {
+    /** Checks the two lists of a policy: the exceptions that it acts on, and those that it exempts. */
+    private void checkLists(Annotation policy, String onName, Class<?>[] onTypes, String exceptName, Class<?>[] exceptTypes) {
         String name = policy.annotationType().getSimpleName();
         Listed on = new Listed(name, onName, List.of(onTypes));
-        Listed except = new Listed(name, exceptName, List.of(others));
+        Listed except = new Listed(name, exceptName, List.of(exceptTypes));
         checkNamesakes(on);
         checkNamesakes(except);
         if (on.types.stream().allMatch(except::covers)) {
@@ -76,6 +77,7 @@ final class ConfiguredFailures {
         }
     }
 
+    /** Reports an entry that resembles the exception of a policy in use, if the list lacks the one that is thrown. */
     private void checkNamesakes(Listed list) {
         for (Class<?> each : list.types) {
             String policy = ForeignFailures.policy(each.getName());

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Deadline {
     /** No deadline. */
-    public static final Deadline NONE = new Deadline(null, 0);
+    public static final Deadline NONE = new Deadline(/* environment= */ null, /* atNanos= */ 0);
 
     /** The number of bound deadlines in all threads. While it is 0, the thread local is skipped. */
     private static final AtomicInteger BINDINGS = new AtomicInteger();
@@ -122,6 +122,7 @@ public final class Deadline {
         };
     }
 
+    /** Removes this thread's bound deadline until the returned binding is closed. */
     static Environment.Binding unbind() {
         Deadline before = BOUND.get();
         if (before == null) {

@@ -20,12 +20,13 @@ record DeferredCall(
         if (kind == null) {
             throw new IllegalArgumentException(way.method().site() + " returns when its work is done");
         }
-        Run run = new Run(way.unguarded(), self, arguments, null, body, 0);
+        Run run = new Run(way.unguarded(), self, arguments, /* tickets= */ null, body, /* timedFor= */ 0);
         run.succeed(new DeferredCall(way, kind, self, arguments, body).answer());
         run.end();
         return run;
     }
 
+    /** Creates the deferred result. If the adapter fails, publishes that and runs the body without its policies. */
     private @Nullable Object answer() {
         if (kind instanceof SuspendFunction function) {
             if (body != null) {
@@ -66,7 +67,7 @@ record DeferredCall(
     public CompletableFuture<@Nullable Object> make(
             Function<Object, ? extends CompletionStage<?>> work,
             Function<Object, @Nullable CompletableFuture<?>> rest) {
-        Run run = new Run(way, self, arguments, null, body, 1);
+        Run run = new Run(way, self, arguments, /* tickets= */ null, body, /* timedFor= */ 1);
         run.stages().deferBy(result -> kind.type().isInstance(result) ? work.apply(result) : result, rest);
         return new StageDriver(run).failed(Detour.TAKEN);
     }
