@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
  */
 record BackoffDelays(RetrySettings settings, boolean capsJitter) {
     BackoffDelays(RetrySettings settings) {
-        this(settings, false);
+        this(settings, /* capsJitter= */ false);
     }
 
     /**

@@ -52,7 +52,7 @@ final class ExposingLayer implements Layer, LongSupplier {
 
     @Override
     public @Nullable CompletionStage<?> before() {
-        enter(1, null);
+        enter(1, /* lastFailure= */ null);
         return retries.before();
     }
 

@@ -52,7 +52,7 @@ final class RetryDeadline {
         if (run.method().asynchronous()) {
             deadline = Deadline.in(run.environment(), maxNanos);
         } else {
-            ticket = watch().enter(maxNanos, false);
+            ticket = watch().enter(maxNanos, /* interrupts= */ false);
         }
         return maxNanos;
     }

@@ -40,7 +40,7 @@ public record RetryNumbers(
 
     /** Returns a violation for each attribute that is out of range. */
     public List<Violation> violations() {
-        return violations(false);
+        return violations(/* step= */ false);
     }
 
     /** Returns the invalid values. The default {@code maxDuration} does not apply to a step of a workflow. */
