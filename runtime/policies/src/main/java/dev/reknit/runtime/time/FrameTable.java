@@ -29,7 +29,7 @@ final class FrameTable {
      * Whether any call has taken a frame outside its thread's probe sequence. Not volatile, because a thread only needs
      * to see its own write.
      */
-    private boolean strays;
+    private boolean hasStrayFrames;
 
     /** Returns all frames. The length of the array is a power of two. Callers must not modify the array. */
     Frame[] frames() {
@@ -109,7 +109,7 @@ final class FrameTable {
     }
 
     private int beginAnywhere(Frame[] all, Thread me, long running) {
-        strays = true;
+        hasStrayFrames = true;
         int home = home(me, all.length);
         for (int i = 0; i < all.length; i++) {
             int at = home + i & all.length - 1;
@@ -138,7 +138,7 @@ final class FrameTable {
     List<Frame> of(Thread thread) {
         Frame[] all = frames;
         List<Frame> found = List.of();
-        if (strays) {
+        if (hasStrayFrames) {
             for (Frame each : all) {
                 found = with(each, thread, found);
             }

@@ -100,6 +100,7 @@ final class Supervisor implements Runnable, Scheduler.Cancellable {
         return isSilent() ? 10 * PAUSE_NANOS : PAUSE_NANOS;
     }
 
+    /** Returns whether a failure was reported within the last minute, so that further ones are not. */
     private boolean isSilent() {
         return reportedNanos != 0 && System.nanoTime() - reportedNanos < SILENCE_NANOS;
     }

@@ -108,6 +108,8 @@ final class TimerWatch implements Watch {
 
         private final transient Thread thread;
         private final long deadlineNanos;
+
+        /** Whether this call has set the thread's interrupt flag, and so must clear it. */
         private boolean interrupted;
         private transient @Nullable Cancellable timer;
 

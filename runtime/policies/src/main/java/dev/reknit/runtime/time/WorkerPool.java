@@ -28,11 +28,14 @@ public final class WorkerPool {
 
     private static final int DEFAULT_MAX = 1_000;
     private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** The minimum time between two reports of exhaustion. */
     private static final long SILENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** The pool grows if its queue would take more than this many intervals of {@link #relieve} to drain. */
     private static final int SLOW = 10;
 
+    /** The result of {@link #shortage} if there is nothing to report. */
     private static final int NOTHING = -1;
 
     /** The interval of {@link #relieve} while tasks wait. */
@@ -42,7 +45,7 @@ public final class WorkerPool {
     private static final long AFTER_REFUSAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final String name;
-    private final int ready;
+    private final int coreSize;
     private final int most;
     private final IntConsumer exhausted;
 
@@ -81,14 +84,14 @@ public final class WorkerPool {
      * Creates a pool without threads.
      *
      * @param name the prefix of the threads' names
-     * @param ready the core size
+     * @param coreSize the core size
      * @param most the maximum size
      * @param exhausted receives the number of threads if a task finds none and the pool cannot grow, at most once a
      *     minute; must not throw
      */
-    public WorkerPool(String name, int ready, int most, IntConsumer exhausted) {
+    public WorkerPool(String name, int coreSize, int most, IntConsumer exhausted) {
         this.name = name;
-        this.ready = Math.min(ready, most);
+        this.coreSize = Math.min(coreSize, most);
         this.most = most;
         this.exhausted = exhausted;
     }
@@ -105,7 +108,7 @@ public final class WorkerPool {
      * @return whether one is available now
      */
     public boolean execute(Runnable task) {
-        return add(task, true);
+        return add(task, /* mayWait= */ true);
     }
 
     /**
@@ -114,7 +117,7 @@ public final class WorkerPool {
      * @return false if the task was not accepted
      */
     public boolean offer(Runnable task) {
-        return add(task, false);
+        return add(task, /* mayWait= */ false);
     }
 
     private boolean add(Runnable task, boolean mayWait) {
@@ -131,7 +134,7 @@ public final class WorkerPool {
             }
             waiting.addLast(task);
             arrival.signal();
-            served = provide(ready);
+            served = startThreads(coreSize);
             shortage = served ? NOTHING : shortage();
             if (!served && !mayWait) {
                 waiting.removeLast();
@@ -155,8 +158,8 @@ public final class WorkerPool {
         try {
             long progress = begun - begunBefore;
             begunBefore = begun;
-            int more = progress == 0 ? Math.max(1, threads) : waiting.size() / progress > SLOW ? ready : 0;
-            served = provide(Math.min(most, threads + more));
+            int more = progress == 0 ? Math.max(1, threads) : waiting.size() / progress > SLOW ? coreSize : 0;
+            served = startThreads(Math.min(most, threads + more));
             shortage = served ? NOTHING : shortage();
         } finally {
             lock.unlock();
@@ -169,7 +172,7 @@ public final class WorkerPool {
      * Starts a thread for each waiting task, up to the given pool size. Returns whether every waiting task now has a
      * thread.
      */
-    private boolean provide(int upTo) {
+    private boolean startThreads(int upTo) {
         while (waiting.size() > free && threads < upTo) {
             if (!start()) {
                 return false;
@@ -240,6 +243,7 @@ public final class WorkerPool {
         return true;
     }
 
+    /** Counts this thread as free again, after a task. */
     private void release() {
         lock.lock();
         free++;
