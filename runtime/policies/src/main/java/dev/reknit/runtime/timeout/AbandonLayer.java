@@ -30,29 +30,29 @@ final class AbandonLayer implements Layer {
     @Override
     public @Nullable CompletionStage<?> before() {
         policy = policy.forAttempt(run);
-        ticket = policy.watch().enter(policy.nanos(), true);
+        ticket = policy.watch().enter(policy.nanos(), /* interrupts= */ true);
         return null;
     }
 
     @Override
     public Invoker within(Invoker attempt) {
         return (self, arguments) -> {
-            DetachedAttempt going = new DetachedAttempt(run.carried(), () -> attempt.invoke(self, arguments));
+            DetachedAttempt detached = new DetachedAttempt(run.carried(), () -> attempt.invoke(self, arguments));
             try {
-                threads.start(going);
+                threads.start(detached);
             } catch (RuntimeException noThread) {
                 run.notStarted();
                 throw noThread;
             }
             try {
-                return AttemptThreads.await(going, run.environment());
+                return AttemptThreads.await(detached, run.environment());
             } catch (ExecutionException failed) {
                 throw failed.getCause();
             } catch (InterruptedException stop) {
-                if (!threads.abandon(going, policy.endsAttempts())) {
+                if (!threads.abandon(detached, policy.endsAttempts())) {
                     run.notStarted();
                 }
-                run.abandon(this, going);
+                run.abandon(this, detached);
                 if (leave()) {
                     Interrupts.restoreUnlessDeclared(run.method().method(), stop);
                     throw stop;

@@ -24,7 +24,7 @@ final class InterruptLayer implements Layer {
     @Override
     public @Nullable CompletionStage<?> before() {
         policy = policy.forAttempt(run);
-        ticket = policy.watch().enter(policy.nanos(), true);
+        ticket = policy.watch().enter(policy.nanos(), /* interrupts= */ true);
         return null;
     }
 

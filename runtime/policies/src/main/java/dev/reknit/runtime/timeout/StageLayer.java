@@ -50,13 +50,13 @@ final class StageLayer implements Layer {
 
     @Override
     public CompletionStage<?> waiting(CompletionStage<?> admission) {
-        return new Timed(admission, () -> Stages.cancel(admission, true), false);
+        return new Timed(admission, () -> Stages.cancel(admission, true), /* outlivesCancel= */ false);
     }
 
     @Override
     public CompletionStage<?> started(CompletionStage<?> stage) {
-        boolean there = stage instanceof CompletableFuture<?> future && future.isDone();
-        if (there
+        boolean isComplete = stage instanceof CompletableFuture<?> future && future.isDone();
+        if (isComplete
                 && run.method().deferred() != null
                 && !(run.method().deferred() instanceof FutureInterface)
                 && deadline.leftNanos() == 0) {
@@ -65,10 +65,10 @@ final class StageLayer implements Layer {
             stage.thenAccept(run::track);
             return CompletableFuture.failedFuture(policy.timedOut(run));
         }
-        if (there && deadline.leftNanos() == 0) {
+        if (isComplete && deadline.leftNanos() == 0) {
             policy.returnedLate();
         }
-        return there
+        return isComplete
                 ? stage
                 : new Timed(stage, () -> timeUp(stage), run.method().isIntercepted());
     }
@@ -104,6 +104,8 @@ final class StageLayer implements Layer {
         private final CompletionStage<?> stage;
         private final Cancellable timer;
         private final boolean outlivesCancel;
+
+        /** Set by whichever comes first: the deadline, the completion of the stage, or a cancellation. */
         private final AtomicBoolean decided = new AtomicBoolean();
 
         /**
