@@ -97,7 +97,7 @@ public final class Json {
     }
 
     /** Returns whether a character is an unpaired surrogate, which UTF-8 cannot encode. */
-    private static boolean isHalf(String value, int at) {
+    private static boolean isUnpairedSurrogate(String value, int at) {
         char letter = value.charAt(at);
         return Character.isHighSurrogate(letter)
                 ? at + 1 == value.length() || !Character.isLowSurrogate(value.charAt(at + 1))
@@ -110,7 +110,10 @@ public final class Json {
             char letter = value.charAt(i);
             if (letter == '"' || letter == '\\') {
                 text.append('\\').append(letter);
-            } else if (Character.isISOControl(letter) || letter == '\u2028' || letter == '\u2029' || isHalf(value, i)) {
+            } else if (Character.isISOControl(letter)
+                    || letter == '\u2028'
+                    || letter == '\u2029'
+                    || isUnpairedSurrogate(value, i)) {
                 text.append("\\u%04x".formatted((int) letter));
             } else {
                 text.append(letter);
