@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class Acceptor {
     static final int MAX_NAMES = 10_000;
 
+    /** The cell that holds the member's {@link Roll}. Every register has a cell with a random positive number. */
     private static final long ROLL = 0;
 
     private final MemberStore store;
@@ -51,7 +52,7 @@ final class Acceptor {
             // The incarnation is generated here, not by the sender: a duplicated request must not give a wiped store
             // its old identity.
             store.prepare();
-            return change(stored, new Roll(draw(), ours, roll.cells()));
+            return change(stored, new Roll(randomId(), ours, roll.cells()));
         }
         if (!theirs.exists()) {
             return Reply.of(Verdict.GRANTED, roll);
@@ -116,7 +117,7 @@ final class Acceptor {
         if (stored.roll.cells().size() >= MAX_NAMES && !changesMembers) {
             return Reply.failed("it has " + MAX_NAMES + " names, and takes no more; use another quorum for " + name);
         }
-        long cell = draw();
+        long cell = randomId();
         return store.replace(cell, null, Register.BLANK.bytes()) ? change(stored, stored.roll.with(name, cell)) : null;
     }
 
@@ -130,12 +131,13 @@ final class Acceptor {
         return known;
     }
 
+    /** Tries to replace the roll. Returns null in either case, so that the request is attempted again. */
     private @Nullable Reply change(Stored before, Roll next) throws IOException {
         boolean unused = store.replace(ROLL, before.bytes, next.bytes());
         return null;
     }
 
-    private long draw() {
+    private long randomId() {
         return random.nextLong(1, Long.MAX_VALUE);
     }
 }

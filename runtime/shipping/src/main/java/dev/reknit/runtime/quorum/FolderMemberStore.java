@@ -29,7 +29,7 @@ final class FolderMemberStore implements MemberStore {
     private static final Pattern CONTENT = Pattern.compile("(\\d+)-\\p{XDigit}+");
 
     /** The maximum number of times to list a cell: a listing may miss a file that is being renamed. */
-    private static final int LOOKS = 100;
+    private static final int MAX_LISTINGS = 100;
 
     private final Path folder;
     private final SecureRandom random = new SecureRandom();
@@ -63,7 +63,7 @@ final class FolderMemberStore implements MemberStore {
     }
 
     private static @Nullable Version current(Path cell) throws IOException {
-        for (int look = 0; look < LOOKS; look++) {
+        for (int listing = 0; listing < MAX_LISTINGS; listing++) {
             List<String> names = SharedFiles.list(cell);
             if (names.isEmpty()) {
                 return null;
@@ -138,6 +138,7 @@ final class FolderMemberStore implements MemberStore {
         return number + "-" + Long.toHexString(random.nextLong());
     }
 
+    /** Returns the version number in the name of a content file, or the highest long for any other name. */
     private static long number(String name) {
         Matcher content = CONTENT.matcher(name);
         return content.matches() ? Long.parseLong(content.group(1)) : Long.MAX_VALUE;

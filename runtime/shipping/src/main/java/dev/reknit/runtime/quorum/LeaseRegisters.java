@@ -34,11 +34,11 @@ record LeaseRegisters(Proposer proposer, Clock clock, String holder, long length
         }
 
         byte[] bytes() {
-            byte[] words = holder.getBytes(StandardCharsets.UTF_8);
-            return ByteBuffer.allocate(2 * Long.BYTES + words.length)
+            byte[] holderBytes = holder.getBytes(StandardCharsets.UTF_8);
+            return ByteBuffer.allocate(2 * Long.BYTES + holderBytes.length)
                     .putLong(token)
                     .putLong(lengthMillis)
-                    .put(words)
+                    .put(holderBytes)
                     .array();
         }
 
@@ -47,6 +47,9 @@ record LeaseRegisters(Proposer proposer, Clock clock, String holder, long length
         }
     }
 
+    /**
+     * Tries to take a lease with a token greater than {@code above}. The answer has the token 0 if the lease is held.
+     */
     CompletableFuture<LeaseStore.Answer> take(String name, long above) {
         if (KeyedLockNames.isKeyed(name)) {
             return takeKeyed(name, above);
@@ -86,6 +89,7 @@ record LeaseRegisters(Proposer proposer, Clock clock, String holder, long length
         return extend(name, token, 0);
     }
 
+    /** Renews a lease, or releases it if {@code millis} is 0. Yields false if the token no longer holds it. */
     CompletableFuture<Boolean> extend(String name, long token, long millis) {
         if (KeyedLockNames.isKeyed(name)) {
             Proposer.Change extend =

@@ -32,10 +32,12 @@ record Membership(long quorum, long epoch, SortedMap<String, Long> members, Sort
         return new Membership(quorum, 1, members, new TreeMap<>());
     }
 
+    /** Returns the joint membership that leads from these members to the given ones. */
     Membership towards(SortedMap<String, Long> next) {
         return new Membership(quorum, epoch + 1, next, members);
     }
 
+    /** Returns the membership that follows this joint one, without the former members. */
     Membership settled() {
         return new Membership(quorum, epoch + 1, members, new TreeMap<>());
     }

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
  * @param patienceNanos the timeout of an operation, including its retries
  */
 record Rounds(Network network, Clock clock, Scheduler scheduler, RandomGenerator random, long patienceNanos) {
+    /** The ratio of the operation's timeout to the longest pause before the first retry. */
     private static final int PAUSES_IN_PATIENCE = 1000;
     private static final int MAX_DOUBLINGS = 5;
 
@@ -80,6 +81,7 @@ record Rounds(Network network, Clock clock, Scheduler scheduler, RandomGenerator
         return persist(clock.nanoTime(), attempt);
     }
 
+    /** Like {@link #persist(Supplier)}, with a timeout that counts from the given reading of the clock. */
     <T> CompletableFuture<T> persist(long began, Supplier<CompletableFuture<T>> attempt) {
         CompletableFuture<T> result = new CompletableFuture<>();
         persist(attempt, began, 0, result);
@@ -87,7 +89,7 @@ record Rounds(Network network, Clock clock, Scheduler scheduler, RandomGenerator
     }
 
     private <T> void persist(
-            Supplier<CompletableFuture<T>> attempt, long began, int made, CompletableFuture<T> result) {
+            Supplier<CompletableFuture<T>> attempt, long began, int retries, CompletableFuture<T> result) {
         var unused = attempt.get().whenComplete((value, failure) -> {
             if (failure == null) {
                 result.complete(value);
@@ -96,8 +98,8 @@ record Rounds(Network network, Clock clock, Scheduler scheduler, RandomGenerator
             } else if (isOverdue(began)) {
                 result.completeExceptionally(new QuorumException(String.valueOf(failure.getMessage())));
             } else {
-                long pause = random.nextLong((patienceNanos / PAUSES_IN_PATIENCE) << Math.min(made, MAX_DOUBLINGS));
-                var unusedHandle = scheduler.schedule(pause, () -> persist(attempt, began, made + 1, result));
+                long pause = random.nextLong((patienceNanos / PAUSES_IN_PATIENCE) << Math.min(retries, MAX_DOUBLINGS));
+                var unusedHandle = scheduler.schedule(pause, () -> persist(attempt, began, retries + 1, result));
             }
         });
     }

@@ -28,6 +28,7 @@ record Value(List<Stamp> changes, byte[] bytes) {
         private static final Stamp NONE = new Stamp(0, 0, 0);
     }
 
+    /** Returns the value after a change by a writer, whose stamp replaces any earlier one of that writer. */
     Value next(long writer, long id, byte[] other) {
         List<Stamp> last = new ArrayList<>();
         last.add(new Stamp(writer, id, stamp().version + 1));
