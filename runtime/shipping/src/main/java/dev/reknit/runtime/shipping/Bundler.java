@@ -23,12 +23,15 @@ final class Bundler {
     private final ObjectName shipment;
     private final Writer writer;
     private final Map<Content, Extent> uploaded;
+
+    /** The offset of each content in {@code open}, the bundle that is being filled. */
     private final Map<Content, Integer> offsets = new LinkedHashMap<>();
     private final ByteArrayOutputStream open = new ByteArrayOutputStream();
     private final List<Bundle> sealed = new ArrayList<>();
     private Map<Content, Extent> inline = Map.of();
     private int serial;
 
+    /** Identifies the bytes of an extent, so that equal bytes are uploaded once. */
     record Content(int length, long hash) {}
 
     private record Bundle(String name, byte[] bytes, Map<Content, Extent> extents) {}
@@ -71,10 +74,11 @@ final class Bundler {
             inline = last.extents;
             payload = last.bytes;
         }
-        seal(1);
+        seal(/* batch= */ 1);
         return payload;
     }
 
+    /** Ends the open bundle, and uploads the sealed ones if there are at least {@code batch}. */
     private void seal(int batch) throws IOException {
         if (open.size() > 0) {
             serial++;

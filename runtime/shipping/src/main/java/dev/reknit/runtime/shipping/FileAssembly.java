@@ -32,11 +32,14 @@ final class FileAssembly implements AutoCloseable {
 
     private record Write(Target target, long position, Extent extent) {}
 
+    /** A file to assemble. A new one gets a temporary name until it is durable; an existing one is updated in place. */
     private final class Target {
         final String name;
         final String written;
         final ShippedFile wanted;
         final boolean needsPadding;
+
+        /** The number of extents that remain to be written. */
         int missing;
 
         Target(String name, ShippedFile wanted, @Nullable ShippedFile before) {
@@ -74,6 +77,7 @@ final class FileAssembly implements AutoCloseable {
         completeIfWritten(target);
     }
 
+    /** Downloads and writes the extents that {@link #plan} has found missing. */
     void run() throws IOException {
         Iterator<List<Write>> objects = byObject.values().iterator();
         while (objects.hasNext()) {
@@ -123,6 +127,7 @@ final class FileAssembly implements AutoCloseable {
         }
     }
 
+    /** Fsyncs and closes the complete files, and gives the new ones their final names. */
     private void publish() throws IOException {
         Parallel.map(complete, folder instanceof DiskFolder ? Parallel.FSYNCS : 1, each -> {
             try (DataFile file = Objects.requireNonNull(open.remove(each))) {

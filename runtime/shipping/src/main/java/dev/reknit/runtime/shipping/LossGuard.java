@@ -28,6 +28,8 @@ final class LossGuard {
     private final Folder folder;
     private final Upload upload;
     private final @Nullable KeyProvider keys;
+
+    /** Whether an audit has found no file missing locally, so that later shipments need none. */
     private boolean isComplete;
 
     LossGuard(Folder folder, Upload upload, @Nullable KeyProvider keys) {

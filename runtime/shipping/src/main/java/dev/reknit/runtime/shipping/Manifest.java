@@ -40,6 +40,7 @@ record Manifest(
 
     private static final int WITH_HISTORY = 3;
 
+    /** Returns the state after the given tails, which follow this manifest in order. */
     Manifest with(List<Tail> tails) {
         SortedMap<String, ShippedFile> changed = new TreeMap<>(files);
         Manifest result = this;

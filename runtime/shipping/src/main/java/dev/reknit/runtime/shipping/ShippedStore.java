@@ -20,6 +20,8 @@ final class ShippedStore extends ForwardingStore {
     private final long openedAt;
     private final AtomicLong appended = new AtomicLong();
     private final AtomicBoolean closed = new AtomicBoolean();
+
+    /** Set by {@link #end}. While it is set, each acknowledgement first lets shipping catch up. */
     private volatile boolean ending;
 
     ShippedStore(Shipping shipping) {

@@ -40,6 +40,7 @@ record ShippingSettings(
     static final String RESTORE_ON_START = "restoreOnStart";
     private static final Duration LONGEST = Duration.ofHours(24);
 
+    /** The names of all shipping properties. */
     static final Set<String> WORDS =
             Set.of(TO, EVERY, MAX_LOSS, TIMEOUT, PATIENCE, QUORUM, LEASE, GRACE, HEARTBEAT, RESTORE_ON_START);
 
@@ -73,11 +74,11 @@ record ShippingSettings(
     }
 
     private static Duration within(
-            StoreSettings settings, String word, Duration otherwise, Duration least, Duration most) {
-        Duration value = settings.duration(word, otherwise);
+            StoreSettings settings, String property, Duration otherwise, Duration least, Duration most) {
+        Duration value = settings.duration(property, otherwise);
         if (value.compareTo(least) < 0 || value.compareTo(most) > 0) {
             throw settings.refused(
-                    word, "allowed: " + Nanos.text(least.toNanos()) + " to " + Nanos.text(most.toNanos()));
+                    property, "allowed: " + Nanos.text(least.toNanos()) + " to " + Nanos.text(most.toNanos()));
         }
         return value;
     }

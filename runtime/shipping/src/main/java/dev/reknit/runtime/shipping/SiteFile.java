@@ -23,6 +23,8 @@ final class SiteFile extends ReadFile {
     private final long size;
     private final ObjectCache<Range, FutureTask<byte[]>> cache;
     private int reads;
+
+    /** The number of bytes that were fetched exactly as requested, instead of in blocks. */
     private long exactBytes;
     private long lastBlock = -BLOCK;
 
@@ -54,6 +56,7 @@ final class SiteFile extends ReadFile {
         return (int) (at - position);
     }
 
+    /** Returns the block that contains a position, and starts to prefetch if it follows the previous block. */
     private Range blockAt(long position) {
         long start = position - position % BLOCK;
         if (start == lastBlock + BLOCK) {

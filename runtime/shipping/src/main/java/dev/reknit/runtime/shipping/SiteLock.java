@@ -96,6 +96,7 @@ final class SiteLock implements AutoCloseable {
         }
     }
 
+    /** Throws if another process has removed this lock. */
     void check() throws IOException {
         if (site.read(name) == null) {
             throw new IOException(

@@ -44,7 +44,7 @@ public final class SiteRepositories {
     public static Folder read(String address, @Nullable ClassLoader loader, String shipped) throws IOException {
         return open(retrying(address, loader), site -> {
             if (shipped.isEmpty() && site.list().stream().anyMatch(BackupFile::isStored)) {
-                return new SiteFolder(site, null);
+                return new SiteFolder(site, /* lock= */ null);
             }
             Download download = BackupShipper.choose(site, shipped);
             Manifest latest = download.latest();

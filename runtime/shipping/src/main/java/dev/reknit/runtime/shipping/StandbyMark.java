@@ -68,6 +68,7 @@ record StandbyMark(long token, long claim, long position, boolean whole, long wr
         return isSameStore && (next.position() >= position || terms.cutAfter(token) >= 0);
     }
 
+    /** Returns the mark for the time during which a fetch changes the folder. */
     StandbyMark changing() {
         return new StandbyMark(token, claim, position, false, 0);
     }

@@ -43,10 +43,12 @@ record Ticket(
 
     private static final int MAX_CLAIMS = 16;
 
+    /** Returns whether a term is this store's: by its claim, or by its token if the term is lost. */
     boolean owns(Terms.@Nullable Term term) {
         return term != null && (term.isLost() ? term.token() == token : claims.contains(term.claim()));
     }
 
+    /** Returns a copy that has a claim as its newest. */
     Ticket claiming(long claim) {
         List<Long> last = Stream.concat(Stream.of(claim), claims.stream())
                 .distinct()
@@ -55,6 +57,7 @@ record Ticket(
         return new Ticket(token, site, last, resumedAt, ending, history, hasUnshippedErasure, seen);
     }
 
+    /** Returns the ticket for a term that this store has obtained. */
     Ticket holding(Terms.Term term, Site at, History shipped) {
         return new Ticket(
                         term.token(),

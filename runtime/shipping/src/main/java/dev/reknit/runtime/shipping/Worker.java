@@ -19,6 +19,7 @@ final class Worker {
     private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long LONGEST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** After a round that found damage, the pause grows by this multiple of the duration of that round. */
     private static final int DAMAGE_BACKOFF = 5;
 
     private final Thread thread;
@@ -27,6 +28,8 @@ final class Worker {
     private final Consumer<Throwable> failures;
 
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+    /** The outcome of the next round that begins. */
     private volatile CompletableFuture<Boolean> next = new CompletableFuture<>();
     private volatile boolean asked;
     private volatile boolean stopped;
