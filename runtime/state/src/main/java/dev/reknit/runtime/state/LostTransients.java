@@ -44,12 +44,12 @@ final class LostTransients {
     /** Returns the root, and the objects to which only final fields and immutable collections lead. */
     private static Set<Node> constructed(DeepCopy state) {
         Set<Node> found = new HashSet<>();
-        Deque<Node> ahead = new ArrayDeque<>(List.of(state.top()));
-        for (Node next = ahead.poll(); next != null; next = ahead.poll()) {
+        Deque<Node> pending = new ArrayDeque<>(List.of(state.top()));
+        for (Node next = pending.poll(); next != null; next = pending.poll()) {
             if (found.add(next)) {
-                next.fields.stream().filter(Member::isFinal).map(Member::node).forEach(ahead::add);
+                next.fields.stream().filter(Member::isFinal).map(Member::node).forEach(pending::add);
                 if (!CopyComparison.isMutable(next)) {
-                    ahead.addAll(next.elements);
+                    pending.addAll(next.elements);
                 }
             }
         }

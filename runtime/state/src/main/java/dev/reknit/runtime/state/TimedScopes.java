@@ -32,14 +32,14 @@ final class TimedScopes extends KeptChanges {
     static void ending(WeakReference<Method> method, LogScope scope, boolean isRolledBack) {
         try {
             Last last = LAST.get();
-            List<WeakReference<Object>> before = last.unplaced;
-            last.unplaced = null;
+            List<WeakReference<Object>> before = last.maybeTemporary;
+            last.maybeTemporary = null;
             if (!isRolledBack && mayHaveChanges(scope, last)) {
                 last.keptBy = method;
             } else if (last.keptBy != null && Objects.equals(method.get(), last.keptBy.get())) {
                 last.keptBy = null;
             } else {
-                last.unplaced = before;
+                last.maybeTemporary = before;
             }
         } catch (VirtualMachineError exhausted) {
             // Ignored, since the scope must end.
@@ -52,11 +52,11 @@ final class TimedScopes extends KeptChanges {
         if (last.keptBy == null || !method.equals(last.keptBy.get())) {
             return false;
         }
-        if (last.unplaced == null) {
+        if (last.maybeTemporary == null) {
             return true;
         }
         Set<Object> written = Collections.newSetFromMap(new IdentityHashMap<>());
-        last.unplaced.forEach(each -> written.add(each.get()));
+        last.maybeTemporary.forEach(each -> written.add(each.get()));
         Object[] roots = Arrays.stream(arguments).filter(Objects::nonNull).toArray();
         return !Boolean.FALSE.equals(PathSearch.reaches(roots, each -> written.contains(each) || isOpaque(each)));
     }
@@ -73,7 +73,7 @@ final class TimedScopes extends KeptChanges {
     protected void keptBy(Method method) {
         Last last = LAST.get();
         last.keptBy = new WeakReference<>(method);
-        last.unplaced = null;
+        last.maybeTemporary = null;
     }
 
     @Override
@@ -102,7 +102,7 @@ final class TimedScopes extends KeptChanges {
             if (written.stream().noneMatch(Undo.class::isInstance)
                     && !hasChangedReceiver(scope, self, written)
                     && !scope.others().mayReach(written)) {
-                last.unplaced = written.stream().map(WeakReference::new).toList();
+                last.maybeTemporary = written.stream().map(WeakReference::new).toList();
             }
             return true;
         } catch (RuntimeException incomparable) {
@@ -130,7 +130,7 @@ final class TimedScopes extends KeptChanges {
 
         /** The written objects, if they are temporary unless they belong to an argument; otherwise null. */
         @Nullable
-        List<WeakReference<Object>> unplaced;
+        List<WeakReference<Object>> maybeTemporary;
     }
 
     /** Finds the writes of a scope. An object that was copied as a precaution counts only if it has changed. */
