@@ -22,8 +22,12 @@ public final class BackupFileReader implements AutoCloseable {
     private final int salt;
     private final CRC32C scratch = new CRC32C();
     private int lastForm;
+
+    /** The bytes that were read ahead, from the file offset {@code windowStart} on. */
     private ByteBuffer window = ByteBuffer.allocate(0);
     private long windowStart;
+
+    /** The offset after the record that was read last. */
     private long lastEnd;
 
     private BackupFileReader(String place, DataFile file, FileHeader header, long size, @Nullable KeyProvider keys) {

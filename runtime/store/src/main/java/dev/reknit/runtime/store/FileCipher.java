@@ -96,7 +96,7 @@ final class FileCipher {
     private void encrypt(ByteBuffer records, int at, byte[] nonce, int nonceOffset) {
         int length = Frame.length(records, at) - OVERHEAD;
         int start = at + Frame.HEADER + NONCE;
-        ensure(length + TAG);
+        ensureCapacity(length + TAG);
         records.get(start, from, 0, length);
         try {
             begin(Cipher.ENCRYPT_MODE, nonce, nonceOffset);
@@ -126,7 +126,7 @@ final class FileCipher {
         if (length < OVERHEAD) {
             throw new GeneralSecurityException("it is too short");
         }
-        ensure(length);
+        ensureCapacity(length);
         data.get(from, 0, length);
         begin(Cipher.DECRYPT_MODE, from, 0);
         bind(number, type, form);
@@ -138,12 +138,13 @@ final class FileCipher {
         cipher.init(mode, key, new GCMParameterSpec(TAG * Byte.SIZE, nonce, offset, NONCE));
     }
 
+    /** Adds the file's id and the record's number, type and form to the data that the tag authenticates. */
     private void bind(long number, int type, int form) {
         bound.clear().putLong(id).putLong(number).put((byte) type).put((byte) form);
         cipher.updateAAD(bound.flip());
     }
 
-    private void ensure(int bytes) {
+    private void ensureCapacity(int bytes) {
         if (from.length < bytes) {
             int more = Math.max(bytes, 2 * from.length);
             from = new byte[more];

@@ -25,7 +25,11 @@ public final class LogCursor {
     private ByteBuffer window = ByteBuffer.allocate(WINDOW);
     private long windowStart;
     private long windowEnd;
+
+    /** The argument {@code from} of the last {@link #advance}. */
     private long needed;
+
+    /** The segment that contains the position {@code needed}. */
     private long first;
 
     /** Creates a cursor before the first record. */

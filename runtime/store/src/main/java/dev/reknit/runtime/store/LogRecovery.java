@@ -81,9 +81,10 @@ final class LogRecovery {
         return resume(firsts, last);
     }
 
+    /** Creates the first segment of a new journal. */
     private Recovered begin() throws IOException {
         FileHeader header = secrets.header(FileHeader.Kind.SEGMENT, 1, firstSegmentBytes);
-        return new Recovered(header.id(), List.of(1L), publish(header), 1, true, null);
+        return new Recovered(header.id(), List.of(1L), publish(header), /* next= */ 1, /* closed= */ true, null);
     }
 
     private Segment publish(FileHeader header) throws IOException {
@@ -113,6 +114,7 @@ final class LogRecovery {
         }
     }
 
+    /** Reopens the last segment for appending, or begins a new one if its key or format is not the current one. */
     private Recovered resume(List<Long> firsts, SegmentScan last) throws IOException {
         FileHeader header = Objects.requireNonNull(last.header());
         DataFile file = folder.open(last.name());

@@ -23,6 +23,7 @@ final class NamedStore extends ForwardingStore {
     /** The number of records dropped since the store failed, if objects continue in memory. */
     private final AtomicLong unsaved = new AtomicLong();
 
+    /** The position from which the journal is retained; {@link Long#MAX_VALUE} until {@link #keepFrom}. */
     private volatile long keptFrom = Long.MAX_VALUE;
 
     /** The segment that this process has last recorded as the {@link RecoveryStart}. */

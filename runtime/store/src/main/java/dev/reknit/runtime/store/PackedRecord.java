@@ -56,6 +56,7 @@ public final class PackedRecord {
                 : new PackedRecord(0, ByteBuffer.wrap(data));
     }
 
+    /** Returns false if the data is long, and none of three samples shrinks by at least 1/32. */
     private static boolean isWorthIt(byte[] data) {
         if (data.length < 4 * SAMPLE) {
             return true;

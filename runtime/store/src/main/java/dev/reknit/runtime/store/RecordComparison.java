@@ -56,6 +56,7 @@ final class RecordComparison {
         return false;
     }
 
+    /** Compares two copies of a segment at the positions where both have an intact record. */
     private static boolean haveSameRecords(Folder one, FileHeader header, Folder other, FileHeader same)
             throws IOException {
         try (DataFile oneFile = one.open(header.file());
@@ -77,7 +78,12 @@ final class RecordComparison {
         }
     }
 
-    /** Returns whether a later copy of a segment has all records of an earlier one. */
+    /**
+     * Returns whether a later copy of a segment has all records of an earlier one.
+     *
+     * @param first the number in the segment's name
+     * @param allowsErasure whether a record may have been erased, or a clean-shutdown marker replaced
+     */
     static boolean continues(DataFile earlier, DataFile later, long first, boolean allowsErasure) throws IOException {
         FileHeader header = FileHeader.read(earlier, FileHeader.Kind.SEGMENT, first);
         FileHeader same = FileHeader.read(later, FileHeader.Kind.SEGMENT, first);

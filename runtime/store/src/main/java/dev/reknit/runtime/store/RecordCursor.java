@@ -17,6 +17,8 @@ final class RecordCursor {
     private final CRC32C scratch = new CRC32C();
     private Contents contents;
     private ByteBuffer window = ByteBuffer.allocate(0);
+
+    /** The file offset at which the window begins. Its valid bytes end at the offset {@code loaded}. */
     private long start;
     private long loaded;
 

@@ -19,6 +19,7 @@ record RepairStep(Kind kind, List<SegmentScan> behind, List<SegmentScan> useless
         CUT_OFF,
         /** Replaces the segments with a new one, because a position that a snapshot covers must not be reused. */
         START_OVER,
+        /** Quarantines the segments. */
         SET_ASIDE
     }
 
@@ -39,20 +40,20 @@ record RepairStep(Kind kind, List<SegmentScan> behind, List<SegmentScan> useless
                     ? new RepairStep(Kind.NOTHING, List.of(), List.of(), first, last)
                     : new RepairStep(Kind.START_OVER, List.of(), segments, reach + 1, reach);
         }
-        int whole = wholeFrom(segments);
-        if (whole < segments.size() && segments.get(whole).first() <= reach + 1) {
+        int intact = intactFrom(segments);
+        if (intact < segments.size() && segments.get(intact).first() <= reach + 1) {
             return new RepairStep(
                     Kind.SET_ASIDE,
                     List.of(),
-                    segments.subList(0, whole),
-                    segments.get(whole).first(),
+                    segments.subList(0, intact),
+                    segments.get(intact).first(),
                     last);
         }
         return cut(segments, damaged, reach);
     }
 
     /** Returns the index after the last damaged segment. */
-    private static int wholeFrom(List<SegmentScan> segments) {
+    private static int intactFrom(List<SegmentScan> segments) {
         int from = segments.size();
         while (from > 0 && !segments.get(from - 1).isDamaged()) {
             from--;

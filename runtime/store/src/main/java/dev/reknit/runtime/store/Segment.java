@@ -47,6 +47,7 @@ final class Segment implements AutoCloseable {
         return end;
     }
 
+    /** Returns the number of bytes that still fit into this segment. */
     long room() {
         return bytes - end;
     }

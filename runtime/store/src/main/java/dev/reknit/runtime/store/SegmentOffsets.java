@@ -14,6 +14,7 @@ final class SegmentOffsets {
 
     private final long first;
 
+    /** For each index entry, the position of its record relative to {@code first}; {@code offsets} has its offset. */
     @GuardedBy("this")
     private int[] records = new int[16];
 
@@ -21,10 +22,10 @@ final class SegmentOffsets {
     private int[] offsets = new int[16];
 
     @GuardedBy("this")
-    private int marks;
+    private int entryCount;
 
     @GuardedBy("this")
-    private int count;
+    private int recordCount;
 
     @GuardedBy("this")
     private final NavigableMap<Long, Long> lost = new TreeMap<>();
@@ -38,15 +39,15 @@ final class SegmentOffsets {
 
     /** Notes the next record by its size in the file. */
     synchronized void add(int bytes) {
-        if (marks == 0 || end + bytes - offsets[marks - 1] > SPAN) {
-            if (marks == records.length) {
-                records = Arrays.copyOf(records, 2 * marks);
-                offsets = Arrays.copyOf(offsets, 2 * marks);
+        if (entryCount == 0 || end + bytes - offsets[entryCount - 1] > SPAN) {
+            if (entryCount == records.length) {
+                records = Arrays.copyOf(records, 2 * entryCount);
+                offsets = Arrays.copyOf(offsets, 2 * entryCount);
             }
-            records[marks] = count;
-            offsets[marks++] = end;
+            records[entryCount] = recordCount;
+            offsets[entryCount++] = end;
         }
-        count++;
+        recordCount++;
         end += bytes;
     }
 
@@ -70,18 +71,19 @@ final class SegmentOffsets {
 
     /** Returns the offset of a record at or shortly before a position. */
     synchronized int floor(long position) {
-        return position - first >= count || marks == 0 ? end : offsets[mark(position)];
+        return position - first >= recordCount || entryCount == 0 ? end : offsets[mark(position)];
     }
 
     /** Returns an offset shortly after the record at a position. */
     synchronized int ceiling(long position) {
         int next = mark(position) + 1;
-        return next < marks ? offsets[next] : end;
+        return next < entryCount ? offsets[next] : end;
     }
 
     @GuardedBy("this")
     private int mark(long position) {
-        int found = Arrays.binarySearch(records, 0, marks, (int) Math.max(0, Math.min(count, position - first)));
+        int found =
+                Arrays.binarySearch(records, 0, entryCount, (int) Math.max(0, Math.min(recordCount, position - first)));
         return found >= 0 ? found : -found - 2;
     }
 }

@@ -14,6 +14,8 @@ final class Segments {
 
     private static final String SUFFIX = ".log";
     private static final int DIGITS = 20;
+
+    /** Sorts after every name whose number fits into a long, and before those with larger numbers. */
     private static final String LARGEST = "0" + Long.MAX_VALUE + "~";
     private static final int CHUNK = 1 << 20;
 

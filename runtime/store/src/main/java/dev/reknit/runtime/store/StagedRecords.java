@@ -55,6 +55,10 @@ final class StagedRecords {
         return bytes.length == 0 ? null : new LogTail(this, segment.name(), segment.end() - bytes.length, bytes, last);
     }
 
+    /**
+     * Marks the records of a committed tail as durable, after running {@code ifFirst}. Does nothing if they already
+     * are.
+     */
     synchronized void committed(LogTail tail, Runnable ifFirst) {
         if (tail.position() > waiters.safe()) {
             ifFirst.run();

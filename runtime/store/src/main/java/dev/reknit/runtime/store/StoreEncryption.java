@@ -107,6 +107,7 @@ record StoreEncryption(@Nullable KeyProvider keys) {
         return key;
     }
 
+    /** Returns the value in a file's header by which a wrong master key is detected. */
     private static long check(FileHeader header, SecretKey key) {
         return ByteBuffer.wrap(derived(key, KEY_CHECK, header)).getLong();
     }

@@ -53,6 +53,7 @@ final class UnusedSettings {
         }
     }
 
+    /** Notes that a store opens, and makes or schedules the report. */
     void opening(String name, @Nullable ClassLoader loader) {
         List<String> configured = environment.configuration().storeKeys(loader);
         boolean hasSettings =
@@ -96,6 +97,7 @@ final class UnusedSettings {
         }
     }
 
+    /** Returns whether a key, spelled as a property or as an environment variable, belongs to the named store. */
     private static boolean isOf(String key, String name) {
         boolean isVariable = key.charAt(PREFIX_LENGTH - 1) == '_';
         return key.startsWith(
