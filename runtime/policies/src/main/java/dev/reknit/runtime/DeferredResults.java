@@ -28,9 +28,9 @@ final class DeferredResults {
         if (GuardedMethod.isStandardFuture(type)) {
             return null;
         }
-        boolean named = !isPlain(type.getName()) && type.getTypeParameters().length > 0;
+        boolean mayHaveAdapter = !isPlain(type.getName()) && type.getTypeParameters().length > 0;
         ClassLoader loader = method.getDeclaringClass().getClassLoader();
-        for (DeferredResult<?> each : named ? known(loader) : List.<DeferredResult<?>>of()) {
+        for (DeferredResult<?> each : mayHaveAdapter ? known(loader) : List.<DeferredResult<?>>of()) {
             if (each.type() == type) {
                 return each;
             }

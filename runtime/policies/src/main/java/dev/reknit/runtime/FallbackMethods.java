@@ -36,9 +36,13 @@ final class FallbackMethods {
         return List.copyOf(found);
     }
 
+    /**
+     * Returns the fallbacks in order of precedence: those that take the parameters and the failure, then only the
+     * parameters, then only the failure.
+     */
     private List<Answer> find(String attribute, String name) {
         List<Answer> found = new ArrayList<>();
-        List<Answer> last = new ArrayList<>();
+        List<Answer> withoutFailure = new ArrayList<>();
         Map<Method, Class<? extends Throwable>> withFailureOnly = new LinkedHashMap<>();
         for (Method each : guarded.named(name)) {
             Class<?>[] takes =
@@ -47,7 +51,7 @@ final class FallbackMethods {
                     && Arrays.equals(Arrays.copyOf(takes, parameters.length), parameters);
             if (takesAll && takes.length == parameters.length) {
                 Invoker body = invoker(attribute, each, 0);
-                last.add(new Answer(Throwable.class, new WithoutFailure(body)));
+                withoutFailure.add(new Answer(Throwable.class, new WithoutFailure(body)));
             } else if (takesAll
                     && takes.length == parameters.length + 1
                     && Throwable.class.isAssignableFrom(takes[parameters.length])) {
@@ -58,14 +62,14 @@ final class FallbackMethods {
                 withFailureOnly.put(each, takes[0].asSubclass(Throwable.class));
             }
         }
-        found.addAll(last);
-        List<Answer> rest = new ArrayList<>();
+        found.addAll(withoutFailure);
+        List<Answer> failureOnlyAnswers = new ArrayList<>();
         withFailureOnly.forEach((method, failure) -> {
-            if (found.isEmpty() || isMeant(method)) {
-                insert(new Answer(failure, invoker(attribute, method, parameters.length)), rest);
+            if (found.isEmpty() || belongsToGuardedMethod(method)) {
+                insert(new Answer(failure, invoker(attribute, method, parameters.length)), failureOnlyAnswers);
             }
         });
-        found.addAll(rest);
+        found.addAll(failureOnlyAnswers);
         return found;
     }
 
@@ -73,7 +77,7 @@ final class FallbackMethods {
      * Returns whether a fallback that takes only a failure is meant for the guarded method. If other overloads take the
      * method's parameters, such a fallback may belong to another method.
      */
-    private boolean isMeant(Method fallback) {
+    private boolean belongsToGuardedMethod(Method fallback) {
         Method method = guarded.method();
         return !suspends
                 && fallback.getGenericReturnType().equals(method.getGenericReturnType())
@@ -120,6 +124,9 @@ final class FallbackMethods {
         };
     }
 
+    /**
+     * Returns the parameter types without the continuation, if both this and the guarded method are suspend functions.
+     */
     private Class<?>[] inSource(Method method, Class<?>[] compiled) {
         return suspends && DeferredResults.isSuspend(method) ? Arrays.copyOf(compiled, compiled.length - 1) : compiled;
     }

@@ -15,6 +15,8 @@ import java.util.WeakHashMap;
  */
 final class FastPaths {
     private static final Set<Gate> GATES = Collections.newSetFromMap(new WeakHashMap<>());
+
+    /** The number of calls of {@link #close} that have not been undone. */
     private static int closed;
 
     /** Whether successful calls are counted. If so, no gate may take the quiet fast path, which skips the counting. */

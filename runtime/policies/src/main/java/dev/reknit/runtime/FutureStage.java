@@ -21,6 +21,8 @@ final class FutureStage extends CompletableFuture<@Nullable Object> {
     private final Environment environment;
     private final long startNanos;
     private volatile @Nullable Cancellable next;
+
+    /** The unchecked exception that the future's {@code get} threw without a wrapper, if any. */
     private volatile @Nullable RuntimeException unwrapped;
 
     private FutureStage(Future<?> future, Environment environment) {
@@ -54,9 +56,9 @@ final class FutureStage extends CompletableFuture<@Nullable Object> {
 
     /** Rethrows a failure unwrapped if the future's own {@code get} threw it unwrapped. */
     void rethrowIfUnwrapped(@Nullable Throwable failure) {
-        RuntimeException own = unwrapped;
-        if (own != null && own == failure) {
-            throw own;
+        RuntimeException thrownByGet = unwrapped;
+        if (thrownByGet != null && thrownByGet == failure) {
+            throw thrownByGet;
         }
     }
 
@@ -68,8 +70,8 @@ final class FutureStage extends CompletableFuture<@Nullable Object> {
             take();
             return;
         }
-        long gone = environment.clock().nanoTime() - startNanos;
-        long wait = Math.min(LONGEST_NANOS, Math.max(SHORTEST_NANOS, gone / 8));
+        long elapsed = environment.clock().nanoTime() - startNanos;
+        long wait = Math.min(LONGEST_NANOS, Math.max(SHORTEST_NANOS, elapsed / 8));
         next = environment.scheduler().schedule(wait, this::pollOrFail);
         if (isDone()) {
             stopPolling();
@@ -108,9 +110,9 @@ final class FutureStage extends CompletableFuture<@Nullable Object> {
     }
 
     private void stopPolling() {
-        Cancellable planned = next;
-        if (planned != null) {
-            planned.cancel();
+        Cancellable nextPoll = next;
+        if (nextPoll != null) {
+            nextPoll.cancel();
         }
     }
 }

@@ -17,8 +17,8 @@ import java.util.List;
  * @hidden Internal; not part of the API.
  */
 public final class GeneratedClasses {
-    private static final List<String> MARKS = List.of("$HibernateProxy$", "$MockitoMock$", "$ByteBuddy$");
-    private static final List<String> PASSING_ON =
+    private static final List<String> INFIXES = List.of("$HibernateProxy$", "$MockitoMock$", "$ByteBuddy$");
+    private static final List<String> DELEGATING_PROXIES =
             List.of("_ClientProxy", "_WeldClientProxy", "NormalScopeProxy", "$HibernateProxy$");
     private static final List<String> ENDINGS = List.of("_ClientProxy", "_Subclass", "$Intercepted");
 
@@ -33,13 +33,13 @@ public final class GeneratedClasses {
     public static boolean isContainerMade(String binaryName, boolean synthetic) {
         return synthetic
                 || hasDoubleDollar(binaryName)
-                || hasMark(binaryName)
+                || hasInfix(binaryName)
                 || hasEnding(binaryName)
-                || isOfPlatform(binaryName);
+                || isJdkProxy(binaryName);
     }
 
     /** Recognizes the classes of {@link Proxy}, in any package. */
-    private static boolean isOfPlatform(String name) {
+    private static boolean isJdkProxy(String name) {
         return name.startsWith("$Proxy", Math.max(name.lastIndexOf('.'), name.lastIndexOf('/')) + 1);
     }
 
@@ -53,8 +53,8 @@ public final class GeneratedClasses {
         return at >= 0;
     }
 
-    private static boolean hasMark(String name) {
-        for (String each : MARKS) {
+    private static boolean hasInfix(String name) {
+        for (String each : INFIXES) {
             if (name.contains(each)) {
                 return true;
             }
@@ -76,7 +76,7 @@ public final class GeneratedClasses {
      * Hibernate's proxies do. An instance of another generated class may be the bean itself.
      */
     public static boolean isKnownToPassOn(String binaryName) {
-        return PASSING_ON.stream().anyMatch(binaryName::contains);
+        return DELEGATING_PROXIES.stream().anyMatch(binaryName::contains);
     }
 
     /**
@@ -86,17 +86,17 @@ public final class GeneratedClasses {
      */
     public static Class<?> bean(Class<?> type) {
         Class<?> bean = type;
-        while (isMade(bean)) {
-            Class<?> above = bean.getSuperclass();
-            if (above == null) {
+        while (isGenerated(bean)) {
+            Class<?> superclass = bean.getSuperclass();
+            if (superclass == null) {
                 return bean;
             }
-            bean = above;
+            bean = superclass;
         }
         return bean;
     }
 
-    private static boolean isMade(Class<?> type) {
+    private static boolean isGenerated(Class<?> type) {
         return type.isHidden() || Proxy.isProxyClass(type) || isContainerMade(type.getName(), type.isSynthetic());
     }
 }

@@ -33,6 +33,8 @@ public final class GivenUp {
     private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
     private final WeakReference<Throwable> failure;
+
+    /** The identity hash code of the call's receiver, which the record must not retain. */
     private final int self;
     private final int policy;
     private final long thread;
@@ -128,12 +130,12 @@ public final class GivenUp {
      */
     private static boolean isWithinAnother(Object self) {
         return STACK.walk(frames -> {
-            int own = 0;
+            int guardedFrames = 0;
             for (StackWalker.StackFrame each : (Iterable<StackWalker.StackFrame>) frames::iterator) {
                 if (each.getDeclaringClass().isInstance(self)) {
                     String name = each.getMethodName();
                     if (name.startsWith(GuardedMethod.BODY_PREFIX)
-                            || (CallSites.hasGate(each.getDeclaringClass(), name) && ++own > 1)) {
+                            || (CallSites.hasGate(each.getDeclaringClass(), name) && ++guardedFrames > 1)) {
                         return true;
                     }
                 }

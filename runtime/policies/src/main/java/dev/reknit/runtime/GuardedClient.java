@@ -123,6 +123,7 @@ final class GuardedClient implements InvocationHandler {
         @Nullable Object[] given = arguments == null ? NO_ARGUMENTS : arguments;
         Target target = targets.get(method);
         if (target == null) {
+            // The method is declared by Object.
             return switch (method.getName()) {
                 case "equals" -> proxy == given[0];
                 case "hashCode" -> System.identityHashCode(proxy);

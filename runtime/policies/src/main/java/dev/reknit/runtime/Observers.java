@@ -32,6 +32,7 @@ final class Observers implements Runnable {
     @GuardedBy("KNOWN")
     private static final List<WeakReference<@Nullable ClassLoader>> AWAITED = new ArrayList<>();
 
+    /** The classes of the observers that must not be started again. */
     private static final Set<Class<?>> BEGUN =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
@@ -70,14 +71,14 @@ final class Observers implements Runnable {
                 AWAITED.clear();
             }
             if (BEGUN.isEmpty()) {
-                List<Observer> own = Parts.of(Observer.class, "jmx.JmxObserver");
-                own.forEach(each -> BEGUN.add(each.getClass()));
-                begin(own, Environment.system());
+                List<Observer> builtIn = Parts.of(Observer.class, "jmx.JmxObserver");
+                builtIn.forEach(each -> BEGUN.add(each.getClass()));
+                begin(builtIn, Environment.system());
             }
             for (WeakReference<@Nullable ClassLoader> each : asked) {
                 ClassLoader loader = each.get();
                 if (loader != null) {
-                    begin(further(loader), Environment.system());
+                    begin(unstarted(loader), Environment.system());
                 }
             }
         } catch (Throwable failure) {
@@ -86,7 +87,7 @@ final class Observers implements Runnable {
     }
 
     /** Instantiates the observers of a class loader that have not been started. */
-    private static List<Observer> further(ClassLoader loader) {
+    private static List<Observer> unstarted(ClassLoader loader) {
         List<Observer> found = new ArrayList<>();
         Providers<Observer> all = new Providers<>(Observer.class, loader);
         while (true) {

@@ -47,6 +47,8 @@ final class SharedPath {
         } catch (Throwable failure) {
             return failed(gate, way, staged, new long[] {t0, t1, t2, t3, t4, t5, t6, t7}, failure, self, key, body);
         }
+        // Leave the slots from the innermost outward. Each assignment is always true: it records that a slot has been
+        // left, in case an outer slot returns false and the call continues on the slow path.
         if ((!staged || Gate.succeededAlready(result))
                 && (t7 == QUIET || way.slot7.leave(t7, self, key, result))
                 && (t7 = LEFT) == LEFT
@@ -91,7 +93,9 @@ final class SharedPath {
     }
 
     static @Nullable Object failed(Run run, boolean staged, Throwable failure, Attempt body) throws Throwable {
-        return staged ? new StageDriver(run).failed(failure) : others(CallDriver.failed(run, failure), body);
+        return staged
+                ? new StageDriver(run).failed(failure)
+                : makeFurtherAttempts(CallDriver.failed(run, failure), body);
     }
 
     /** Continues after a first attempt that returned; see {@link #failed}. */
@@ -108,11 +112,13 @@ final class SharedPath {
             return result;
         }
         Run run = new Run(way, self, arguments(key, body), tickets, body, 0);
-        return staged ? new StageDriver(run).follow(result) : others(CallDriver.returned(run, result), body);
+        return staged
+                ? new StageDriver(run).follow(result)
+                : makeFurtherAttempts(CallDriver.returned(run, result), body);
     }
 
     /** Makes further attempts until the run is over. */
-    private static @Nullable Object others(Run begun, Attempt body) throws Throwable {
+    private static @Nullable Object makeFurtherAttempts(Run begun, Attempt body) throws Throwable {
         Run run = begun;
         while (!run.isOver()) {
             try {

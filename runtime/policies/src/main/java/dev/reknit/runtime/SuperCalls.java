@@ -20,7 +20,7 @@ final class SuperCalls {
     private static final int NEVER_OVERRIDDEN = Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL;
 
     private final Method method;
-    private final Set<String> elsewhere = new HashSet<>();
+    private final Set<String> policiesOfOverrides = new HashSet<>();
 
     private SuperCalls(Method method) {
         this.method = method;
@@ -41,7 +41,7 @@ final class SuperCalls {
         } catch (LinkageError | RuntimeException unreadable) {
             return Set.of();
         }
-        return calls.elsewhere;
+        return calls.policiesOfOverrides;
     }
 
     private void collect(@Nullable Class<?> type) {
@@ -52,7 +52,7 @@ final class SuperCalls {
         if (GeneratedClasses.bean(type) == type) {
             for (Method each : type.getDeclaredMethods()) {
                 if (overrides(each) && isWoven(each)) {
-                    elsewhere.addAll(PolicyFactories.namesOn(each));
+                    policiesOfOverrides.addAll(PolicyFactories.namesOn(each));
                 }
             }
         }
@@ -81,10 +81,10 @@ final class SuperCalls {
         return candidate.getName().equals(method.getName())
                 && (candidate.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC)) == 0
                 && Arrays.equals(candidate.getParameterTypes(), method.getParameterTypes())
-                && (isSeenEverywhere() || samePackage(candidate));
+                && (isPublicOrProtected() || samePackage(candidate));
     }
 
-    private boolean isSeenEverywhere() {
+    private boolean isPublicOrProtected() {
         return (method.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) != 0;
     }
 

@@ -23,19 +23,19 @@ final class Supertypes {
     /** The type arguments of all supertypes. */
     private final Map<TypeVariable<?>, Type> bound = new HashMap<>();
 
-    private Supertypes(Class<?> heir) {
-        bind(heir);
+    private Supertypes(Class<?> subclass) {
+        bind(subclass);
     }
 
     /** Returns all interfaces of a class and its superclasses, nearest first. */
     static Set<Class<?>> interfaces(Class<?> type) {
         Set<Class<?>> found = new LinkedHashSet<>();
         for (Class<?> each = type; each != null; each = each.getSuperclass()) {
-            Deque<Class<?>> ahead = new ArrayDeque<>();
-            Collections.addAll(ahead, each.getInterfaces());
-            for (Class<?> next = ahead.poll(); next != null; next = ahead.poll()) {
+            Deque<Class<?>> pending = new ArrayDeque<>();
+            Collections.addAll(pending, each.getInterfaces());
+            for (Class<?> next = pending.poll(); next != null; next = pending.poll()) {
                 if (found.add(next)) {
-                    Collections.addAll(ahead, next.getInterfaces());
+                    Collections.addAll(pending, next.getInterfaces());
                 }
             }
         }
@@ -46,10 +46,10 @@ final class Supertypes {
      * Returns the method of a supertype that a method implements: an abstract method of a class, or any method of an
      * interface.
      */
-    static Optional<Method> implemented(Method method, Class<?> above) {
-        for (Method each : above.getDeclaredMethods()) {
+    static Optional<Method> implemented(Method method, Class<?> supertype) {
+        for (Method each : supertype.getDeclaredMethods()) {
             int modifiers = each.getModifiers();
-            boolean contract = above.isInterface()
+            boolean contract = supertype.isInterface()
                     ? (modifiers & (Modifier.PRIVATE | Modifier.STATIC)) == 0
                     : Modifier.isAbstract(modifiers);
             if (contract
@@ -63,12 +63,12 @@ final class Supertypes {
     }
 
     /** Returns the parameter types of a method as a member of a subclass, with that class's type arguments. */
-    static Class<?>[] parameters(Method method, Class<?> heir) {
+    static Class<?>[] parameters(Method method, Class<?> subclass) {
         Class<?>[] erased = method.getParameterTypes();
-        if (method.getDeclaringClass() == heir || method.getDeclaringClass().getTypeParameters().length == 0) {
+        if (method.getDeclaringClass() == subclass || method.getDeclaringClass().getTypeParameters().length == 0) {
             return erased;
         }
-        Supertypes types = new Supertypes(heir);
+        Supertypes types = new Supertypes(subclass);
         Type[] declared = method.getGenericParameterTypes();
         for (int i = 0; i < erased.length && declared.length == erased.length; i++) {
             erased[i] = types.erased(declared[i], erased[i]);
@@ -77,8 +77,8 @@ final class Supertypes {
     }
 
     /** Returns the result type of a method as a member of a subclass, with that class's type arguments. */
-    static Class<?> result(Method method, Class<?> heir) {
-        return new Supertypes(heir).erased(method.getGenericReturnType(), method.getReturnType());
+    static Class<?> result(Method method, Class<?> subclass) {
+        return new Supertypes(subclass).erased(method.getGenericReturnType(), method.getReturnType());
     }
 
     private void bind(@Nullable Class<?> type) {

@@ -111,9 +111,9 @@ public final class SuspendedCall {
 
     /** Invokes the function with the given continuation in place of the caller's. */
     public @Nullable Object invoke(Object continuation) throws Throwable {
-        @Nullable Object[] own = arguments.clone();
-        own[own.length - 1] = continuation;
-        return invoker.invoke(self, own);
+        @Nullable Object[] copy = arguments.clone();
+        copy[copy.length - 1] = continuation;
+        return invoker.invoke(self, copy);
     }
 
     /** Binds environment, deadline, mark, admissions and resources to the current thread. */
