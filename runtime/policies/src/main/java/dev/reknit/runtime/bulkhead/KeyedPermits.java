@@ -13,6 +13,7 @@ import java.util.function.ToLongFunction;
  * is proportional to the number of concurrent attempts. Counts are sums over all keys. Thread-safe.
  */
 final class KeyedPermits extends KeyedStates<KeyedPermits.Compartment> implements BulkheadState {
+    /** The pin count of a dropped compartment. It stays negative when a late caller increments it. */
     private static final int RETIRED = Integer.MIN_VALUE;
 
     private final Clock clock;

@@ -24,7 +24,7 @@ final class QueuedCall extends CompletableFuture<Void> implements Waiter {
 
     private long grantedNanos;
 
-    /** Returns the permit of an enclosing attempt; null unless that permit was taken. Published like the ticket. */
+    /** The action that gives back a borrowed permit; null if none was borrowed. Published like the ticket. */
     private @Nullable Runnable loan;
 
     QueuedCall(Permits permits, Scheduler scheduler, Clock clock) {

@@ -59,7 +59,7 @@ final class StripedPermits {
      * the race for it.
      */
     int takeOwn() {
-        int cell = own();
+        int cell = homeCell();
         int at = index(cell);
         long found = (long) CELL.getVolatile(cells, at);
         return free(found) > 0 && CELL.compareAndSet(cells, at, found, found - 1) ? cell : NONE;
@@ -71,16 +71,16 @@ final class StripedPermits {
      * @return the cell to give it back to; {@link #NONE} if there was none
      */
     int take() {
-        int own = own();
+        int homeCell = homeCell();
         long releases = 0;
         for (boolean again = false; ; again = true) {
             long sum = 0;
             for (int i = 0; i <= mask; i++) {
-                int at = index((own + i) & mask);
+                int at = index((homeCell + i) & mask);
                 long found = (long) CELL.getVolatile(cells, at);
                 while (free(found) > 0) {
                     if (CELL.compareAndSet(cells, at, found, found - 1)) {
-                        return own;
+                        return homeCell;
                     }
                     found = (long) CELL.getVolatile(cells, at);
                 }
@@ -132,7 +132,7 @@ final class StripedPermits {
         return sum;
     }
 
-    private int own() {
+    private int homeCell() {
         return (int) Thread.currentThread().getId() & mask;
     }
 
