@@ -68,6 +68,10 @@ final class BreakerFailures {
                 || (ignoreTest != null && run.classification().matches(ignoreTest, failure));
     }
 
+    /**
+     * Returns whether a failure arose in this process: it is classified as neutral, or is a policy's rejection that
+     * does not count. For a pool, this must hold for every instance.
+     */
     private boolean isLocal(Run run, Throwable failure) {
         if (!FailureMatcher.isCausedByPolicy(failure)) {
             return run.classification().isNeutral(run.self(), null, failure);

@@ -35,7 +35,7 @@ final class BreakerLayer implements Layer, AdmittedAttempt.Source {
         this.run = run;
         this.breaker = breaker;
         this.ticket = ticket;
-        if (isIn() && policy.hasInnerCalls(ticket)) {
+        if (isAdmitted() && policy.hasInnerCalls(ticket)) {
             quiet = Ticket.isQuiet(ticket);
             NestedCounting counting = breaker.counting();
             begin(
@@ -73,14 +73,14 @@ final class BreakerLayer implements Layer, AdmittedAttempt.Source {
 
     @Override
     public void failedBy(Throwable cause) {
-        if (isIn() && cause instanceof CircuitBreakerOpenException open && breaker.hasThrown(open)) {
+        if (isAdmitted() && cause instanceof CircuitBreakerOpenException open && breaker.hasThrown(open)) {
             LateRejections.add(open);
         }
     }
 
     @Override
     public long after() {
-        if (isIn()) {
+        if (isAdmitted()) {
             Throwable failure = run.failure();
             boolean passesOn = quiet && failure != null && breaker.counting().passesOn(failure, policy.number());
             Ending ending = Ending.NEUTRAL;
@@ -98,7 +98,7 @@ final class BreakerLayer implements Layer, AdmittedAttempt.Source {
 
     @Override
     public @Nullable Runnable abandoned() {
-        if (isIn()) {
+        if (isAdmitted()) {
             leave(Ending.CANCELLED, 0);
         }
         return null;
@@ -115,7 +115,7 @@ final class BreakerLayer implements Layer, AdmittedAttempt.Source {
         breaker.counting().ended(held, tally | unreported, ending, policy.number(), outer, caller, policy.clock());
     }
 
-    private boolean isIn() {
+    private boolean isAdmitted() {
         return ticket != Admission.NOT_ENTERED && ticket != Admission.LEFT;
     }
 }

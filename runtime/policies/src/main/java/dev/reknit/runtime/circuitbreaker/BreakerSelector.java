@@ -48,17 +48,17 @@ sealed interface BreakerSelector permits BreakerSelector.One, BreakerGroup {
         Clock clock = context.environment().clock();
         StateChangePublisher announcer = new StateChangePublisher(context.environment(), site, meters);
         Site shared = breaker.scope() == BreakerScope.CLASS ? new Site(context.bean(), "*") : site;
-        String called = name.isEmpty() ? shared.toString() : name;
+        String displayName = name.isEmpty() ? shared.toString() : name;
         if (breaker.scope() == BreakerScope.METHOD || breaker.scope() == BreakerScope.CLASS) {
-            Breaker initial = new Breaker(called, settings, announcer, new AtomicLong(), clock);
+            Breaker initial = new Breaker(displayName, settings, announcer, new AtomicLong(), clock);
             return new One(context.stateOrElse(breaker.scope(), name.strip(), Breaker.class, initial));
         }
         return new CallScope("CircuitBreaker", breaker.scope(), name, context)
                 .state(
                         BreakerGroup.class,
                         () -> breaker.scope() == BreakerScope.INSTANCE
-                                ? BreakerGroup.byInstance(called, settings, announcer, clock)
-                                : BreakerGroup.byKey(called, settings, announcer, clock));
+                                ? BreakerGroup.byInstance(displayName, settings, announcer, clock)
+                                : BreakerGroup.byKey(displayName, settings, announcer, clock));
     }
 
     /** Records the selector of a method's latest plan. The state is an array, so that a first call loads no class for it. */

@@ -29,6 +29,7 @@ record BreakerSettings(
         double delayFactor,
         long maxDelayNanos,
         int trialWindow) {
+    /** The ratio of the longest open time to {@code delay}, if {@code maxDelay} is not set. */
     private static final int DEFAULT_GROWTH = 10;
 
     /**

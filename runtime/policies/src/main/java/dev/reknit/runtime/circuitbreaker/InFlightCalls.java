@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 final class InFlightCalls {
     static final int PARTS = 16;
 
-    private static final int PLACES = PARTS + 2;
+    private static final int RING_SIZE = PARTS + 2;
     private static final int COUNT_BITS = 24;
     private static final long COUNT_MASK = (1L << COUNT_BITS) - 1;
 
@@ -21,7 +21,7 @@ final class InFlightCalls {
      * The ring of counters. Each holds the number of its part, modulo 2^40, in the high bits, and the count in the low
      * bits.
      */
-    private final AtomicLongArray places = new AtomicLongArray(PLACES);
+    private final AtomicLongArray counters = new AtomicLongArray(RING_SIZE);
 
     /** The calls whose counter was reused. */
     private final AtomicLong slow = new AtomicLong();
@@ -37,8 +37,8 @@ final class InFlightCalls {
     InFlightCalls(long slowSteps) {
         this.slowSteps = slowSteps;
         this.partSteps = Math.max(1, -Math.floorDiv(-slowSteps, PARTS));
-        for (int i = 0; i < PLACES; i++) {
-            places.setPlain(i, packed(i, 0));
+        for (int i = 0; i < RING_SIZE; i++) {
+            counters.setPlain(i, packed(i, 0));
         }
     }
 
@@ -49,17 +49,17 @@ final class InFlightCalls {
     /** Adds a call that begins at a step. */
     void begin(long step) {
         long part = part(step);
-        int at = Math.floorMod(part, PLACES);
+        int at = Math.floorMod(part, RING_SIZE);
         while (true) {
-            long found = places.get(at);
-            long ahead = ahead(part, found);
-            if (ahead < 0) {
+            long found = counters.get(at);
+            long partsAhead = partsAhead(part, found);
+            if (partsAhead < 0) {
                 // This thread was delayed for so long that the counter has been reused.
                 slow.getAndIncrement();
                 return;
             }
-            if (places.compareAndSet(at, found, ahead == 0 ? found + 1 : packed(part, 1))) {
-                if (ahead > 0) {
+            if (counters.compareAndSet(at, found, partsAhead == 0 ? found + 1 : packed(part, 1))) {
+                if (partsAhead > 0) {
                     slow.getAndAdd(found & COUNT_MASK);
                 }
                 return;
@@ -70,14 +70,14 @@ final class InFlightCalls {
     /** Removes a call that began at a step. */
     void end(long step) {
         long part = part(step);
-        int at = Math.floorMod(part, PLACES);
+        int at = Math.floorMod(part, RING_SIZE);
         while (true) {
-            long found = places.get(at);
-            if (ahead(part, found) != 0) {
+            long found = counters.get(at);
+            if (partsAhead(part, found) != 0) {
                 slow.getAndDecrement();
                 return;
             }
-            if (places.compareAndSet(at, found, found - 1)) {
+            if (counters.compareAndSet(at, found, found - 1)) {
                 return;
             }
         }
@@ -86,11 +86,11 @@ final class InFlightCalls {
     /** Returns how many running calls have exceeded the threshold. */
     int slow(long step) {
         long sum = slow.get();
-        for (int i = 0; i < PLACES; i++) {
-            long found = places.get(i);
+        for (int i = 0; i < RING_SIZE; i++) {
+            long found = counters.get(i);
             long count = found & COUNT_MASK;
             if (count > 0) {
-                long part = part(step) - ahead(part(step), found);
+                long part = part(step) - partsAhead(part(step), found);
                 long latestBegin = (part + 1) * partSteps - 1;
                 sum += step - latestBegin > slowSteps ? count : 0;
             }
@@ -107,7 +107,7 @@ final class InFlightCalls {
     }
 
     /** Returns the difference between a part and the part that the packed counter {@code found} belongs to. */
-    private static long ahead(long part, long found) {
+    private static long partsAhead(long part, long found) {
         return (part << COUNT_BITS) - (found & ~COUNT_MASK) >> COUNT_BITS;
     }
 }

@@ -36,18 +36,19 @@ final class NamedSettings implements ReplanAware {
     @GuardedBy("this")
     private boolean changed;
 
+    /** The number of rebuilds of plans that are in progress. */
     @GuardedBy("this")
     private int replans;
 
     /** The settings that one method gives the breaker. */
     final class Use {
         private final String name;
-        private final BreakerSettings own;
+        private final BreakerSettings methodSettings;
         private final PlanContext context;
 
-        Use(String name, BreakerSettings own, PlanContext context) {
+        Use(String name, BreakerSettings methodSettings, PlanContext context) {
             this.name = name;
-            this.own = own;
+            this.methodSettings = methodSettings;
             this.context = context;
         }
 
@@ -69,8 +70,8 @@ final class NamedSettings implements ReplanAware {
         uses.remove(method);
         replaced.remove(method);
         uses.put(method, new WeakReference<>(use));
-        changed |= settings != null && !settings.equals(use.own);
-        settings = use.own;
+        changed |= settings != null && !settings.equals(use.methodSettings);
+        settings = use.methodSettings;
     }
 
     @Override
@@ -127,7 +128,7 @@ final class NamedSettings implements ReplanAware {
         Use other = null;
         for (WeakReference<Use> each : uses.values()) {
             Use use = each.get();
-            if (use != null && use.own.equals(settings)) {
+            if (use != null && use.methodSettings.equals(settings)) {
                 latest = use;
             } else if (use != null) {
                 other = use;

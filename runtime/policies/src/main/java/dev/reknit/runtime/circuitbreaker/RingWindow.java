@@ -48,6 +48,7 @@ final class RingWindow extends Window {
     long record(boolean marked, long now) {
         while (true) {
             long word = word();
+            // A non-negative word is clean: the window is full and has no marked outcome, so nothing changes.
             if (!marked && word >= 0) {
                 return PackedCounts.of(size, 0);
             }
