@@ -27,6 +27,7 @@ final class ClassPathFiles {
     private final Map<ClassLoader, Copies> byLoader = new WeakHashMap<>();
     private final Queue<Event> events;
 
+    /** The files that one class loader sees: their settings, their URLs, and those that are unreadable. */
     private record Copies(List<Source> sources, Set<String> places, List<UnreadFile> unread) {
         static final Copies NONE = new Copies(List.of(), Set.of(), List.of());
     }

@@ -62,8 +62,8 @@ public final class Defaults {
         for (Method each : type.getDeclaredMethods()) {
             String suffix = type.getSimpleName() + "/" + each.getName();
             Setting named = configuration.isEmpty() ? null : lookup.apply(CONFIGS + configuration + "/" + suffix);
-            Setting own = named != null ? named : lookup.apply(PREFIX + suffix);
-            Setting found = own != null || imported == null ? own : imported.apply(suffix);
+            Setting ofReknit = named != null ? named : lookup.apply(PREFIX + suffix);
+            Setting found = ofReknit != null || imported == null ? ofReknit : imported.apply(suffix);
             if (found != null && Amount.attributesIn(type, each.getName()).isEmpty() && !isSet.test(each.getName())) {
                 settings.put(each.getName(), found);
             }
@@ -108,6 +108,7 @@ public final class Defaults {
         return Amount.inOneUnit(type, unitName, current, set, amounts);
     }
 
+    /** Returns the unit of a plain number: the one set under the same prefix, or else the attribute's default. */
     private ChronoUnit plainUnit(Setting setting, String unitName) {
         Setting configured =
                 lookup.apply(setting.key().substring(0, setting.key().lastIndexOf('/') + 1) + unitName);

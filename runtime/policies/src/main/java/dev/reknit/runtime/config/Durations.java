@@ -38,12 +38,12 @@ public final class Durations {
      */
     public static long parse(String written, ChronoUnit unit, String unitKey) {
         int digits = Texts.digits(written);
-        ChronoUnit own = digits == written.length() ? unit : UNITS.get(written.substring(digits));
-        if (digits > 0 && own != null) {
+        ChronoUnit writtenUnit = digits == written.length() ? unit : UNITS.get(written.substring(digits));
+        if (digits > 0 && writtenUnit != null) {
             // The usual form needs neither a pattern nor a BigDecimal, which are slow in a new JVM.
             long amount = Long.parseLong(written.substring(0, digits));
-            long nanos = Nanos.of(amount, own);
-            if (own == unit) {
+            long nanos = Nanos.of(amount, writtenUnit);
+            if (writtenUnit == unit) {
                 return amount;
             } else if (nanos < Long.MAX_VALUE && nanos % Nanos.of(1, unit) == 0) {
                 return nanos / Nanos.of(1, unit);
@@ -62,13 +62,13 @@ public final class Durations {
         } else if (amount.group(2).isEmpty()) {
             units = new BigDecimal(amount.group(1));
         } else {
-            ChronoUnit own = UNITS.get(amount.group(2));
-            if (own == null) {
+            ChronoUnit writtenUnit = UNITS.get(amount.group(2));
+            if (writtenUnit == null) {
                 throw notADuration(text, unit);
             }
-            units = units(new BigDecimal(amount.group(1)).multiply(nanos(own.getDuration())), unit);
+            units = units(new BigDecimal(amount.group(1)).multiply(nanos(writtenUnit.getDuration())), unit);
         }
-        return whole(units, unit, unitKey);
+        return toWholeNumber(units, unit, unitKey);
     }
 
     private static BigDecimal iso(String text, ChronoUnit unit) {
@@ -96,7 +96,7 @@ public final class Durations {
         return parts[1].signum() == 0 ? parts[0] : parts[0].add(new BigDecimal("0.5"));
     }
 
-    private static long whole(BigDecimal units, ChronoUnit unit, String unitKey) {
+    private static long toWholeNumber(BigDecimal units, ChronoUnit unit, String unitKey) {
         BigDecimal stripped = units.stripTrailingZeros();
         if (stripped.scale() > 0) {
             throw new IllegalArgumentException("not a whole number of " + unit.name() + "; write one that is, or set "

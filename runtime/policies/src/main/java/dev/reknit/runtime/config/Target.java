@@ -49,40 +49,40 @@ public record Target(List<String> types, String method, String parameters) {
      * @param onClass whether the annotation is on the class; only then do the keys of the class apply
      */
     public List<String> keys(String policy, String attribute, boolean onClass) {
-        String what = policy + "/" + attribute;
+        String suffix = policy + "/" + attribute;
         List<String> keys = new ArrayList<>();
-        ofMethod(what, keys);
+        ofMethod(suffix, keys);
         if (onClass) {
-            ofClass(what, keys);
+            ofClass(suffix, keys);
         }
-        keys.add(what);
+        keys.add(suffix);
         return keys;
     }
 
     /** Returns the keys that may switch a policy on or off, in order of precedence. */
     List<String> switches(String policy, String configuration) {
-        String own = policy + "/" + Key.ENABLED;
+        String policySwitch = policy + "/" + Key.ENABLED;
         List<String> keys = new ArrayList<>();
-        ofMethod(own, keys);
+        ofMethod(policySwitch, keys);
         ofMethod(Key.ENABLED, keys);
         if (parameters.isEmpty() && !Policies.isQualifier(policy)) {
             return keys; // A pool also routes calls, so only a key that names the pool itself disables it.
         }
-        ofClass(own, keys);
+        ofClass(policySwitch, keys);
         ofClass(Key.ENABLED, keys);
-        ofConfiguration(configuration, own, keys);
+        ofConfiguration(configuration, policySwitch, keys);
         ofConfiguration(configuration, Key.ENABLED, keys);
-        keys.add(own);
+        keys.add(policySwitch);
         keys.add(Key.PROGRAM + "/" + Key.ENABLED);
         if (!policy.equals("Fallback")) {
             keys.add(Key.NON_FALLBACK);
         }
-        keys.add(Defaults.PREFIX + own);
+        keys.add(Defaults.PREFIX + policySwitch);
         if (Policies.isQualifier(policy)) {
             // Qualifiers ignore general switches: a policy that is enabled as an exception to such a switch still needs
             // its qualifiers.
             for (int i = keys.size() - 1; i >= 0; i--) {
-                if (!keys.get(i).endsWith(own)) {
+                if (!keys.get(i).endsWith(policySwitch)) {
                     keys.remove(i);
                 }
             }
@@ -114,22 +114,22 @@ public record Target(List<String> types, String method, String parameters) {
         return keys;
     }
 
-    private static void ofConfiguration(String name, String what, List<String> keys) {
+    private static void ofConfiguration(String name, String suffix, List<String> keys) {
         if (!name.isEmpty()) {
-            keys.add(Defaults.CONFIGS + name + "/" + what);
+            keys.add(Defaults.CONFIGS + name + "/" + suffix);
         }
     }
 
-    private void ofMethod(String what, List<String> keys) {
+    private void ofMethod(String suffix, List<String> keys) {
         for (String each : types) {
-            keys.add(each + "/" + method + parameters + "/" + what);
-            keys.add(each + "/" + method + "/" + what);
+            keys.add(each + "/" + method + parameters + "/" + suffix);
+            keys.add(each + "/" + method + "/" + suffix);
         }
     }
 
-    private void ofClass(String what, List<String> keys) {
+    private void ofClass(String suffix, List<String> keys) {
         for (String each : types) {
-            keys.add(each + "/" + what);
+            keys.add(each + "/" + suffix);
         }
     }
 }

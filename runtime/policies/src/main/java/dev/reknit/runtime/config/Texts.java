@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
  * @hidden Internal; not part of the API.
  */
 public final class Texts {
-    private static final char MARK = '\uFEFF';
+    private static final char BYTE_ORDER_MARK = '\uFEFF';
 
     private Texts() {}
 
@@ -61,7 +61,7 @@ public final class Texts {
                     .newDecoder()
                     .decode(ByteBuffer.wrap(content))
                     .toString();
-            return new Text(!text.isEmpty() && text.charAt(0) == MARK ? text.substring(1) : text, false);
+            return new Text(!text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text, false);
         } catch (CharacterCodingException malformed) {
             return new Text(new String(content, StandardCharsets.ISO_8859_1), true);
         }
@@ -100,6 +100,6 @@ public final class Texts {
     }
 
     private static boolean isInvisible(char letter) {
-        return letter > ' ' && (Character.isSpaceChar(letter) || letter == MARK || letter == '\u200B');
+        return letter > ' ' && (Character.isSpaceChar(letter) || letter == BYTE_ORDER_MARK || letter == '\u200B');
     }
 }

@@ -74,12 +74,12 @@ public final class UnreachedDurations {
         return durations.found;
     }
 
-    private void check(Values policy, boolean within) {
+    private void check(Values policy, boolean insideTimeout) {
         switch (policy.name()) {
             case "Hedge" -> checkHedge(policy);
             case "CircuitBreaker" -> checkBreaker(policy);
-            case "Bulkhead" -> checkBulkhead(policy, within);
-            case "Retry" -> checkRetry(policy, within);
+            case "Bulkhead" -> checkBulkhead(policy, insideTimeout);
+            case "Retry" -> checkRetry(policy, insideTimeout);
             default -> {}
         }
     }
@@ -106,26 +106,29 @@ public final class UnreachedDurations {
         }
     }
 
-    private void checkBulkhead(Values bulkhead, boolean within) {
+    private void checkBulkhead(Values bulkhead, boolean insideTimeout) {
         long wait = bulkhead.nanos("maxWait", "maxWaitUnit");
-        if (within && bulkhead.number("waitingTaskQueue") > 0 && wait >= limitNanos) {
+        if (insideTimeout && bulkhead.number("waitingTaskQueue") > 0 && wait >= limitNanos) {
             add(bulkhead, "maxWait", wait, "so none waits that long; lower maxWait, or raise Timeout.value");
         }
     }
 
-    private void checkRetry(Values retry, boolean within) {
+    private void checkRetry(Values retry, boolean insideTimeout) {
         if (retry.number("maxRetries") == 0) {
             return;
         }
-        long most = retry.nanos("maxDuration", "durationUnit");
+        long maxDuration = retry.nanos("maxDuration", "durationUnit");
         long shortest = retry.nanos("delay", "delayUnit") - retry.nanos("jitter", "jitterDelayUnit");
-        if (within && shortest >= limitNanos) {
+        if (insideTimeout && shortest >= limitNanos) {
             add(retry, "delay", shortest, "so no hedged attempt ever starts; lower delay, or raise Timeout.value");
-        } else if (!within && most > 0 && most <= limitNanos && retry.isForTimeouts("retryOn", "abortOn")) {
+        } else if (!insideTimeout
+                && maxDuration > 0
+                && maxDuration <= limitNanos
+                && retry.isForTimeouts("retryOn", "abortOn")) {
             add(
                     retry,
                     "maxDuration",
-                    most,
+                    maxDuration,
                     "so an attempt that times out is never retried; raise maxDuration, or lower Timeout.value");
         }
     }

@@ -25,7 +25,11 @@ import org.jspecify.annotations.Nullable;
 final class WorkingFile {
     private final Path path;
     private final Queue<Event> events;
+
+    /** The attributes at the last reading. */
     private Stamp read = Stamp.ABSENT;
+
+    /** The attributes at the last poll or reading. */
     private Stamp seen = Stamp.ABSENT;
     private Source settings = Source.of(List.of());
     private boolean wasParsed;
@@ -74,9 +78,9 @@ final class WorkingFile {
      */
     boolean isToBeRead() {
         Stamp now = Stamp.of(path);
-        boolean rests = now.equals(seen);
+        boolean isStable = now.equals(seen);
         seen = now;
-        return rests && !now.equals(read);
+        return isStable && !now.equals(read);
     }
 
     /** Reads the file by a stream if possible, since a first file channel costs a new JVM 30 classes. */
