@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class FallbackPolicy implements Policy {
     private final FailureMatcher matcher;
     private final Fallbacks fallbacks;
+
+    /** The cache of results; null unless {@code lastKnownGood} is set. */
     private final @Nullable LastKnownGood known;
     private final long maxAgeNanos;
     private final long maxWeight;
@@ -113,7 +115,7 @@ final class FallbackPolicy implements Policy {
             return Layer.PASS;
         }
         run.trackResultsOf(failure);
-        if (isAnsweredByLast(run, failure)) {
+        if (answerFromCache(run, failure)) {
             return Layer.PASS;
         }
         for (Throwable each : run.classification().candidates(failure)) {
@@ -125,7 +127,8 @@ final class FallbackPolicy implements Policy {
         return Layer.PASS;
     }
 
-    private boolean isAnsweredByLast(Run run, Throwable failure) {
+    /** Completes the call with its last known good result. Returns false if there is none. */
+    private boolean answerFromCache(Run run, Throwable failure) {
         LastKnownGood.Result last = known == null ? null : known.recall(run);
         if (known == null || last == null) {
             return false;

@@ -88,7 +88,7 @@ final class Fallbacks {
     }
 
     private static Answer handler(Class<? extends FallbackHandler<?>> type) {
-        FallbackHandler<?> own = bean(type) == null ? instance(type) : null;
+        FallbackHandler<?> constructed = bean(type) == null ? instance(type) : null;
         return new Answer() {
             @Override
             public String name() {
@@ -98,7 +98,7 @@ final class Fallbacks {
             @Override
             public @Nullable Object give(Run run, Throwable failure) throws Exception {
                 FallbackHandler<?> bean = bean(type);
-                FallbackHandler<?> handler = bean != null ? bean : own != null ? own : instance(type);
+                FallbackHandler<?> handler = bean != null ? bean : constructed != null ? constructed : instance(type);
                 run.handOver(failure);
                 return handler.handle(new Failed(
                         run.method().method(),

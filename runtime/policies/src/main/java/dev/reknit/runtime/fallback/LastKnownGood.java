@@ -49,8 +49,8 @@ final class LastKnownGood {
             if (self == null || other.self == null) {
                 return self == other.self;
             }
-            Object own = self.get();
-            return own != null && own == other.self.get();
+            Object receiver = self.get();
+            return receiver != null && receiver == other.self.get();
         }
 
         @Override
@@ -106,6 +106,7 @@ final class LastKnownGood {
         return new Key(run.self(), run.method().inputs(run.arguments()));
     }
 
+    /** Returns 1 plus the length or size of a string, collection, map or array; 1 for any other value. */
     static int weight(@Nullable Object value) {
         int size = 0;
         if (value instanceof CharSequence text) {
