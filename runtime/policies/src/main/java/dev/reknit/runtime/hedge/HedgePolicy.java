@@ -170,6 +170,7 @@ final class HedgePolicy implements Policy {
         @Override
         public long enter(@Nullable Object self, @Nullable Object key) {
             policy.called();
+            // The lowest bit is set, so that a start time never equals QUIET.
             return policy.observes() ? clock.nanoTime() | 1 : QUIET;
         }
 

@@ -67,10 +67,10 @@ final class Race {
             failure = thrown;
         }
         timer.cancel();
-        boolean lost = end();
+        boolean rivalWon = end();
         boolean answered = HedgePolicy.wins(run, value, failure);
-        if (lost || (!answered && isStarted() && !Interrupts.isReportedBy(failure))) {
-            return ofRival(value, failure);
+        if (rivalWon || (!answered && isStarted() && !Interrupts.isReportedBy(failure))) {
+            return awaitRival(value, failure);
         }
         if (isStarted()) {
             policy.meters().ended(false);
@@ -138,7 +138,7 @@ final class Race {
      * Waits for the rival. If the rival's outcome is classified as an answer, it replaces the outcome of the caller's
      * attempt.
      */
-    private @Nullable Object ofRival(@Nullable Object value, @Nullable Throwable failure) throws Throwable {
+    private @Nullable Object awaitRival(@Nullable Object value, @Nullable Throwable failure) throws Throwable {
         Object second = null;
         Throwable secondFailure = null;
         try {

@@ -33,8 +33,8 @@ final class StageHedgeLayer implements Layer {
 
     @Override
     public CompletionStage<?> started(CompletionStage<?> stage) {
-        boolean there = stage instanceof CompletableFuture<?> future && future.isDone();
-        if (there) {
+        boolean alreadyDone = stage instanceof CompletableFuture<?> future && future.isDone();
+        if (alreadyDone) {
             policy.meters().ended();
             return stage;
         }

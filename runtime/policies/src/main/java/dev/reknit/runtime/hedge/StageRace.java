@@ -28,9 +28,11 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
     @GuardedBy("this")
     private @Nullable CompletionStage<?> rival;
 
+    /** Whether the rival is being started or has been started. Reset if there is no thread for it. */
     @GuardedBy("this")
-    private boolean starting;
+    private boolean hedged;
 
+    /** The first outcome that did not win: an exception, or a result that is classified as a failure. */
     @GuardedBy("this")
     private @Nullable Outcome failure;
 
@@ -54,14 +56,15 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
         this.startNanos = now();
     }
 
+    /** Schedules the rival, begins to observe the first attempt, and returns this race. */
     StageRace begun() {
-        Cancellable planned = run.environment().scheduler().schedule(policy.delayNanos(), this::startRival);
+        Cancellable scheduled = run.environment().scheduler().schedule(policy.delayNanos(), this::startRival);
         synchronized (this) {
-            timer = planned;
+            timer = scheduled;
         }
         follow(first);
         if (isDone()) {
-            planned.cancel();
+            scheduled.cancel();
         }
         return this;
     }
@@ -71,7 +74,7 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
             if (isDone() || failure != null || !policy.mayStart(run, now() - startNanos)) {
                 return;
             }
-            starting = true;
+            hedged = true;
         }
         CompletionStage<?> second;
         try {
@@ -110,7 +113,7 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
     private void continueAlone() {
         Outcome waiting;
         synchronized (this) {
-            starting = false;
+            hedged = false;
             waiting = failure;
         }
         if (waiting != null && completeWith(waiting)) {
@@ -127,9 +130,9 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
     /** Handles the completion of either the first attempt or the rival. */
     private void ended(CompletionStage<?> stage, @Nullable Object value, @Nullable Throwable thrown) {
         stopTimer();
-        Outcome own = new Outcome(value, thrown == null ? null : Stages.unwrapped(thrown));
-        if (HedgePolicy.wins(run, value, own.failure())) {
-            if (completeWith(own)) {
+        Outcome current = new Outcome(value, thrown == null ? null : Stages.unwrapped(thrown));
+        if (HedgePolicy.wins(run, value, current.failure())) {
+            if (completeWith(current)) {
                 count(stage != first);
                 if (stage != first) {
                     policy.won(run);
@@ -141,15 +144,15 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
         Outcome earlier;
         synchronized (this) {
             earlier = failure;
-            failure = earlier == null ? own : earlier;
-            if (earlier == null && starting) {
+            failure = earlier == null ? current : earlier;
+            if (earlier == null && hedged) {
                 return; // The other attempt decides the outcome.
             }
         }
-        if (earlier != null && earlier.failure() != null && own.failure() != null) {
-            Suppressed.add(earlier.failure(), own.failure());
+        if (earlier != null && earlier.failure() != null && current.failure() != null) {
+            Suppressed.add(earlier.failure(), current.failure());
         }
-        if (completeWith(earlier == null ? own : earlier)) {
+        if (completeWith(earlier == null ? current : earlier)) {
             count(false);
         }
     }
@@ -158,10 +161,11 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
         return outcome.failure() == null ? complete(outcome.value()) : completeExceptionally(outcome.failure());
     }
 
+    /** Records the end of the race in the metrics. */
     private void count(boolean byRival) {
         boolean alone;
         synchronized (this) {
-            alone = !starting;
+            alone = !hedged;
         }
         if (alone) {
             policy.meters().ended();
@@ -175,12 +179,12 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
     }
 
     private void stopTimer() {
-        Cancellable planned;
+        Cancellable scheduled;
         synchronized (this) {
-            planned = timer;
+            scheduled = timer;
         }
-        if (planned != null) {
-            planned.cancel();
+        if (scheduled != null) {
+            scheduled.cancel();
         }
     }
 
