@@ -14,8 +14,14 @@ final class Position implements Input {
     private final Object wrapper;
 
     private final Resettable source;
+
+    /** Whether the source has a mark at the start of the input. */
     private boolean marked;
+
+    /** Whether input has been consumed since the start or the last reset. */
     private boolean moved;
+
+    /** Whether consumed input could not be rewound. */
     private boolean spent;
 
     /** A source that can be reset to its mark. */
@@ -62,13 +68,13 @@ final class Position implements Input {
     @Override
     public boolean rewind() {
         if (moved && !spent) {
-            spent = !isReset();
+            spent = !tryReset();
             moved = spent;
         }
         return !spent;
     }
 
-    private boolean isReset() {
+    private boolean tryReset() {
         if (!marked) {
             return false;
         }
