@@ -21,8 +21,14 @@ public final class StackReserve {
 
     // Not synchronized: a race only changes how often the stack is probed.
     private boolean wasChecked;
+
+    /** The identity hash code of the overflow that is being handled. */
     private int overflowId;
+
+    /** The number of frames of the method that this overflow has reached. */
     private int unwound;
+
+    /** The value of {@link #unwound} at which the stack is probed again. */
     private int nextProbe;
 
     /**
