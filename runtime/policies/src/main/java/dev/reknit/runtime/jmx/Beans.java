@@ -36,6 +36,8 @@ final class Beans {
 
     private final Environment environment;
     private final MBeanServer server;
+
+    /** The subjects whose registration has been attempted. A subject is the object that a bean exposes. */
     private final Set<Object> known = Collections.newSetFromMap(new WeakHashMap<>());
     private final List<Registered> registered = new ArrayList<>();
     private final AtomicBoolean pending = new AtomicBoolean();
@@ -55,12 +57,12 @@ final class Beans {
 
     /** Registers the existing beans, and subscribes to changes. */
     void begin() {
-        environment.onPlans(ignored -> later());
-        environment.onStates(this::later);
+        environment.onPlans(ignored -> scheduleUpdate());
+        environment.onStates(this::scheduleUpdate);
         update();
     }
 
-    private void later() {
+    private void scheduleUpdate() {
         if (SystemTime.isPaused()) {
             unregisterAll();
         }
@@ -78,12 +80,12 @@ final class Beans {
     synchronized void update() {
         pending.set(false);
         if (SystemTime.isPaused()) {
-            later();
+            scheduleUpdate();
             return;
         }
         if (known.add(environment)) {
-            StandardMBean program = new DescribedBean(new ReknitView(environment), ReknitMXBean.class);
-            register(new BeanName("Runtime", Map.of()), environment, program, Environment.class.getClassLoader());
+            StandardMBean runtimeBean = new DescribedBean(new ReknitView(environment), ReknitMXBean.class);
+            register(new BeanName("Runtime", Map.of()), environment, runtimeBean, Environment.class.getClassLoader());
         }
         Set<Object> current = Collections.newSetFromMap(new IdentityHashMap<>());
         current.add(environment);
@@ -134,6 +136,7 @@ final class Beans {
         }
     }
 
+    /** Unregisters a bean. Always returns true, for use in {@code removeIf}. */
     private boolean unregister(ObjectName name) {
         try {
             server.unregisterMBean(name);
