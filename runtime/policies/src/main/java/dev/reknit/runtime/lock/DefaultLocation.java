@@ -67,9 +67,9 @@ final class DefaultLocation {
         names.addAll(bound.keySet());
         for (String name : names) {
             LeaseStoreProvider provider = providers.get(types.getOrDefault(name, ""));
-            Optional<Function<Map<String, String>, LeaseStore>> own = bound.get(name);
-            LeaseStore shared = own != null
-                    ? own.map(each -> each.apply(settings)).orElse(null)
+            Optional<Function<Map<String, String>, LeaseStore>> boundOpener = bound.get(name);
+            LeaseStore shared = boundOpener != null
+                    ? boundOpener.map(each -> each.apply(settings)).orElse(null)
                     : provider == null ? null : provider.openWithStore(name, settings, loader);
             if (shared != null) {
                 followed = name;
@@ -81,9 +81,9 @@ final class DefaultLocation {
 
     LeaseStore onThisMachine() {
         Path home = Path.of(System.getProperty("user.home", ""));
-        FolderLeaseStore lasting = new FolderLeaseStore(home.resolve(".reknit").resolve("locks" + machineSuffix()));
-        if (home.isAbsolute() && Files.isDirectory(home) && lasting.isUsable()) {
-            return paired(lasting);
+        FolderLeaseStore inHome = new FolderLeaseStore(home.resolve(".reknit").resolve("locks" + machineSuffix()));
+        if (home.isAbsolute() && Files.isDirectory(home) && inHome.isUsable()) {
+            return paired(inHome);
         }
         FolderLeaseStore temporary = temporary();
         environment.publish(RuntimeCode.LOCK_FOLDER_TEMPORARY.with(temporary));

@@ -198,7 +198,7 @@ public final class FolderLeaseStore implements LeaseStore {
     /** Deletes the files of free locks that were last used before a time. */
     void deleteIdle(long beforeMillis) throws IOException {
         List<Path> idle = new ArrayList<>();
-        List<Path> plain = new ArrayList<>();
+        List<Path> idleUnkeyed = new ArrayList<>();
         long highest = 0;
         try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "lock+*" + SUFFIX)) {
             for (Path each : files) {
@@ -208,14 +208,14 @@ public final class FolderLeaseStore implements LeaseStore {
                     // Earlier versions use only unkeyed locks. They ignore the floor file and derive the next token
                     // from the clock, so an unkeyed lock is deleted only if its token is behind the clock.
                     if (keyed || token < beforeMillis) {
-                        (keyed ? idle : plain).add(each);
+                        (keyed ? idle : idleUnkeyed).add(each);
                         highest = Math.max(highest, token);
                     }
                 }
             }
         }
-        if (plain.size() > KEPT_NAMES) {
-            idle.addAll(plain);
+        if (idleUnkeyed.size() > KEPT_NAMES) {
+            idle.addAll(idleUnkeyed);
         }
         if (!idle.isEmpty()) {
             raiseFloorAndDelete(highest, idle);
@@ -228,8 +228,8 @@ public final class FolderLeaseStore implements LeaseStore {
 
     /** Raises the lower bound of future tokens, and deletes the free files, unless another sweep is running. */
     private void raiseFloorAndDelete(long token, List<Path> idle) throws IOException {
-        try (LockFile turn = LockFile.open(folder.resolve(FLOOR + SUFFIX))) {
-            if (turn == null || !turn.tryLock()) {
+        try (LockFile sweepLock = LockFile.open(folder.resolve(FLOOR + SUFFIX))) {
+            if (sweepLock == null || !sweepLock.tryLock()) {
                 return;
             }
             Path next = folder.resolve(FLOOR + ".tmp");
@@ -263,8 +263,8 @@ public final class FolderLeaseStore implements LeaseStore {
     }
 
     private static String name(Path file) {
-        String whole = "" + file.getFileName();
-        String encoded = whole.substring(0, whole.length() - SUFFIX.length());
+        String fileName = "" + file.getFileName();
+        String encoded = fileName.substring(0, fileName.length() - SUFFIX.length());
         return encoded.length() > LONGEST_NAME ? encoded : URLDecoder.decode(encoded, StandardCharsets.UTF_8);
     }
 

@@ -24,6 +24,8 @@ final class Leadership implements AutoCloseable {
     private final LeaseStore store;
     private final Environment environment;
     private volatile @Nullable Term term;
+
+    /** Whether {@link #askedNanos}, the end of the latest request to the store, limits the next request. */
     private boolean asked;
     private long askedNanos;
 

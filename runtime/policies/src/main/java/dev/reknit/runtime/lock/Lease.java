@@ -195,6 +195,7 @@ public final class Lease {
         return null;
     }
 
+    /** Returns the fencing token of this lease. */
     long number() {
         return token;
     }
@@ -273,6 +274,7 @@ public final class Lease {
         }
     }
 
+    /** Returns the stack without its innermost call. The frames of open transactions remain. */
     private static @Nullable Frame withoutCall(@Nullable Frame from) {
         Frame frame = live(from);
         if (frame == null) {

@@ -229,6 +229,10 @@ public final class LeaseRegistry implements AutoCloseable {
         return opened != null ? opened : ofThisMachine(folder, false);
     }
 
+    /**
+     * Returns a store in the configured folder, or else in the default one. Without a configured folder, a test
+     * environment gets a store in memory, unless the type {@code folder} was asked for.
+     */
     private LeaseStore ofThisMachine(@Nullable Setting folder, boolean isAskedFor) {
         if (folder != null) {
             try {

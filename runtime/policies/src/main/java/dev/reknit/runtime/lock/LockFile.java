@@ -39,6 +39,8 @@ final class LockFile implements AutoCloseable {
     private static final Pattern CONTENT =
             Pattern.compile("([0-9]{1,18})\n(?:process ([0-9]{1,18})\n)?(?:until ([0-9]{1,18})\n)?");
     private static final int TRIES = 20;
+
+    /** The position of the lock. It lies beyond the content, which other processes must be able to read. */
     private static final long LOCKED_BYTE = Long.MAX_VALUE - 1;
 
     private final Path path;

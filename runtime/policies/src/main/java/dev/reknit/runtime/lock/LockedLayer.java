@@ -36,14 +36,14 @@ final class LockedLayer implements Layer {
             return null;
         }
         NamedLock lock = policy.lock(name);
-        NamedLock.Request asked = policy.request(lock);
-        if (run.method().asynchronous() && !asked.isDone()) {
-            request = asked;
-            policy.expire(lock, asked);
-            return asked;
+        NamedLock.Request newRequest = policy.request(lock);
+        if (run.method().asynchronous() && !newRequest.isDone()) {
+            request = newRequest;
+            policy.expire(lock, newRequest);
+            return newRequest;
         }
-        policy.await(lock, asked);
-        request = asked;
+        policy.await(lock, newRequest);
+        request = newRequest;
         return null;
     }
 

@@ -29,6 +29,7 @@ final class NamedLock {
      */
     private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** The length of the pause after {@link #TURN_NANOS}. */
     private static final long GAP_NANOS = LONGEST_PAUSE_NANOS + 2 * FIRST_PAUSE_NANOS;
 
     private final String name;
@@ -39,6 +40,7 @@ final class NamedLock {
     /** Whether an attempt holds the lock, or is polling for it. */
     private boolean busy;
 
+    /** The renewal of the lease that was acquired last. */
     private volatile @Nullable Renewal current;
     private volatile long turnBeganNanos;
 
@@ -163,6 +165,7 @@ final class NamedLock {
         return refusal;
     }
 
+    /** Polls for the first request that still waits, or ends the busy state if there is none. */
     private void next() {
         Request first;
         synchronized (this) {
@@ -177,6 +180,10 @@ final class NamedLock {
         }
     }
 
+    /**
+     * Polls the store once. If the lock is held or the store is unavailable, polls again after {@code pause}
+     * nanoseconds.
+     */
     private void ask(Request first, long pause) {
         if (first.isDone()) {
             next();
@@ -262,13 +269,13 @@ final class NamedLock {
 
     /** Serves the next request on the scheduler, so that its poll does not delay this thread. */
     private void scheduleNext() {
-        boolean waited;
+        boolean hasWaiters;
         synchronized (this) {
             queue.removeIf(CompletableFuture::isDone);
-            waited = !queue.isEmpty();
-            busy = waited;
+            hasWaiters = !queue.isEmpty();
+            busy = hasWaiters;
         }
-        if (waited) {
+        if (hasWaiters) {
             // Nothing else ends the busy state, so the hand-over is repeated after an error.
             Daemons.supervised(environment.scheduler(), this::handOver).run();
         }

@@ -26,13 +26,18 @@ final class Renewal {
     private final Environment environment;
     private final StoresInUse inUse;
     private final long lengthNanos;
+
+    /** The timer of the next renewal. */
     private @Nullable Cancellable next;
+
+    /** The timer of the next check for expiry. */
     private @Nullable Cancellable end;
     private final AtomicBoolean released = new AtomicBoolean();
     private boolean stopped;
     private volatile Hold hold = new Hold(0, 0);
     private volatile Runnable whenLost = () -> {};
 
+    /** A minimum hold time that the store has recorded. */
     private record Hold(long sinceNanos, long nanos) {}
 
     Renewal(Lease lease, LeaseStore store, Environment environment) {
