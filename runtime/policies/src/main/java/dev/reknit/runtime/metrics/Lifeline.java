@@ -23,12 +23,12 @@ public final class Lifeline {
 
     private final long since;
     private final LongAdder failures = new LongAdder();
-    private final Deque<Mark> marks = new ArrayDeque<>(0);
+    private final Deque<Snapshot> snapshots = new ArrayDeque<>(0);
     private long repairs;
     private long repairedNanos;
     private long changedAt;
     private volatile boolean down;
-    private volatile long markedUntil;
+    private volatile long nextSnapshotAt;
 
     /**
      * The totals of a period.
@@ -60,7 +60,7 @@ public final class Lifeline {
     /**
      * A snapshot of the counters. It is valid from {@code changedAt}, the time of the last change, to {@code until}.
      */
-    private record Mark(long until, long failures, long repairs, long repairedNanos, boolean down, long changedAt) {
+    private record Snapshot(long until, long failures, long repairs, long repairedNanos, boolean down, long changedAt) {
         Tally at(long time, long since) {
             long downNanos = repairedNanos + (down ? Math.max(0, time - changedAt) : 0);
             return new Tally(failures, Math.max(0, time - since - downNanos), repairs, downNanos);
@@ -71,7 +71,7 @@ public final class Lifeline {
     public Lifeline(long now) {
         this.since = now;
         this.changedAt = now;
-        this.markedUntil = now;
+        this.nextSnapshotAt = now;
     }
 
     /** Returns whether the component has failed and has not recovered since. */
@@ -95,7 +95,7 @@ public final class Lifeline {
 
     /** Counts a failure whose recovery will not be reported. */
     void failsOnce(long at) {
-        if (at - markedUntil >= 0) {
+        if (at - nextSnapshotAt >= 0) {
             mark(at);
         }
         failures.increment();
@@ -121,12 +121,13 @@ public final class Lifeline {
         down = fails;
     }
 
+    /** Takes a snapshot unless this minute has one, and drops those that no window needs. */
     private synchronized void mark(long at) {
-        if (at - markedUntil >= 0) {
-            marks.add(standing(at));
-            markedUntil = minuteOf(at) + STEP;
-            while (at - marks.element().until > LONGEST_WINDOW + STEP) {
-                marks.remove();
+        if (at - nextSnapshotAt >= 0) {
+            snapshots.add(currentCounters(at));
+            nextSnapshotAt = minuteOf(at) + STEP;
+            while (at - snapshots.element().until > LONGEST_WINDOW + STEP) {
+                snapshots.remove();
             }
         }
     }
@@ -135,8 +136,8 @@ public final class Lifeline {
         return since + Math.max(0, time - since) / STEP * STEP;
     }
 
-    private Mark standing(long at) {
-        return new Mark(at, failures.sum(), repairs, repairedNanos, down, changedAt);
+    private Snapshot currentCounters(long at) {
+        return new Snapshot(at, failures.sum(), repairs, repairedNanos, down, changedAt);
     }
 
     /**
@@ -145,12 +146,12 @@ public final class Lifeline {
      * @param windowNanos its length, which is extended by up to a minute; or {@link #EVER}
      */
     public synchronized Tally seen(long now, long windowNanos) {
-        Mark present = standing(now);
+        Snapshot present = currentCounters(now);
         if (windowNanos == EVER) {
             return present.at(now, since);
         }
         long from = minuteOf(now - windowNanos);
-        Mark then = marks.stream()
+        Snapshot then = snapshots.stream()
                 .filter(each -> each.until - from >= 0)
                 .findFirst()
                 .orElse(present);

@@ -47,6 +47,7 @@ public final class Sampling {
         return now == 0 || (ThreadLocalRandom.current().nextInt() & now) == 0 ? picked(now + 1) : 0;
     }
 
+    /** Counts a selected call, adapts the sampling rate, and returns the weight {@code calls} unchanged. */
     private synchronized int picked(int calls) {
         picked++;
         long now = nanoTime.getAsLong();
@@ -60,6 +61,7 @@ public final class Sampling {
         return calls;
     }
 
+    /** Begins a window that selects one in {@code callsForEach} calls, rounded up to a power of two and capped. */
     @GuardedBy("this")
     private void begin(long now, double callsForEach) {
         int calls = 1;
