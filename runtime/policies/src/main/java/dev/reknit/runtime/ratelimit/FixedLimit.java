@@ -114,12 +114,14 @@ final class FixedLimit implements Limit {
         final long nanos;
 
         /**
-         * The number of permits taken in total before this object was created. The next field counts only those taken
-         * since {@link #begin}.
+         * The number of permits taken in total before this object was created, in all windows.
          */
         final long acceptedBefore;
 
+        /** The permits of this window that were used up before this copy of it was created. */
         private final int takenBefore;
+
+        /** The permits that this object can grant in all, including those that it has granted. */
         private final int given;
         private volatile int left;
 

@@ -49,14 +49,15 @@ final class RateLimitLayer implements Layer {
         }
     }
 
+    /** Requests a permit without blocking. Returns the stage to wait for; null if the permit was granted at once. */
     private @Nullable CompletionStage<?> staged(long waitLimit) {
         CompletableFuture<Boolean> signal = abandoned;
         if (policy.isShared()) {
             // Continue on the scheduler, because the method body must not run on one of the rate limit store's few
             // threads.
-            Executor own = task -> run.environment().scheduler().schedule(0, task);
+            Executor onScheduler = task -> run.environment().scheduler().schedule(0, task);
             return policy.reserve(run, waitLimit)
-                    .thenComposeAsync(answer -> admission(permit(answer, waitLimit), signal), own);
+                    .thenComposeAsync(answer -> admission(permit(answer, waitLimit), signal), onScheduler);
         }
         CompletableFuture<Long> request = policy.request(run, waitLimit);
         if (!request.isDone()) {

@@ -37,11 +37,11 @@ public record RateLimitNumbers(
     /** Returns a violation for each attribute that is out of range. */
     public List<Violation> violations() {
         List<Violation> found = new ArrayList<>();
-        long most = maxPermits();
-        if (value < 1 || value > most) {
-            String range = most == Integer.MAX_VALUE
+        long maxValue = maxPermits();
+        if (value < 1 || value > maxValue) {
+            String range = maxValue == Integer.MAX_VALUE
                     ? "1 or more"
-                    : "1 to " + most + " with type = " + type
+                    : "1 to " + maxValue + " with type = " + type
                             + (type == RateLimitType.SMOOTH ? " and window = " + window + " " + windowUnit.name() : "");
             found.add(new Violation("value", Integer.toString(value), range));
         }

@@ -193,6 +193,7 @@ final class RateLimitPolicy implements Policy {
         meters.asked(true);
     }
 
+    /** Takes permits as {@link RateLimiter#take} does, and tries again if the limiter of the key was retired. */
     private long take(@Nullable Object self, @Nullable Object key, int permits) {
         while (true) {
             RateLimiter limiter = limiter(self, key);
@@ -208,6 +209,7 @@ final class RateLimitPolicy implements Policy {
         return state instanceof KeyedLimiters keys ? keys.of(scope.key(self, key), maxKeys) : (RateLimiter) state;
     }
 
+    /** Returns the limiter of a call, or rejects the call if there are too many keys. */
     private RateLimiter limiter(@Nullable Object self, @Nullable Object key) {
         if (!(state instanceof KeyedLimiters keys)) {
             return (RateLimiter) state;
@@ -220,6 +222,7 @@ final class RateLimitPolicy implements Policy {
         return limiter;
     }
 
+    /** Throws a rejection, unless {@code wait} is {@link Limit#TAKEN}. */
     private void check(long wait) {
         if (wait != Limit.TAKEN) {
             RateLimitSettings now = state.settings();

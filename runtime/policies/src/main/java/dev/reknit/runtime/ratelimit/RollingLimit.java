@@ -161,6 +161,7 @@ final class RollingLimit implements Limit {
             this.settings = settings;
             this.acceptedBefore = acceptedBefore;
             words = new long[Math.min(capacity, settings.value())];
+            // Bit 0 differs from that of round 0, so no turn counts as taken.
             Arrays.fill(words, 1);
         }
 
@@ -172,6 +173,7 @@ final class RollingLimit implements Limit {
             return turn / words.length;
         }
 
+        /** Returns the ring entry at the position of a turn. */
         long word(long turn) {
             return (long) WORD.getVolatile(words, index(turn));
         }
@@ -186,7 +188,7 @@ final class RollingLimit implements Limit {
         }
 
         boolean take(long turn, long oldest, long now) {
-            boolean taken = WORD.compareAndSet(words, index(turn), oldest, word(now, round(turn)));
+            boolean taken = WORD.compareAndSet(words, index(turn), oldest, encode(now, round(turn)));
             if (taken) {
                 moveOn(turn);
             }
@@ -218,7 +220,7 @@ final class RollingLimit implements Limit {
             for (int i = 0; i < kept; i++) {
                 long word = word(turns - kept + i);
                 long elapsed = between(word == SEALED ? oldest : word, now);
-                copy.words[i] = word(now - Math.max(0, elapsed), 0);
+                copy.words[i] = encode(now - Math.max(0, elapsed), 0);
             }
             copy.head = kept;
             return copy;
@@ -228,7 +230,7 @@ final class RollingLimit implements Limit {
          * Encodes a time and a round as a ring entry. Once in 146 years the result would equal the seal value; that
          * time is moved back by a nanosecond, never forward.
          */
-        private static long word(long time, long round) {
+        private static long encode(long time, long round) {
             long word = time << 1 | (round & 1);
             return word == SEALED ? word - 2 : word;
         }

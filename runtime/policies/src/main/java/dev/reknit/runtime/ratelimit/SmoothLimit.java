@@ -53,8 +53,8 @@ final class SmoothLimit implements Limit {
         Bucket old = current;
         long full = old.full.getAndSet(Bucket.SEALED);
         long now = clock.nanoTime();
-        long there = old.fillNanos - Math.min(old.fillNanos, Math.max(0, full - now));
-        double permits = Math.min(settings.value(), (double) there / old.permitNanos);
+        long availableNanos = old.fillNanos - Math.min(old.fillNanos, Math.max(0, full - now));
+        double permits = Math.min(settings.value(), (double) availableNanos / old.permitNanos);
         current = new Bucket(settings, permits, now);
     }
 
@@ -82,6 +82,8 @@ final class SmoothLimit implements Limit {
         final long fillNanos;
 
         final int capacity;
+
+        /** The time at which the bucket would be full without further calls, or {@link #SEALED}. */
         final AtomicLong full;
 
         Bucket(RateLimitSettings settings, double permits, long now) {

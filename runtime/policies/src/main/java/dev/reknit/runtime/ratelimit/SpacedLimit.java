@@ -13,7 +13,7 @@ final class SpacedLimit implements Limit {
     /** When the last call was admitted, if there was one. Written under the lock. */
     private volatile long last;
 
-    private volatile boolean any;
+    private volatile boolean hasAdmitted;
 
     SpacedLimit(Limit limit, RateLimitSettings settings) {
         this.limit = limit;
@@ -23,26 +23,26 @@ final class SpacedLimit implements Limit {
     @Override
     public long take(int permits, Clock clock) {
         // Rejects early calls without the lock.
-        long wait = tooSoon(clock);
-        return wait > 0 ? wait : takeAlone(permits, clock);
+        long wait = remainingSpacing(clock);
+        return wait > 0 ? wait : takeUnderLock(permits, clock);
     }
 
-    private synchronized long takeAlone(int permits, Clock clock) {
-        long wait = tooSoon(clock);
+    private synchronized long takeUnderLock(int permits, Clock clock) {
+        long wait = remainingSpacing(clock);
         if (wait > 0) {
             return wait;
         }
         wait = limit.take(permits, clock);
         if (wait == TAKEN) {
             last = clock.nanoTime();
-            any = true;
+            hasAdmitted = true;
         }
         return wait;
     }
 
     /** Returns the remaining spacing; 0 or less if there is none. */
-    private long tooSoon(Clock clock) {
-        if (!any) {
+    private long remainingSpacing(Clock clock) {
+        if (!hasAdmitted) {
             return 0;
         }
         long before = last;
@@ -68,7 +68,7 @@ final class SpacedLimit implements Limit {
 
     @Override
     public boolean isIdle(long nowNanos) {
-        return (!any || nowNanos - last >= spacingNanos) && limit.isIdle(nowNanos);
+        return (!hasAdmitted || nowNanos - last >= spacingNanos) && limit.isIdle(nowNanos);
     }
 
     @Override
