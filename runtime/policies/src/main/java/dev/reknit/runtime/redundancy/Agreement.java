@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 record Agreement(@Nullable OwnerMethod method, double tolerance, BiPredicate<Object, Object> alike) {
     /** Returns whether two results agree. An exception of the application's method is propagated. */
     boolean holds(@Nullable Object owner, @Nullable Object one, @Nullable Object other) throws Throwable {
-        OwnerMethod own = method;
-        if (own != null && own.takes(one, other)) {
-            return Boolean.TRUE.equals(own.call(owner, one, other));
+        OwnerMethod comparison = method;
+        if (comparison != null && comparison.takes(one, other)) {
+            return Boolean.TRUE.equals(comparison.call(owner, one, other));
         }
         return Objects.deepEquals(one, other)
                 || (one != null && other != null && alike.test(one, other))

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class Ballot {
     private final Agreement agreement;
     private final @Nullable Object owner;
+
+    /** Half of all votes. A majority must exceed this number. */
     private final double needed;
     private final List<Vote> votes = new ArrayList<>();
 
@@ -31,6 +33,8 @@ final class Ballot {
         private final double weight;
         private final @Nullable Object value;
         private final @Nullable Throwable failure;
+
+        /** The total weight of this vote and of those that agree with it. */
         private double support;
 
         Vote(Choice choice, double weight, @Nullable Object value, @Nullable Throwable failure) {
@@ -112,11 +116,11 @@ final class Ballot {
 
     /** Returns whether any answer can still reach a majority with the outstanding votes. */
     boolean isOpen(double toCome) {
-        double most = 0;
+        double highestSupport = 0;
         for (Vote each : votes) {
-            most = Math.max(most, each.support);
+            highestSupport = Math.max(highestSupport, each.support);
         }
-        return most + toCome > needed;
+        return highestSupport + toCome > needed;
     }
 
     boolean isEmpty() {

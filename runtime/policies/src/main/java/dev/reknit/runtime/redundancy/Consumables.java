@@ -75,6 +75,7 @@ final class Consumables {
         };
     }
 
+    /** Returns the arguments that attempts receive, some of them wrapped. */
     @Nullable
     Object[] given() {
         return inputs.given();

@@ -19,6 +19,7 @@ import java.util.stream.StreamSupport;
  * @param type the interface that each instance must implement
  */
 record InstanceReader(Source source, Class<?> type) {
+    // The two classes of the JDK's immutable lists.
     private static final Class<?> FEW = List.of(1).getClass();
     private static final Class<?> MANY = List.of(1, 2, 3).getClass();
 

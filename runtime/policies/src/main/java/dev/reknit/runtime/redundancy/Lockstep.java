@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Otherwise, the instances that did not execute the call first catch up by executing it. Thread-safe.
  */
 final class Lockstep {
+    /** The number of missed calls beyond which an instance counts as behind, and needs a transfer of state. */
     private static final int MAX_MISSED = 100;
 
     private static final StateTransfer BY_INTERFACE = new StateTransfer() {
@@ -34,6 +35,7 @@ final class Lockstep {
         }
     };
 
+    /** Completes when all queued calls are done. */
     private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
 
     /** Whether the last call had no majority. */

@@ -55,15 +55,15 @@ record MemberId(String name, int seed, boolean anonymous) {
 
     /** Returns a variant whose name and seed no other member has, and reserves both. */
     MemberId unique(int index, Set<String> names, Set<Integer> seeds) {
-        String free = anonymous ? name + "#" + index : name;
-        for (int number = anonymous ? 0 : 2; !names.add(free); number++) {
-            free = name + "#" + number;
+        String freeName = anonymous ? name + "#" + index : name;
+        for (int number = anonymous ? 0 : 2; !names.add(freeName); number++) {
+            freeName = name + "#" + number;
         }
-        int unused = seed == NO_SEED ? free.hashCode() : seed;
-        while (!seeds.add(unused)) {
-            unused += 0x9e3779b9;
+        int freeSeed = seed == NO_SEED ? freeName.hashCode() : seed;
+        while (!seeds.add(freeSeed)) {
+            freeSeed += 0x9e3779b9;
         }
-        return new MemberId(free, unused, anonymous);
+        return new MemberId(freeName, freeSeed, anonymous);
     }
 
     /** Shortens a text to one line for the log. */

@@ -68,7 +68,7 @@ public final class Pool {
         if (group.routing().resume(id)) {
             group.rerouted();
         } else {
-            rosterWith(id);
+            rosterWith(id); // Throws if the id is unknown.
         }
     }
 

@@ -45,9 +45,10 @@ final class ProbeQueue {
     private void work() {
         while (hasTaskOrLeaves()) {
             // The task is taken after these allocations, so that their failure does not lose it.
-            AtomicBoolean continued = new AtomicBoolean();
+            AtomicBoolean claimed = new AtomicBoolean();
+            // This thread and the timer race to claim the rest of the queue. If the timer wins, this thread leaves.
             Cancellable replacement = scheduler.schedule(BLOCKED_NANOS, () -> {
-                if (!continued.getAndSet(true)) {
+                if (!claimed.getAndSet(true)) {
                     worker.run();
                 }
             });
@@ -60,7 +61,7 @@ final class ProbeQueue {
             } catch (Throwable asIfBlocked) {
                 return;
             }
-            if (continued.getAndSet(true)) {
+            if (claimed.getAndSet(true)) {
                 return;
             }
         }

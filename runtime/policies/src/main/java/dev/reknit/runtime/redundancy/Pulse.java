@@ -13,6 +13,8 @@ final class Pulse {
     private int successes;
     private int failures;
     private boolean down;
+
+    /** When the silence was last checked by {@link #judge}. */
     private long judgedAt;
 
     /** Whether a probe is going on. */

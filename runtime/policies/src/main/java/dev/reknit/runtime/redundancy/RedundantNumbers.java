@@ -52,15 +52,15 @@ public record RedundantNumbers(
                 maxEjectionTime,
                 "at least ejectionTime, which is " + ejectionTime,
                 found);
-        require(isShare(maxEjectedPercent), "maxEjectedPercent", maxEjectedPercent, "0 to 100", found);
-        require(isShare(panicPercent), "panicPercent", panicPercent, "0 to 100", found);
+        require(isPercentage(maxEjectedPercent), "maxEjectedPercent", maxEjectedPercent, "0 to 100", found);
+        require(isPercentage(panicPercent), "panicPercent", panicPercent, "0 to 100", found);
         require(slowStart >= 0, "slowStart", slowStart, "0 (none) or more", found);
-        require(isFinite(outlierFactor), "outlierFactor", outlierFactor, "0 (never) or more", found);
+        require(isFiniteAndNotNegative(outlierFactor), "outlierFactor", outlierFactor, "0 (never) or more", found);
         require(outlierInterval >= 1, "outlierInterval", outlierInterval, "1 or more", found);
         require(outlierCalls >= 1, "outlierCalls", outlierCalls, "1 or more", found);
         require(timeout >= 0, "timeout", timeout, "0 (any time) or more", found);
         require(delay >= 0, "delay", delay, "0 or more", found);
-        require(isFinite(tolerance), "tolerance", tolerance, "0 or more", found);
+        require(isFiniteAndNotNegative(tolerance), "tolerance", tolerance, "0 or more", found);
         return found;
     }
 
@@ -74,11 +74,11 @@ public record RedundantNumbers(
         return found;
     }
 
-    private static boolean isShare(int percent) {
+    private static boolean isPercentage(int percent) {
         return percent >= 0 && percent <= 100;
     }
 
-    private static boolean isFinite(double number) {
+    private static boolean isFiniteAndNotNegative(double number) {
         return number >= 0 && number < Double.POSITIVE_INFINITY;
     }
 

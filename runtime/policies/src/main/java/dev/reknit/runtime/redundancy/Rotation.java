@@ -14,6 +14,8 @@ final class Rotation {
     private final OutlierDetector ejections;
     private final Strategy strategy;
     private final int version;
+
+    /** The roster positions of the members in {@link #slots}, in ascending order. */
     private final int[] candidates;
     private final Slot[] slots;
     private final boolean expires;
@@ -134,6 +136,7 @@ final class Rotation {
         return slots.length == 0 ? null : slots[Arrays.binarySearch(candidates, selector.pick(candidates))];
     }
 
+    /** Draws two members at random, and returns the one with fewer running calls. */
     private Slot lessLoaded() {
         // Use each half of one random long as a fraction of the size, which avoids a division.
         long drawn = plan.environment().random().nextLong();

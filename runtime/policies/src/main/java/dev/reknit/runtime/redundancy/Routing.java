@@ -71,6 +71,7 @@ final class Routing {
         return new int[] {index};
     }
 
+    /** Returns the first wanted candidate alone, or all candidates if none is wanted. */
     private static int[] only(int[] candidates, IntPredicate wanted) {
         for (int each : candidates) {
             if (wanted.test(each)) {
