@@ -59,13 +59,13 @@ public record Estimate(Lifetimes seen, double confidence) {
         return failuresPerHour(confidence);
     }
 
-    private Range failuresPerHour(double within) {
+    private Range failuresPerHour(double level) {
         double hours = Math.max(1, seen.upNanos()) / HOUR;
-        double out = (1 - within) / 2;
+        double tail = (1 - level) / 2;
         return new Range(
-                ChiSquare.quantile(out, 2 * seen.failures()) / (2 * hours),
+                ChiSquare.quantile(tail, 2 * seen.failures()) / (2 * hours),
                 seen.failures() / hours,
-                ChiSquare.quantile(1 - out, 2 * seen.failures() + 2) / (2 * hours));
+                ChiSquare.quantile(1 - tail, 2 * seen.failures() + 2) / (2 * hours));
     }
 
     /**
@@ -88,17 +88,17 @@ public record Estimate(Lifetimes seen, double confidence) {
         return hoursToRepair(confidence);
     }
 
-    private Range hoursToRepair(double within) {
+    private Range hoursToRepair(double level) {
         double hours = seen.downNanos() / HOUR;
         long repairs = seen.repairs();
         if (repairs == 0) {
             return new Range(0, Double.NaN, Double.POSITIVE_INFINITY);
         }
-        double out = (1 - within) / 2;
+        double tail = (1 - level) / 2;
         return new Range(
-                2 * hours / ChiSquare.quantile(1 - out, 2 * repairs),
+                2 * hours / ChiSquare.quantile(1 - tail, 2 * repairs),
                 hours / repairs,
-                2 * hours / ChiSquare.quantile(out, 2 * repairs));
+                2 * hours / ChiSquare.quantile(tail, 2 * repairs));
     }
 
     /** Returns the availability: 1 without failures, and NaN if no repair time is known. */
@@ -107,9 +107,9 @@ public record Estimate(Lifetimes seen, double confidence) {
         if (seen.failures() == 0 || seen.repairs() == 0) {
             return new Range(0, seen.failures() > 0 && seen.downNanos() == 0 ? Double.NaN : value, 1);
         }
-        double each = (1 + confidence) / 2;
-        Range up = inverse(failuresPerHour(each));
-        Range down = hoursToRepair(each);
+        double levelOfEach = (1 + confidence) / 2;
+        Range up = inverse(failuresPerHour(levelOfEach));
+        Range down = hoursToRepair(levelOfEach);
         return new Range(share(up.low, down.high), value, share(up.high, down.low));
     }
 

@@ -71,6 +71,7 @@ public final class ReliabilityPlot {
                 estimate.isTelling() ? "" : "; too few failures for an estimate");
     }
 
+    /** Appends the points of R(t) for one bound of the failure rate; from right to left if {@code back} is set. */
     private void append(StringBuilder svg, ToDoubleFunction<Range> bound, boolean back) {
         double rate = bound.applyAsDouble(estimate.failuresPerHour());
         for (int i = 0; i <= POINTS; i++) {

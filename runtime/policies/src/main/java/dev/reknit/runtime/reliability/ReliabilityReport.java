@@ -36,13 +36,14 @@ public record ReliabilityReport(List<Lifetimes> all, double confidence, double h
                 "AVAILABLE",
                 "EXPECTED",
                 "R(" + ReliabilityPlot.time(hours) + ")"));
-        boolean few = false;
+        boolean hasTooFewFailures = false;
         for (Lifetimes each : all) {
             Estimate estimate = each.estimate(confidence);
-            few |= !estimate.isTelling();
+            hasTooFewFailures |= !estimate.isTelling();
             rows.add(row(each, estimate));
         }
-        return aligned(rows) + (few ? "* Fewer than three failures: only the bounds are meaningful.\n" : "");
+        return aligned(rows)
+                + (hasTooFewFailures ? "* Fewer than three failures: only the bounds are meaningful.\n" : "");
     }
 
     private List<String> row(Lifetimes subject, Estimate estimate) {
@@ -59,6 +60,7 @@ public record ReliabilityReport(List<Lifetimes> all, double confidence, double h
                 percent(estimate.reliability(hours).value()));
     }
 
+    /** Returns the availability that a pool would have if its instances failed independently. */
     private double expected(Lifetimes pool) {
         double[] instances = all.stream()
                 .filter(each -> each.subject().startsWith(pool.subject() + "/"))
