@@ -19,6 +19,7 @@ final class MarkStack {
      */
     private static final ThreadLocal<@Nullable WeakReference<MarkStack>> OF_THREAD = new ThreadLocal<>();
 
+    /** Keeps each stack reachable as long as its thread is. */
     private static final Map<Thread, MarkStack> RETAINED = Collections.synchronizedMap(new WeakHashMap<>());
 
     private @Nullable AttemptMark[] marks = new AttemptMark[4];
