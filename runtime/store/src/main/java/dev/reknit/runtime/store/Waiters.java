@@ -18,8 +18,13 @@ final class Waiters {
 
     private final AtomicReference<@Nullable Waiter> newest = new AtomicReference<>();
     private final BooleanSupplier outage;
+
+    /** The sequence number up to which records are durable. */
     private volatile long safe;
+
+    /** The sequence number up to which records are about to become durable; see {@link #soonUpTo}. */
     private volatile long soon;
+
     private volatile boolean ended;
 
     private static final class Waiter {

@@ -77,18 +77,18 @@ final class Zstandard {
 
         static byte[] compress(byte[] data, int room) {
             Library idle = IDLE.poll();
-            Library own = idle == null ? new Library() : idle;
+            Library compressor = idle == null ? new Library() : idle;
             try {
-                int most = (int) Zstd.compressBound(data.length);
-                if (own.scratch.length < room + most) {
-                    own.scratch = new byte[room + most];
+                int maxLength = (int) Zstd.compressBound(data.length);
+                if (compressor.scratch.length < room + maxLength) {
+                    compressor.scratch = new byte[room + maxLength];
                 }
                 return Arrays.copyOf(
-                        own.scratch,
-                        room + own.context.compressByteArray(own.scratch, room, most, data, 0, data.length));
+                        compressor.scratch,
+                        room + compressor.context.compressByteArray(compressor.scratch, room, maxLength, data, 0, data.length));
             } finally {
-                if (!IDLE.offer(own)) {
-                    own.context.close();
+                if (!IDLE.offer(compressor)) {
+                    compressor.context.close();
                 }
             }
         }
