@@ -28,24 +28,24 @@ final class DurableReport {
         if (durable == null) {
             return null;
         }
-        AnnotationValues said = durable.values();
+        AnnotationValues values = durable.values();
         return new DurableObjects(
-                said.text("name").isEmpty() ? plan.type().binaryName() : said.text("name"),
+                values.text("name").isEmpty() ? plan.type().binaryName() : values.text("name"),
                 key(plan.type(), index),
-                said.text("store"),
-                said.number("every"),
-                interval(said),
-                said.number("keep"),
-                said.constant("recover"),
+                values.text("store"),
+                values.number("every"),
+                interval(values),
+                values.number("keep"),
+                values.constant("recover"),
                 Objects.requireNonNull(plan.journal()).reason(),
                 journal(plan));
     }
 
-    private static @Nullable String interval(AnnotationValues said) {
-        long interval = said.number("interval");
+    private static @Nullable String interval(AnnotationValues values) {
+        long interval = values.number("interval");
         return interval == 0
                 ? null
-                : interval == Checkpointed.AUTO ? "AUTO" : interval + " " + said.constant("intervalUnit");
+                : interval == Checkpointed.AUTO ? "AUTO" : interval + " " + values.constant("intervalUnit");
     }
 
     private static @Nullable String key(ClassModel type, ClassIndex index) {
@@ -69,13 +69,13 @@ final class DurableReport {
         for (MethodPlan method : plan.methods()) {
             for (Applied each : method.applied()) {
                 if (each.guard() == PolicyAnnotation.JOURNALED) {
-                    AnnotationValues said = each.values();
-                    String name = said.text("name");
+                    AnnotationValues values = each.values();
+                    String name = values.text("name");
                     entries.add(new DurableObjects.Entry(
                             method.method().display(),
                             name.isEmpty() ? method.method().name() : name,
-                            said.number("version"),
-                            said.constant("durability")));
+                            values.number("version"),
+                            values.constant("durability")));
                 }
             }
         }

@@ -30,7 +30,7 @@ final class Reports {
     static ClassReport of(
             ClassPlan plan,
             Configured configured,
-            @Nullable TrackingDecisions ownership,
+            @Nullable TrackingDecisions tracking,
             @Nullable TrackedNest nest,
             ClassIndex index) {
         List<Guarded> guards = new ArrayList<>();
@@ -43,7 +43,7 @@ final class Reports {
         guards.addAll(guarded(plan.methods(), plan, configured, index));
         List<Problem> problems = new ArrayList<>(plan.problems());
         TrackingDecisions.Failure failure =
-                ownership == null ? null : ownership.failure(plan.type().name());
+                tracking == null ? null : tracking.failure(plan.type().name());
         if (failure != null) {
             problems.add(Problem.at(plan.type().binaryName(), failure.severity(), failure.why()));
         }
@@ -52,7 +52,7 @@ final class Reports {
                 guards,
                 problems,
                 plan.rules(),
-                state(plan, ownership, nest, index),
+                state(plan, tracking, nest, index),
                 DurableReport.of(plan, index),
                 guarded(InterfaceMethods.of(plan.type(), index), plan, configured, index));
     }
@@ -71,10 +71,10 @@ final class Reports {
     }
 
     private static List<StateField> state(
-            ClassPlan plan, @Nullable TrackingDecisions ownership, @Nullable TrackedNest nest, ClassIndex index) {
+            ClassPlan plan, @Nullable TrackingDecisions tracking, @Nullable TrackedNest nest, ClassIndex index) {
         boolean checkpointed = plan.durable() != null || plan.methods().stream().anyMatch(MethodPlan::hasState);
-        if (ownership != null) {
-            return ownership.account(plan.type(), nest, checkpointed);
+        if (tracking != null) {
+            return tracking.account(plan.type(), nest, checkpointed);
         }
         return checkpointed ? TrackingDecisions.accountWithout(plan.type(), index) : List.of();
     }

@@ -26,7 +26,10 @@ public enum RuntimePart {
     ALL("runtime", "dev/reknit/runtime/all/RuntimeOpener");
 
     private final String name;
+
+    /** The internal name of a class whose presence shows that this part is on a class path. */
     private final String witness;
+
     private final List<String> packages;
 
     RuntimePart(String name, String witness, String... packages) {
