@@ -28,7 +28,7 @@ public final class DeferredWork {
     private static final String STAGE = "java/util/concurrent/CompletionStage";
 
     /** The deferred types, including their subtypes, keyed by the fix to suggest. */
-    private static final Map<String, List<String>> KINDS = Map.of(
+    private static final Map<String, List<String>> TYPES_BY_REMEDY = Map.of(
             "return a collection",
             LaterWork.SEQUENCES,
             "return a CompletionStage, or add a service for the type (" + SERVICE + ")",
@@ -45,7 +45,7 @@ public final class DeferredWork {
             "kotlin/jvm/functions/Function0");
 
     /** Reknit's own services, listed for class indexes that cannot read service files. */
-    private static final List<String> OWN = List.of("dev/reknit/reactor/MonoResult", "dev/reknit/reactor/FluxResult");
+    private static final List<String> BUILT_IN_SERVICES = List.of("dev/reknit/reactor/MonoResult", "dev/reknit/reactor/FluxResult");
 
     private DeferredWork() {}
 
@@ -65,7 +65,7 @@ public final class DeferredWork {
         Type result = method.result();
         return result.getSort() == Type.OBJECT
                 && !method.isAsynchronous()
-                && !holdsWhatItHas(result.getInternalName())
+                && !isNeverDeferred(result.getInternalName())
                 && (isGuarded(method, index) || new Types(index).isAny(result.getInternalName(), LaterWork.TASKS));
     }
 
@@ -129,7 +129,7 @@ public final class DeferredWork {
         if (name.startsWith("reactor/core/")) {
             return "add the dependency dev.reknit:reknit-reactor, and declare the result as a Mono or Flux";
         }
-        for (Map.Entry<String, List<String>> each : KINDS.entrySet()) {
+        for (Map.Entry<String, List<String>> each : TYPES_BY_REMEDY.entrySet()) {
             if (types.isAny(name, each.getValue())) {
                 return each.getKey();
             }
@@ -139,13 +139,13 @@ public final class DeferredWork {
 
     /** Whether a {@link DeferredResult} service handles the type, judging by the service's type argument. */
     private static boolean hasService(String name, ClassIndex index) {
-        if (holdsWhatItHas(name)
+        if (isNeverDeferred(name)
                 || index.find(name).filter(DeferredWork::isGeneric).isEmpty()) {
             return false;
         }
         Types types = new Types(index);
         List<ClassModel> services = new ArrayList<>(index.services(SERVICE));
-        OWN.forEach(each -> index.find(each).ifPresent(services::add));
+        BUILT_IN_SERVICES.forEach(each -> index.find(each).ifPresent(services::add));
         for (ClassModel each : services) {
             TypeUse of = types.argument(new TypeUse.Named(each.name(), List.of()), SERVICE.replace('.', '/'));
             if (of instanceof TypeUse.Named named && named.name().equals(name)) {
@@ -159,7 +159,7 @@ public final class DeferredWork {
      * Returns whether a type is one of the most common results, the JDK's strings, numbers and collections. This is a
      * shortcut, since they are never deferred.
      */
-    private static boolean holdsWhatItHas(String name) {
+    private static boolean isNeverDeferred(String name) {
         return RawClassFile.isPlatform(name) && name.indexOf('/', "java/util/".length()) < 0;
     }
 
@@ -167,14 +167,15 @@ public final class DeferredWork {
         return type.signature() != null && type.signature().startsWith("<");
     }
 
+    /** Returns whether a type is a future or stage interface all of whose abstract methods Reknit can implement. */
     private static boolean isFutureInterface(String name, ClassIndex index) {
         Types types = new Types(index);
         if (!types.isAny(name, List.of(FUTURE, STAGE))) {
             return false;
         }
         Set<String> seen = new HashSet<>(Set.of(name));
-        Deque<String> ahead = new ArrayDeque<>(seen);
-        for (String next = ahead.poll(); next != null; next = ahead.poll()) {
+        Deque<String> pending = new ArrayDeque<>(seen);
+        for (String next = pending.poll(); next != null; next = pending.poll()) {
             ClassModel type = index.find(next).orElse(null);
             if (type == null || !type.isInterface()) {
                 return false;
@@ -186,7 +187,7 @@ public final class DeferredWork {
             }
             for (String each : type.interfaces()) {
                 if (seen.add(each)) {
-                    ahead.add(each);
+                    pending.add(each);
                 }
             }
         }
