@@ -62,8 +62,8 @@ final class FallbackHandlers {
         TypeUse result = Signatures.sourceResult(method);
         // A FallbackHandler of Object is accepted for any method, because it is meant to serve methods with different
         // result types.
-        boolean open = given instanceof TypeUse.Named named && named.name().equals("java/lang/Object");
-        boolean fits = Signatures.hasNoResult(method) || open || answers(types, method, given);
+        boolean isForAnyResult = given instanceof TypeUse.Named named && named.name().equals("java/lang/Object");
+        boolean fits = Signatures.hasNoResult(method) || isForAnyResult || fitsResult(types, method, given);
         if (!fits) {
             problems.error(
                     subject,
@@ -75,7 +75,7 @@ final class FallbackHandlers {
         }
     }
 
-    private static boolean answers(Types types, MethodModel method, TypeUse given) {
+    private static boolean fitsResult(Types types, MethodModel method, TypeUse given) {
         return method.isAsynchronous()
                 ? !(given instanceof TypeUse.Named stage)
                         || types.mayBe(stage.name(), "java/util/concurrent/CompletionStage")

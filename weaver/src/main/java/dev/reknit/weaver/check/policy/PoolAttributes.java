@@ -22,12 +22,12 @@ final class PoolAttributes {
     private final Problems problems;
 
     /** Whether the methods that the attributes name must be static. */
-    private final boolean isStatic;
+    private final boolean needsStatic;
 
     PoolAttributes(Subject at, Problems problems) {
         this.at = at;
         this.problems = problems;
-        this.isStatic = at.field() == null || at.field().isStatic();
+        this.needsStatic = at.field() == null || at.field().isStatic();
     }
 
     void check() {
@@ -42,7 +42,7 @@ final class PoolAttributes {
                 List.of("ejectionTime", "maxEjectionTime", "slowStart", "outlierInterval"));
         Units.warn(at, problems, "timeoutUnit", List.of("timeout"));
         Units.warn(at, problems, "delayUnit", List.of("delay"));
-        warnOfIdle(redundant);
+        warnOfIneffective(redundant);
         for (Violation each : RedundantNumbers.limitViolations(
                 redundant.number("maxAttempts"), redundant.real("budgetRatio"), redundant.real("budgetFloor"))) {
             problems.error(at, each);
@@ -56,7 +56,7 @@ final class PoolAttributes {
     }
 
     /** Warns of attributes that have no effect without another setting. */
-    private void warnOfIdle(AnnotationValues redundant) {
+    private void warnOfIneffective(AnnotationValues redundant) {
         String strategy = redundant.constant("strategy");
         if (!strategy.equals("VOTE")) {
             warn(redundant, "agree", "applies only with strategy = VOTE; write that, or remove it");
@@ -92,12 +92,12 @@ final class PoolAttributes {
     }
 
     /** Checks an attribute that names a callback on instances or results. */
-    private void checkMethod(String attribute, String takes, int parameters, String gives, Predicate<Type> isResult) {
+    private void checkMethod(String attribute, String parameterNames, int parameters, String resultName, Predicate<Type> isResult) {
         String name = at.annotation().text(attribute);
         if (name.isEmpty()) {
             return;
         }
-        String allowed = (isStatic ? "static " : "") + gives + " " + name + "(" + takes + ")";
+        String allowed = (needsStatic ? "static " : "") + resultName + " " + name + "(" + parameterNames + ")";
         List<MethodModel> named = at.hierarchy().methods(name).stream()
                 .map(Hierarchy.Located::method)
                 .toList();
@@ -108,7 +108,7 @@ final class PoolAttributes {
             problems.error(at, attribute, name, allowed, "has the wrong signature: found " + Display.signatures(named));
         } else if (fitting.isEmpty() && at.hierarchy().isComplete()) {
             problems.error(at, attribute, name, allowed, at.hierarchy().unknownMethod(name, at.member()));
-        } else if (isStatic && fitting.stream().noneMatch(MethodModel::isStatic)) {
+        } else if (needsStatic && fitting.stream().noneMatch(MethodModel::isStatic)) {
             problems.error(
                     at,
                     attribute,

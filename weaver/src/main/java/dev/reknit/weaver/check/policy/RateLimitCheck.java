@@ -48,6 +48,7 @@ public final class RateLimitCheck implements Check {
         }
     }
 
+    /** Returns whether a parameter may supply a number of permits: an int, a long, an array, a collection or a map. */
     private static boolean isWeighable(Subject subject, long parameter) {
         Type[] types = subject.guarded().parameters();
         if (parameter >= types.length) {

@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  * Detects types that can be read only once, such as streams, in the arguments of retried calls and in cached results.
  */
 public final class ReadOnceTypes {
-    private static final List<String> KINDS =
+    private static final List<String> READ_ONCE_TYPES =
             ReadOnce.names().stream().map(each -> each.replace('.', '/')).toList();
     private static final List<String> PUBLISHERS = List.of(
             "reactor/core/publisher/Flux", "org/reactivestreams/Publisher", "java/util/concurrent/Flow$Publisher");
-    private static final List<String> WRITTEN = List.of("java/nio/channels/WritableByteChannel");
+    private static final List<String> EXEMPT_TYPES = List.of("java/nio/channels/WritableByteChannel");
 
     private ReadOnceTypes() {}
 
@@ -38,7 +38,7 @@ public final class ReadOnceTypes {
     }
 
     private static boolean isReadOnce(String name, Types types) {
-        return types.isAny(name, KINDS) && !types.isAny(name, WRITTEN);
+        return types.isAny(name, READ_ONCE_TYPES) && !types.isAny(name, EXEMPT_TYPES);
     }
 
     /** Returns the name of the type, or of an element or type argument, that can be read only once; otherwise null. */

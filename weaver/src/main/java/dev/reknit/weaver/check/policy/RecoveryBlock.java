@@ -17,7 +17,7 @@ import java.util.Set;
 final class RecoveryBlock {
     private static final String ATTRIBUTE = "alternates";
 
-    private static final List<String> OF_FIELDS = List.of(
+    private static final List<String> FIELD_ONLY_ATTRIBUTES = List.of(
             "from",
             "ejectAfter",
             "ejectionTime",
@@ -65,16 +65,16 @@ final class RecoveryBlock {
                     "names of methods with the parameters and the result of " + method.display(),
                     "names nothing; name at least one alternative implementation");
         }
-        List<MethodModel> run = new ArrayList<>(List.of(method));
+        List<MethodModel> implementations = new ArrayList<>(List.of(method));
         Set<String> seen = new HashSet<>();
         for (String each : names) {
             if (seen.add(each)) {
-                checkAlternate(each, run);
+                checkAlternate(each, implementations);
             } else {
                 problems.error(at, ATTRIBUTE, each, null, "is named twice, but tried once at most; remove one");
             }
         }
-        new FailureLists(at, problems, "failOn", "skipOn").checkOccurrence(run);
+        new FailureLists(at, problems, "failOn", "skipOn").checkOccurrence(implementations);
         ResultTest.check(at, problems, "accept");
         Transactions.warnOfOneForAll(at, problems);
         ReadOnceTypes.warn(
@@ -83,7 +83,7 @@ final class RecoveryBlock {
 
     private void checkAttributes() {
         AnnotationValues redundant = at.annotation();
-        for (String each : OF_FIELDS) {
+        for (String each : FIELD_ONLY_ATTRIBUTES) {
             if (redundant.isWritten(each)) {
                 problems.error(
                         at, each, redundant.value(each), null, "is for fields; on a method, name alternates instead");
@@ -99,7 +99,7 @@ final class RecoveryBlock {
         }
     }
 
-    private void checkAlternate(String name, List<MethodModel> run) {
+    private void checkAlternate(String name, List<MethodModel> implementations) {
         Hierarchy hierarchy = at.hierarchy();
         List<MethodModel> named =
                 hierarchy.methods(name).stream().map(Hierarchy.Located::method).toList();
@@ -108,7 +108,7 @@ final class RecoveryBlock {
                 .findFirst()
                 .orElse(null);
         if (alternate != null) {
-            run.add(alternate);
+            implementations.add(alternate);
             checkAlternate(alternate);
         } else if (!named.isEmpty()) {
             problems.error(

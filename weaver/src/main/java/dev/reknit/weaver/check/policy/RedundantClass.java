@@ -17,7 +17,7 @@ import net.bytebuddy.jar.asm.Opcodes;
 final class RedundantClass {
     private static final int MAX_REPLICAS = 15;
     private static final String OUTBOX = "Ldev/reknit/runtime/durable/Outbox;";
-    private static final List<String> NOT_OF_CLASSES = List.of(
+    private static final List<String> UNSUPPORTED_ATTRIBUTES = List.of(
             "from",
             "alternates",
             "weight",
@@ -40,12 +40,12 @@ final class RedundantClass {
 
     private final Subject at;
     private final Problems problems;
-    private final AnnotationValues said;
+    private final AnnotationValues redundant;
 
     RedundantClass(Subject at, Problems problems) {
         this.at = at;
         this.problems = problems;
-        this.said = at.annotation();
+        this.redundant = at.annotation();
     }
 
     void check() {
@@ -77,32 +77,32 @@ final class RedundantClass {
     }
 
     private void checkAttributes() {
-        for (String each : NOT_OF_CLASSES) {
-            if (said.isWritten(each)) {
+        for (String each : UNSUPPORTED_ATTRIBUTES) {
+            if (redundant.isWritten(each)) {
                 problems.error(
                         at,
                         each,
-                        said.value(each),
+                        redundant.value(each),
                         null,
                         "is not for classes, whose replicas are alike and run on the caller's thread; remove it");
             }
         }
-        boolean votes = said.constant("strategy").equals("VOTE");
-        if (!votes && !said.constant("strategy").equals("FAILOVER")) {
+        boolean votes = redundant.constant("strategy").equals("VOTE");
+        if (!votes && !redundant.constant("strategy").equals("FAILOVER")) {
             problems.error(
                     at,
                     "strategy",
-                    said.value("strategy"),
+                    redundant.value("strategy"),
                     "FAILOVER, VOTE",
                     "is for fields; replicas take one call at a time");
         }
-        if (votes && !said.constant("standby").equals("HOT")) {
+        if (votes && !redundant.constant("standby").equals("HOT")) {
             problems.error(
-                    at, "standby", said.value("standby"), "HOT", "executes no calls, so there is nothing to vote on");
+                    at, "standby", redundant.value("standby"), "HOT", "executes no calls, so there is nothing to vote on");
         }
-        int least = votes ? 3 : 2;
-        if (said.number("replicas") < least || said.number("replicas") > MAX_REPLICAS) {
-            problems.error(at, "replicas", said.value("replicas"), least + " to " + MAX_REPLICAS, "is out of range");
+        int minReplicas = votes ? 3 : 2;
+        if (redundant.number("replicas") < minReplicas || redundant.number("replicas") > MAX_REPLICAS) {
+            problems.error(at, "replicas", redundant.value("replicas"), minReplicas + " to " + MAX_REPLICAS, "is out of range");
         }
         new PoolAttributes(at, problems).check();
     }
@@ -111,7 +111,7 @@ final class RedundantClass {
         if (field.isStatic() || (field.access() & Opcodes.ACC_SYNTHETIC) != 0) {
             return;
         }
-        Subject place = new Subject(at.type(), null, field, said, at.index());
+        Subject place = new Subject(at.type(), null, field, redundant, at.index());
         if ((field.access() & Opcodes.ACC_PRIVATE) == 0) {
             problems.error(place, "can be used from outside, but new returns a proxy without state; make it private");
         } else if (field.descriptor().equals(OUTBOX)) {
@@ -126,7 +126,7 @@ final class RedundantClass {
         if (method.isStatic() || method.isInitializer()) {
             return;
         }
-        Subject place = new Subject(at.type(), method, null, said, at.index());
+        Subject place = new Subject(at.type(), method, null, redundant, at.index());
         if (method.has(Opcodes.ACC_NATIVE) && !method.has(Opcodes.ACC_PRIVATE)) {
             problems.error(
                     place,

@@ -44,9 +44,9 @@ final class ResultTest {
         List<MethodModel> named =
                 hierarchy.methods(name).stream().map(Hierarchy.Located::method).toList();
         List<MethodModel> tests = named.stream().filter(ResultTest::isTest).toList();
-        MethodModel meant = tests.size() == 1 ? tests.get(0) : mostSpecific(tests);
-        if (meant != null) {
-            check(meant);
+        MethodModel chosen = tests.size() == 1 ? tests.get(0) : mostSpecific(tests);
+        if (chosen != null) {
+            check(chosen);
         } else if (tests.size() > 1) {
             error(allowed(), "is ambiguous: " + Display.signatures(tests) + "; rename all but one");
         } else if (!named.isEmpty()) {

@@ -65,12 +65,12 @@ public final class RetryCheck implements Check {
 
     /** Rejects a retry that replaces the one of {@code @Resilient} and would silently drop what is written there. */
     private static void checkReplacedPart(Subject subject, Problems problems) {
-        Declarations.Found whole = new Declarations(subject.type(), subject.index())
+        Declarations.Found resilient = new Declarations(subject.type(), subject.index())
                 .find(subject.guarded(), Marks.RESILIENT)
                 .orElse(null);
         for (String each : ResilientParts.OF_WHOLE_CALL) {
-            if (whole != null
-                    && whole.annotation().values().containsKey(each)
+            if (resilient != null
+                    && resilient.annotation().values().containsKey(each)
                     && !subject.annotation().isWritten(each)) {
                 problems.error(
                         subject,

@@ -70,7 +70,7 @@ final class Scopes {
         Type type = method.parameters()[method.keys().get(0)];
         Object scope = subject.annotation().value("scope");
         boolean array = type.getSort() == Type.ARRAY;
-        ClassModel own = type.getSort() != Type.OBJECT || type.getClassName().startsWith("java.")
+        ClassModel keyClass = type.getSort() != Type.OBJECT || type.getClassName().startsWith("java.")
                 ? null
                 : subject.index()
                         .find(type.getInternalName())
@@ -78,9 +78,9 @@ final class Scopes {
                         .orElse(null);
         if (acrossProcesses
                 && (array
-                        || (own != null
-                                && !"java/lang/Record".equals(own.superName())
-                                && !"java/lang/Enum".equals(own.superName())))) {
+                        || (keyClass != null
+                                && !"java/lang/Record".equals(keyClass.superName())
+                                && !"java/lang/Enum".equals(keyClass.superName())))) {
             problems.error(
                     subject,
                     "scope",
@@ -89,9 +89,9 @@ final class Scopes {
                     "cannot identify a key of type " + type.getClassName()
                             + " in other processes; pass an id as the key");
         } else if (array
-                || (own != null
-                        && "java/lang/Object".equals(own.superName())
-                        && own.method("equals", "(Ljava/lang/Object;)Z").isEmpty())) {
+                || (keyClass != null
+                        && "java/lang/Object".equals(keyClass.superName())
+                        && keyClass.method("equals", "(Ljava/lang/Object;)Z").isEmpty())) {
             problems.warning(
                     subject,
                     "scope",
