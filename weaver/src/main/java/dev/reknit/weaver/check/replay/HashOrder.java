@@ -76,6 +76,7 @@ final class HashOrder {
                                 .allMatch(each -> each.owner().startsWith("java/lang/"));
     }
 
+    /** Returns the instance fields that are only ever assigned new ordered collections. */
     private static Set<String> ordered(Subject subject) {
         Map<String, Boolean> ordered = new HashMap<>();
         Assignments.Source source = (owner, name, descriptor) -> ORDERED.contains(owner);

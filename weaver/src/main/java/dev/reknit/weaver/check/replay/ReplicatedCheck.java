@@ -24,7 +24,7 @@ public final class ReplicatedCheck implements Check {
     public static final String ANNOTATION = "Ldev/reknit/Replicated;";
 
     private static final String OUTBOX = "Ldev/reknit/runtime/durable/Outbox;";
-    private static final Set<String> READERS = Set.of("toString", "hashCode", "equals");
+    private static final Set<String> OBJECT_METHODS = Set.of("toString", "hashCode", "equals");
 
     /** Logger types, which are allowed because each machine may write its own log. */
     private static final List<String> LOGGERS =
@@ -60,7 +60,7 @@ public final class ReplicatedCheck implements Check {
             if (isJournaled(each)) {
                 checkJournaled(method, each, problems);
             } else if (!each.has(Opcodes.ACC_PRIVATE)) {
-                checkOther(method, each, problems);
+                checkUnjournaled(method, each, problems);
             }
         }
     }
@@ -97,7 +97,7 @@ public final class ReplicatedCheck implements Check {
         return !field.isStatic() && !State.has(field) && !LOGGERS.contains(field.descriptor());
     }
 
-    private static void checkOther(Subject subject, MethodModel method, Problems problems) {
+    private static void checkUnjournaled(Subject subject, MethodModel method, Problems problems) {
         Set<String> written = State.written(subject.type(), method);
         if (!written.isEmpty()) {
             problems.error(
@@ -113,7 +113,7 @@ public final class ReplicatedCheck implements Check {
                     : subject.type()
                             .method(each.own().name(), each.own().descriptor())
                             .orElse(null);
-            if (called != null && isJournaled(called) && !READERS.contains(method.name())) {
+            if (called != null && isJournaled(called) && !OBJECT_METHODS.contains(method.name())) {
                 problems.error(
                         subject,
                         "calls " + called.display()

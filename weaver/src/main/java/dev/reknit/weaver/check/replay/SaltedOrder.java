@@ -97,7 +97,7 @@ final class SaltedOrder {
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
             if (isSalted(owner, name, descriptor)) {
                 followed = owner.substring(owner.lastIndexOf('/') + 1) + "." + name + "(…)";
-            } else if (followed != null && isInOrder(owner, name, descriptor)) {
+            } else if (followed != null && dependsOnOrder(owner, name, descriptor)) {
                 found.add(followed);
                 followed = null;
             } else if (TYPES.contains(owner) ? !VIEWS.contains(name) : descriptor.contains("Ljava/util/")) {
@@ -105,7 +105,7 @@ final class SaltedOrder {
             }
         }
 
-        private boolean isInOrder(String owner, String name, String descriptor) {
+        private boolean dependsOnOrder(String owner, String name, String descriptor) {
             return TYPES.contains(owner)
                     ? ITERATIONS.contains(name)
                     : owner.startsWith("java/util/")

@@ -28,7 +28,7 @@ final class StaticInputs {
     private static final Set<String> GENERATORS =
             Set.of("Ljava/util/Random;", "Ljava/util/SplittableRandom;", "Ljava/util/random/RandomGenerator;");
 
-    private static final Set<String> CHANGING = Set.of(
+    private static final Set<String> MUTABLE_HOLDERS = Set.of(
             "Ljava/lang/ThreadLocal;",
             "Ljava/lang/InheritableThreadLocal;",
             "Ljava/lang/ScopedValue;",
@@ -38,9 +38,9 @@ final class StaticInputs {
             "Ljava/util/concurrent/atomic/AtomicLong;");
 
     /** Thread locals that exist only because their value, such as a formatter, is not thread-safe. */
-    private static final Pattern TOOLS = Pattern.compile(".*<Ljava/.*(Format|Builder|Buffer|Digest|SecureRandom);>;");
+    private static final Pattern PER_THREAD_HELPERS = Pattern.compile(".*<Ljava/.*(Format|Builder|Buffer|Digest|SecureRandom);>;");
 
-    private static final Set<String> OF_PROPERTIES = Set.of(
+    private static final Set<String> PROPERTY_READERS = Set.of(
             "java/lang/System.getProperty",
             "java/lang/System.getProperties",
             "java/lang/Boolean.getBoolean",
@@ -81,7 +81,7 @@ final class StaticInputs {
                                     + ", which is not part of the object and may hold something else when the call"
                                     + " is replayed; make it a field of the object, or pass the value as an"
                                     + " argument");
-                } else if (OF_PROPERTIES.contains(each.owner() + "." + each.name())) {
+                } else if (PROPERTY_READERS.contains(each.owner() + "." + each.name())) {
                     warnOfProperty(at, owner, problems);
                 } else if (isLibrary.test(each.owner())) {
                     LibraryInputs.of(at.index(), code, each)
@@ -147,7 +147,7 @@ final class StaticInputs {
     }
 
     private static boolean changesThoughFinal(FieldModel field) {
-        return (CHANGING.contains(field.descriptor()) || GENERATORS.contains(field.descriptor()))
-                && !TOOLS.matcher(String.valueOf(field.signature())).matches();
+        return (MUTABLE_HOLDERS.contains(field.descriptor()) || GENERATORS.contains(field.descriptor()))
+                && !PER_THREAD_HELPERS.matcher(String.valueOf(field.signature())).matches();
     }
 }
