@@ -19,7 +19,7 @@ public final class AtomicCheck implements Check {
     private static final String CHECKPOINTED = "Ldev/reknit/Checkpointed;";
 
     /** The class through which a database joins a transaction. */
-    private static final String JOINS = "dev/reknit/jdbc/AtomicDataSource";
+    private static final String ATOMIC_DATA_SOURCE = "dev/reknit/jdbc/AtomicDataSource";
 
     @Override
     public void check(Subject subject, Problems problems) {
@@ -36,7 +36,7 @@ public final class AtomicCheck implements Check {
                     subject, "lockTimeout", subject.annotation().number("lockTimeout"), "1 or more", "is out of range");
         }
         Units.warn(subject, problems, "lockTimeoutUnit", List.of("lockTimeout"));
-        checkAlone(subject, method, problems);
+        checkNoOtherStatePolicy(subject, method, problems);
         StateWalk walk = StateWalk.captured(subject.types());
         if (subject.annotation().flag("arguments")) {
             walk.arguments(method, ", or leave arguments = false");
@@ -51,7 +51,7 @@ public final class AtomicCheck implements Check {
         warnOfOutside(subject, problems);
     }
 
-    private static void checkAlone(Subject subject, MethodModel method, Problems problems) {
+    private static void checkNoOtherStatePolicy(Subject subject, MethodModel method, Problems problems) {
         if (method.annotation(JournaledCheck.ANNOTATION).isPresent()) {
             problems.error(
                     subject,
@@ -85,7 +85,7 @@ public final class AtomicCheck implements Check {
                             + " block on the objects that it holds; do that work in this thread, or when the call"
                             + " has returned");
         }
-        if (!databases.isEmpty() && subject.types().index().find(JOINS).isEmpty()) {
+        if (!databases.isEmpty() && subject.types().index().find(ATOMIC_DATA_SOURCE).isEmpty()) {
             problems.warning(
                     WeaveCode.ATOMIC_DATABASE_EXCLUDED,
                     subject,

@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
  * the constant is saved. For other classes only the contents are saved, so the constant is recovered as a copy.
  */
 final class Constants {
-    private static final Pattern MADE_TO_CHANGE = Pattern.compile(
+    private static final Pattern MUTABLE_TYPES = Pattern.compile(
             "java/util/(concurrent/)?\\w*(List|Map|Set|Queue|Deque)|java/util/concurrent/atomic/.*|java/lang/StringBu.*");
 
     private final Subject durable;
     private final ClassModel type;
-    private final Set<String> changing = new TreeSet<>();
+    private final Set<String> mutableFields = new TreeSet<>();
 
     private Constants(Subject durable, ClassModel type) {
         this.durable = durable;
@@ -68,18 +68,18 @@ final class Constants {
                     "may refer to " + constant
                             + ", which is recovered as a copy, since its class has fields that are not final; do"
                             + " not compare it by ==, and use null or a field of the durable object in its place");
-        } else if (findChanging()) {
+        } else if (findMutableFields()) {
             problems.warning(
                     WeaveCode.STATE_CONSTANT_MUTABLE,
                     durable,
                     "may refer to " + constant + ", of which only the name is saved, so that changes of "
-                            + String.join(", ", changing)
+                            + String.join(", ", mutableFields)
                             + " are neither saved nor rolled back; keep that in the durable object, or mark it"
                             + " @Ephemeral");
         }
     }
 
-    private boolean findChanging() {
+    private boolean findMutableFields() {
         String host = type.nest().host() == null ? type.name() : type.nest().host();
         List<String> writers = new ArrayList<>(List.of(durable.type().name(), host));
         durable.index().find(host).ifPresent(each -> writers.addAll(each.nest().members()));
@@ -87,7 +87,7 @@ final class Constants {
             CodeUses.read(
                     durable.index(), each, method -> new Writes(each.equals(type.name()) && method.startsWith("<")));
         }
-        return !changing.isEmpty();
+        return !mutableFields.isEmpty();
     }
 
     /**
@@ -95,7 +95,7 @@ final class Constants {
      */
     private final class Writes extends MethodVisitor {
         private final boolean initializes;
-        private @Nullable String justMade;
+        private @Nullable String justConstructed;
 
         Writes(boolean initializes) {
             super(OpenedClassReader.ASM_API);
@@ -104,7 +104,7 @@ final class Constants {
 
         @Override
         public void visitMethodInsn(int opcode, String owner, String method, String descriptor, boolean isInterface) {
-            justMade = method.equals("<init>") ? owner : null;
+            justConstructed = method.equals("<init>") ? owner : null;
         }
 
         @Override
@@ -113,11 +113,11 @@ final class Constants {
                     && owner.equals(type.name())
                     && type.field(field).filter(State::has).isPresent()
                     && (!initializes
-                            || (justMade != null
-                                    && MADE_TO_CHANGE.matcher(justMade).matches()))) {
-                changing.add(field);
+                            || (justConstructed != null
+                                    && MUTABLE_TYPES.matcher(justConstructed).matches()))) {
+                mutableFields.add(field);
             }
-            justMade = null;
+            justConstructed = null;
         }
     }
 }

@@ -21,7 +21,7 @@ final class ConstructorCreations extends MethodVisitor {
     private final ClassModel type;
     private final List<Creation> found;
     private @Nullable String created;
-    private final Set<Label> skippedTo = new HashSet<>();
+    private final Set<Label> pendingJumpTargets = new HashSet<>();
     private boolean isAfterBranch;
 
     /** A field, and the internal name of the class of its new object; conditional if a branch may skip the creation. */
@@ -78,18 +78,18 @@ final class ConstructorCreations extends MethodVisitor {
 
     @Override
     public void visitJumpInsn(int opcode, Label label) {
-        skippedTo.add(label);
+        pendingJumpTargets.add(label);
     }
 
     @Override
     public void visitLabel(Label label) {
-        isAfterBranch |= skippedTo.remove(label);
+        isAfterBranch |= pendingJumpTargets.remove(label);
     }
 
     @Override
     public void visitInsn(int opcode) {
         if (opcode == Opcodes.RETURN) {
-            skippedTo.add(new Label()); // An early return skips all that follows.
+            pendingJumpTargets.add(new Label()); // An early return skips all that follows.
         } else if (opcode == Opcodes.ACONST_NULL) {
             created = null;
         }
@@ -112,7 +112,7 @@ final class ConstructorCreations extends MethodVisitor {
                 && created != null
                 && owner.equals(type.name())
                 && type.field(name).filter(State::has).isPresent()) {
-            found.add(new Creation(name, created, isAfterBranch || !skippedTo.isEmpty()));
+            found.add(new Creation(name, created, isAfterBranch || !pendingJumpTargets.isEmpty()));
         }
         created = null;
     }

@@ -20,12 +20,12 @@ public final class DurableCheck {
     private static final String ANNOTATION = "Ldev/reknit/Checkpointed;";
 
     private final Subject at;
-    private final AnnotationValues said;
+    private final AnnotationValues checkpointed;
     private final Problems problems;
 
     DurableCheck(Subject at, Problems problems) {
         this.at = at;
-        this.said = at.annotation();
+        this.checkpointed = at.annotation();
         this.problems = problems;
     }
 
@@ -34,18 +34,18 @@ public final class DurableCheck {
         failures.checkNotEmpty();
         failures.checkContradictions();
         checkKind();
-        if (said.flag("readOnly")) {
+        if (checkpointed.flag("readOnly")) {
             problems.error(at, "readOnly", true, "false", "applies to single methods; move it to those that only read");
         }
         checkNumber("every", 0, "0 or more");
         checkNumber("interval", -1, "0 or more, Checkpointed.AUTO");
         checkNumber("keep", 1, "1 or more");
         Units.warn(at, problems, "intervalUnit", List.of("interval"));
-        if (said.text("store").isBlank()) {
+        if (checkpointed.text("store").isBlank()) {
             problems.error(
                     at,
                     "store",
-                    said.text("store"),
+                    checkpointed.text("store"),
                     "the name of a store",
                     "is not a valid name; name a store, as reknit.store.<name>.folder does, or leave it out");
         }
@@ -96,9 +96,9 @@ public final class DurableCheck {
         }
     }
 
-    private void checkNumber(String attribute, long least, String allowed) {
-        if (said.number(attribute) < least) {
-            problems.error(at, attribute, said.number(attribute), allowed, "is out of range");
+    private void checkNumber(String attribute, long min, String allowed) {
+        if (checkpointed.number(attribute) < min) {
+            problems.error(at, attribute, checkpointed.number(attribute), allowed, "is out of range");
         }
     }
 

@@ -16,16 +16,16 @@ final class FileChanges {
     private static final String BACKED_UP = "Ldev/reknit/BackedUp;";
 
     /** The name prefixes of the methods of {@link java.nio.file.Files} that modify files. */
-    private static final List<String> OF_FILES =
+    private static final List<String> FILES_MUTATOR_PREFIXES =
             List.of("write", "create", "delete", "move", "copy", "newOutputStream", "newBufferedWriter", "set");
 
-    private static final Set<String> OF_FILE = Set.of("delete", "renameTo", "mkdir", "mkdirs", "createNewFile");
+    private static final Set<String> FILE_MUTATORS = Set.of("delete", "renameTo", "mkdir", "mkdirs", "createNewFile");
     private static final Set<String> WRITERS = Set.of("java/io/FileOutputStream", "java/io/FileWriter");
 
     /** Classes that open a file if they are constructed with a file or its name. */
     private static final Set<String> PRINTERS = Set.of("java/io/PrintWriter", "java/io/PrintStream");
 
-    private static final Set<String> BY_POSITION = Set.of("java/io/RandomAccessFile", "java/nio/channels/FileChannel");
+    private static final Set<String> RANDOM_ACCESS_TYPES = Set.of("java/io/RandomAccessFile", "java/nio/channels/FileChannel");
 
     private FileChanges() {}
 
@@ -77,11 +77,11 @@ final class FileChanges {
         }
         if (owner.equals("java/nio/file/Files")) {
             boolean copiesToStream = name.equals("copy") && descriptor.contains("Ljava/io/OutputStream;");
-            return !copiesToStream && OF_FILES.stream().anyMatch(name::startsWith);
+            return !copiesToStream && FILES_MUTATOR_PREFIXES.stream().anyMatch(name::startsWith);
         }
         return owner.equals("java/io/File")
-                ? OF_FILE.contains(name)
-                : BY_POSITION.contains(owner)
+                ? FILE_MUTATORS.contains(name)
+                : RANDOM_ACCESS_TYPES.contains(owner)
                         && (name.startsWith("write") || name.equals("truncate") || name.equals("setLength"));
     }
 }

@@ -55,7 +55,7 @@ final class GivenObjects {
     }
 
     /** Returns whether a type is a mutable class outside the JDK that is not durable itself. */
-    static boolean mayChange(Subject at, Type type, boolean isHeldForEver) {
+    static boolean mayChange(Subject at, Type type, boolean isInFinalField) {
         if (type.getSort() != Type.OBJECT || type.getInternalName().startsWith("java/")) {
             return false;
         }
@@ -67,7 +67,7 @@ final class GivenObjects {
                 || DurableCheck.isDurable(new Subject(found, null, null, at.annotation(), at.index()))) {
             return false;
         }
-        return !isHeldForEver
+        return !isInFinalField
                 || found.isInterface()
                 || found.fields().stream().anyMatch(each -> State.has(each) && !isValue(each));
     }

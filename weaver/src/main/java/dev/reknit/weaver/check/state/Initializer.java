@@ -36,6 +36,7 @@ public record Initializer(List<Instruction> code) {
 
     /** Returns whether the expression is {@code new Object()}. */
     boolean createsPlainObject() {
+        // The four instructions are new, dup, invokespecial and putfield.
         return code.size() == 4 && code.get(0).equals(new Instruction(Opcodes.NEW, "java/lang/Object"));
     }
 

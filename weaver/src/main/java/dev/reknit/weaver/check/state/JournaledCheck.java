@@ -44,7 +44,7 @@ public final class JournaledCheck implements Check {
         if (subject.annotation().number("version") < 1) {
             problems.error(subject, "version", subject.annotation().number("version"), "1 or more", "is out of range");
         }
-        checkRestoring(subject, method, problems);
+        checkNotCheckpointed(subject, method, problems);
         if (subject.annotation().flag("arguments")) {
             checkArguments(subject, method, problems);
         }
@@ -57,14 +57,14 @@ public final class JournaledCheck implements Check {
                                 + " it; wait before, in a method that is not journaled");
             }
         });
-        checkAlone(subject, method, problems);
+        checkUniqueName(subject, method, problems);
     }
 
     /**
      * Rejects {@code @Checkpointed} on a journaled method, because a journaled call is already rolled back for every
      * exception.
      */
-    private static void checkRestoring(Subject subject, MethodModel method, Problems problems) {
+    private static void checkNotCheckpointed(Subject subject, MethodModel method, Problems problems) {
         if (method.annotation(CHECKPOINTED).isPresent()) {
             problems.error(
                     subject,
@@ -92,7 +92,7 @@ public final class JournaledCheck implements Check {
     }
 
     /** Rejects a duplicate journal name. It is reported on the later method of a class, or on the subclass's method. */
-    private static void checkAlone(Subject subject, MethodModel method, Problems problems) {
+    private static void checkUniqueName(Subject subject, MethodModel method, Problems problems) {
         String entry = entry(method, subject.annotation());
         for (ClassModel type : subject.hierarchy().classes()) {
             for (MethodModel each : type.methods()) {
@@ -126,6 +126,7 @@ public final class JournaledCheck implements Check {
                                 new Declarations(each, subject.index()).isImplementedBy(above, subject.guarded()));
     }
 
+    /** Returns the name and version of a method in the journal; empty for a bridge or an unannotated method. */
     private static String entry(MethodModel method) {
         Optional<AnnotationModel> own = method.annotation(ANNOTATION);
         return own.isEmpty() || method.has(Opcodes.ACC_BRIDGE)
@@ -133,11 +134,11 @@ public final class JournaledCheck implements Check {
                 : entry(method, new AnnotationValues(Journaled.class, own.get()));
     }
 
-    private static String entry(MethodModel method, AnnotationValues said) {
-        return name(method, said) + " " + said.number("version");
+    private static String entry(MethodModel method, AnnotationValues journaled) {
+        return name(method, journaled) + " " + journaled.number("version");
     }
 
-    private static String name(MethodModel method, AnnotationValues said) {
-        return said.text("name").isEmpty() ? method.name() : said.text("name");
+    private static String name(MethodModel method, AnnotationValues journaled) {
+        return journaled.text("name").isEmpty() ? method.name() : journaled.text("name");
     }
 }

@@ -51,7 +51,7 @@ public final class KeyCheck implements Check {
                     "is on a " + Type.getType(field.descriptor()).getClassName()
                             + ", which has no unique string form; use one of " + KINDS);
         }
-        checkAlone(subject, field, problems);
+        checkSingleKey(subject, field, problems);
     }
 
     private static boolean isKey(Subject subject, Type type) {
@@ -68,7 +68,7 @@ public final class KeyCheck implements Check {
     }
 
     /** Rejects a second key. It is reported on the later field of a class, or on the subclass's field. */
-    private static void checkAlone(Subject subject, FieldModel field, Problems problems) {
+    private static void checkSingleKey(Subject subject, FieldModel field, Problems problems) {
         for (ClassModel type : subject.hierarchy().classes()) {
             for (FieldModel each : type.fields()) {
                 if (type == subject.type() && each.name().equals(field.name())) {

@@ -26,7 +26,7 @@ import net.bytebuddy.jar.asm.Type;
  */
 public final class TransientFields {
     public static final String AFTER_RECOVERY = "Ldev/reknit/AfterRecovery;";
-    private static final String FOR_RECOVERY = "(" + Type.getDescriptor(StateReader.class) + ")V";
+    private static final String RECOVERY_CONSTRUCTOR = "(" + Type.getDescriptor(StateReader.class) + ")V";
 
     private TransientFields() {}
 
@@ -109,7 +109,7 @@ public final class TransientFields {
                 }
                 if (method.name().equals("<init>")
                         && type.fields().stream().anyMatch(each -> each.role() == FieldRole.TRANSIENT)) {
-                    Set<String> into = method.descriptor().equals(FOR_RECOVERY) ? initialized : written;
+                    Set<String> into = method.descriptor().equals(RECOVERY_CONSTRUCTOR) ? initialized : written;
                     code.of(new Use(false, type.name(), method.name(), method.descriptor())).stream()
                             .filter(each -> each.isField() && each.owner().equals(type.name()))
                             .flatMap(each -> type.field(each.name()).stream())
@@ -129,13 +129,13 @@ public final class TransientFields {
      */
     private static boolean isRecreated(ClassModel part, ClassModel durable, List<ClassModel> types) {
         String descriptor = "L" + part.name() + ";";
-        Predicate<FieldModel> isFilled =
+        Predicate<FieldModel> isRestoredInPlace =
                 each -> each.isFinal() && each.descriptor().equals(descriptor);
         Stream<FieldModel> others = types.stream()
                 .flatMap(type -> type.fields().stream()
                         .filter(each ->
-                                State.has(each) && !(type.name().equals(durable.name()) && isFilled.test(each))));
-        return durable.fields().stream().noneMatch(isFilled)
+                                State.has(each) && !(type.name().equals(durable.name()) && isRestoredInPlace.test(each))));
+        return durable.fields().stream().noneMatch(isRestoredInPlace)
                 || others.anyMatch(each -> (each.descriptor() + each.signature()).contains(descriptor));
     }
 }

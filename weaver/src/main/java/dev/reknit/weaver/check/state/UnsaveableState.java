@@ -21,7 +21,7 @@ import net.bytebuddy.utility.OpenedClassReader;
 public final class UnsaveableState extends MethodVisitor {
 
     /** The collections that keep their comparator. */
-    private static final Pattern KEEPING =
+    private static final Pattern COMPARATOR_HOLDERS =
             Pattern.compile("java/util/(Tree...|PriorityQueue|concurrent/ConcurrentSkipList...)");
 
     private final ClassModel type;
@@ -91,7 +91,7 @@ public final class UnsaveableState extends MethodVisitor {
 
     @Override
     public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-        unsaveable &= name.equals("<init>") ? KEEPING.matcher(owner).matches() : owner.equals("java/util/Comparator");
+        unsaveable &= name.equals("<init>") ? COMPARATOR_HOLDERS.matcher(owner).matches() : owner.equals("java/util/Comparator");
         isComparator |= owner.equals("java/util/Comparator");
     }
 
