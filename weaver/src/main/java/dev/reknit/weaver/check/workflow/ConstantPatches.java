@@ -14,9 +14,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Lists the patches that the code of a workflow cannot pass without taking: the constants that it gives to {@code
- * Workflows.patched} without a switch or condition. The engine stores them for each owner of a run. A patch that is not listed counts
- * as one that the owner may have lacked.
+ * Lists the patches that the code of a workflow always takes: the constants that it passes to {@code Workflows.patched}
+ * without a switch or condition. The engine stores them for each owner of a run. A patch that is not listed counts as
+ * one that the owner may have lacked.
  */
 public final class ConstantPatches {
     private static final String WITHOUT_SWITCH = "(Ljava/lang/String;)Z";
@@ -62,7 +62,10 @@ public final class ConstantPatches {
         return constant;
     }
 
-    /** A condition may be a switch of the application's own, which differs between processes of the same code. */
+    /**
+     * Adds the accesses that a method reaches unconditionally. Others are left out, because a condition may be a switch
+     * of the application, which differs between processes of the same code.
+     */
     private static void addUnconditional(Subject method, WorkflowCalls calls, Set<Access> to) {
         for (Access each : calls.of(method)) {
             if (each.unconditional && !each.isLambda() && to.add(each)) {

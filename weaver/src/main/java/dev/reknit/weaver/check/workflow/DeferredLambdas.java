@@ -15,8 +15,8 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.utility.OpenedClassReader;
 
 /**
- * Rejects a lambda of {@code startChild} or {@code continueWith} that goes on after its call of a workflow. That call is
- * only noted, so the rest would compute with a placeholder, or run before the workflow.
+ * Rejects a lambda of {@code startChild} or {@code continueWith} that continues after its call of a workflow. That call
+ * is not executed yet, so the rest would compute with a placeholder, or run before the workflow.
  */
 final class DeferredLambdas {
     private static final Set<String> METHODS = Set.of("startChild", "continueWith");

@@ -33,6 +33,8 @@ record ParallelSteps(Subject subject, WorkflowCalls calls) {
 
     void check(List<Access> body, Problems problems) {
         Access handoff = body.stream().filter(this::isHandoff).findFirst().orElse(null);
+        // Tasks of a stream are collected until its pipeline ends, because a later call may make it parallel or
+        // sequential.
         Access parallel = null;
         List<Access> pipeline = new ArrayList<>();
         for (Access each : body) {
