@@ -23,12 +23,12 @@ public final class LoadedRefusals {
      * @param inUse whether the application may already be using the class; if not, methods whose changes could not be
      *     saved are rewritten to throw
      */
-    public static ClassPlan possible(ClassPlan whole, boolean inUse, ClassIndex index) {
-        ClassPlan plan = whole.durable() == null
-                ? whole
+    public static ClassPlan possible(ClassPlan requested, boolean inUse, ClassIndex index) {
+        ClassPlan plan = requested.durable() == null
+                ? requested
                 : Durability.refused(
-                        whole,
-                        refusal(whole, "", "Checkpointed", "its objects would need members that it does not have"),
+                        requested,
+                        refusal(requested, "", "Checkpointed", "its objects would need members that it does not have"),
                         index);
         List<MethodPlan> methods = new ArrayList<>();
         List<ClassPlan.RefusedMethod> refused = new ArrayList<>(plan.refused());

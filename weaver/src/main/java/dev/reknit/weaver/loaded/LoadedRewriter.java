@@ -137,10 +137,10 @@ public final class LoadedRewriter {
      * {@code gate}.
      */
     private static StackManipulation callSite(
-            MethodPlan method, Class<?> constant, Class<?> bootstraps, JavaConstant... further) {
+            MethodPlan method, Class<?> constant, Class<?> bootstraps, JavaConstant... extraArguments) {
         List<JavaConstant> arguments = new ArrayList<>();
         arguments.add(JavaConstant.Simple.ofLoaded(method.method().descriptor()));
-        arguments.addAll(List.of(further));
+        arguments.addAll(List.of(extraArguments));
         MethodDescription.InDefinedShape bootstrap = TypeDescription.ForLoadedType.of(bootstraps)
                 .getDeclaredMethods()
                 .filter(named("gate"))
