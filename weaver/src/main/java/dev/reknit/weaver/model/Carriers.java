@@ -38,7 +38,7 @@ final class Carriers {
     private static final AnnotationType UNKNOWN = new AnnotationType(List.of(), List.of());
 
     private final ClassIndex index;
-    private final Map<String, AnnotationType> known = new ConcurrentHashMap<>();
+    private final Map<String, AnnotationType> typesByDescriptor = new ConcurrentHashMap<>();
 
     /** The meta-annotations and attributes of an annotation type. */
     private record AnnotationType(List<AnnotationModel> carried, List<Attribute> attributes) {
@@ -239,10 +239,10 @@ final class Carriers {
     }
 
     private AnnotationType typeOf(String descriptor) {
-        AnnotationType found = known.get(descriptor);
+        AnnotationType found = typesByDescriptor.get(descriptor);
         if (found == null) {
             found = Marks.isOurs(nameOf(descriptor)) ? reflect(descriptor) : read(descriptor);
-            known.put(descriptor, found);
+            typesByDescriptor.put(descriptor, found);
         }
         return found;
     }

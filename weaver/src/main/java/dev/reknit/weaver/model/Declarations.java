@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>In each place, the annotation may come from a {@linkplain Carriers composed annotation}. Not thread-safe.
  */
 public final class Declarations {
-    private static final Set<String> OF_OBJECT =
+    private static final Set<String> OBJECT_METHODS =
             Set.of("equals(Ljava/lang/Object;)Z", "hashCode()I", "toString()Ljava/lang/String;");
 
     private final ClassModel type;
@@ -53,28 +53,28 @@ public final class Declarations {
     public Declarations(ClassModel type, ClassIndex index) {
         this.type = type;
         this.index = index;
-        List<ClassModel> line = new ArrayList<>(List.of(type));
+        List<ClassModel> classChain = new ArrayList<>(List.of(type));
         Set<String> seen = new HashSet<>(Set.of(type.name()));
         for (String next = type.superName(); next != null && seen.add(next); ) {
             ClassModel parent = index.annotated(next).orElse(null);
             next = parent == null ? null : parent.superName();
             if (parent != null) {
-                line.add(parent);
+                classChain.add(parent);
             }
         }
-        above.addAll(line.subList(1, line.size()));
-        for (ClassModel each : line) {
+        above.addAll(classChain.subList(1, classChain.size()));
+        for (ClassModel each : classChain) {
             addInterfaces(each, seen);
         }
     }
 
     private void addInterfaces(ClassModel of, Set<String> seen) {
-        Deque<String> ahead = new ArrayDeque<>(of.interfaces());
-        for (String next = ahead.poll(); next != null; next = ahead.poll()) {
+        Deque<String> pending = new ArrayDeque<>(of.interfaces());
+        for (String next = pending.poll(); next != null; next = pending.poll()) {
             ClassModel found = seen.add(next) ? index.annotated(next).orElse(null) : null;
             if (found != null) {
                 above.add(found);
-                ahead.addAll(found.interfaces());
+                pending.addAll(found.interfaces());
             }
         }
     }
@@ -92,8 +92,8 @@ public final class Declarations {
         }
         Found found = on(type, null, type.annotations(), descriptor);
         for (int i = 0; found == null && i < above.size(); i++) {
-            boolean meant = !above.get(i).isInterface() || !isOfObject(method);
-            found = meant ? from(above.get(i), each -> isImplementedBy(each, method), descriptor) : null;
+            boolean mayApply = !above.get(i).isInterface() || !isOfObject(method);
+            found = mayApply ? from(above.get(i), each -> isImplementedBy(each, method), descriptor) : null;
         }
         return Optional.ofNullable(found);
     }
@@ -107,8 +107,8 @@ public final class Declarations {
     }
 
     /**
-     * Returns the attributes of the composed annotation that carries an annotation which set nothing because they lack
-     * the policy's name as a prefix, each with the name that it needs.
+     * Returns the ineffective attributes of the composed annotation through which an annotation was found. They lack
+     * the policy's name as a prefix, and each is mapped to the name that it needs.
      */
     public Map<String, String> unprefixed(Found found) {
         String by = found.by();
@@ -133,7 +133,7 @@ public final class Declarations {
      * interface's policies are not meant for them.
      */
     private static boolean isOfObject(MethodModel method) {
-        return OF_OBJECT.contains(method.name() + method.descriptor());
+        return OBJECT_METHODS.contains(method.name() + method.descriptor());
     }
 
     /**
@@ -164,16 +164,16 @@ public final class Declarations {
     }
 
     private @Nullable Found on(
-            ClassModel owner, @Nullable MethodModel method, List<AnnotationModel> borne, String descriptor) {
+            ClassModel owner, @Nullable MethodModel method, List<AnnotationModel> annotations, String descriptor) {
         if (method == null && descriptor.equals(Marks.REDUNDANT)) {
             return null; // On a class, this annotation applies to instances, not to methods.
         }
-        Optional<AnnotationModel> itself = AnnotationModel.find(borne, descriptor);
+        Optional<AnnotationModel> itself = AnnotationModel.find(annotations, descriptor);
         if (itself.isPresent()) {
             return new Found(itself.get(), owner, method, null);
         }
         return index.carriers()
-                .find(borne, descriptor)
+                .find(annotations, descriptor)
                 .map(each -> new Found(each.annotation(), owner, method, name(each.by())))
                 .orElse(null);
     }

@@ -44,7 +44,7 @@ final class Effects extends MethodVisitor {
     private final Set<String> ownCalls = new HashSet<>();
 
     private boolean hasOther;
-    private int created;
+    private int pendingNews;
 
     Effects(List<Effect> into, String owner, MethodVisitor next) {
         super(OpenedClassReader.ASM_API, next);
@@ -58,7 +58,7 @@ final class Effects extends MethodVisitor {
      */
     @Override
     public void visitTypeInsn(int opcode, String type) {
-        created += opcode == Opcodes.NEW ? 1 : 0;
+        pendingNews += opcode == Opcodes.NEW ? 1 : 0;
         super.visitTypeInsn(opcode, type);
     }
 
@@ -91,9 +91,9 @@ final class Effects extends MethodVisitor {
 
     @Override
     public void visitMethodInsn(int opcode, String of, String name, String descriptor, boolean isInterface) {
-        boolean ofCreated = name.equals("<init>") && created > 0;
-        created -= ofCreated ? 1 : 0;
-        if (of.equals(owner) && !ofCreated) {
+        boolean constructsNewObject = name.equals("<init>") && pendingNews > 0;
+        pendingNews -= constructsNewObject ? 1 : 0;
+        if (of.equals(owner) && !constructsNewObject) {
             if (ownCalls.add(name + descriptor)) {
                 into.add(new Effect(new Call(of, name, descriptor, null)));
             }
@@ -112,14 +112,14 @@ final class Effects extends MethodVisitor {
     }
 
     private static boolean isHarmless(String of, String name, String descriptor) {
-        boolean ofValues = isValue(of) || FUNCTIONS.contains(of) || (isFailure(of) && name.equals("<init>"));
+        boolean ofValues = isValue(of) || FUNCTIONS.contains(of) || (isJdkThrowable(of) && name.equals("<init>"));
         boolean ofObject = of.equals("java/lang/Object") && (name.equals("<init>") || name.equals("getClass"));
         boolean check =
                 of.equals("java/util/Objects") && name.equals("requireNonNull") && !descriptor.contains("Supplier");
         return ofObject || check || (ofValues && (takesValues(descriptor) || name.equals("equals")));
     }
 
-    private static boolean isFailure(String name) {
+    private static boolean isJdkThrowable(String name) {
         return name.startsWith("java/") && (name.endsWith("Exception") || name.endsWith("Error"));
     }
 

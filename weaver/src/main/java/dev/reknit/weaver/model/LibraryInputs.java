@@ -22,7 +22,7 @@ public final class LibraryInputs {
             "java/time/InstantSource.instant()Ljava/time/Instant;",
             "java/util/Date.<init>()V");
 
-    private static final Set<String> DICE = Set.of(
+    private static final Set<String> RANDOM_METHODS = Set.of(
             "java/lang/Math.random()D",
             "java/lang/StrictMath.random()D",
             "java/util/UUID.randomUUID()Ljava/util/UUID;",
@@ -36,11 +36,11 @@ public final class LibraryInputs {
             "java/security/SecureRandom");
 
     /** Any use of Kotlin's default random generator reads this field. */
-    private static final Use KOTLIN =
+    private static final Use KOTLIN_DEFAULT_RANDOM =
             new Use(true, "kotlin/random/Random", "Default", "Lkotlin/random/Random$Default;");
 
     /** Prefixes of classes that read the clock only for a hash table, cache or meter, and not for application state. */
-    private static final List<String> INNOCENT = List.of(
+    private static final List<String> EXEMPT_PREFIXES = List.of(
             "com/fasterxml/jackson/",
             "tools/jackson/",
             "com/github/benmanes/caffeine/",
@@ -57,10 +57,10 @@ public final class LibraryInputs {
      * is ignored if the caller passes in a generator.
      */
     public static Optional<String> of(ClassIndex index, CodeUses code, Use call) {
-        if (call.equals(KOTLIN)) {
+        if (call.equals(KOTLIN_DEFAULT_RANDOM)) {
             return Optional.of(RANDOM_SOURCE);
         }
-        if (call.isField() || !CallGraph.givesValue(call) || isInnocent(call)) {
+        if (call.isField() || !CallGraph.givesValue(call) || isExempt(call)) {
             return Optional.empty();
         }
         boolean isGivenGenerator = GENERATORS.stream().anyMatch(call.descriptor()::contains);
@@ -83,8 +83,8 @@ public final class LibraryInputs {
     }
 
     /** Whether a call is exempt. Joda-Time methods that take a time read the clock only if that argument is null. */
-    private static boolean isInnocent(Use call) {
-        return INNOCENT.stream().anyMatch(call.owner()::startsWith)
+    private static boolean isExempt(Use call) {
+        return EXEMPT_PREFIXES.stream().anyMatch(call.owner()::startsWith)
                 || call.descriptor().contains("Lorg/joda/time/Readable")
                 || (call.owner().startsWith("org/joda/") && call.descriptor().startsWith("(Ljava/lang/Object;"));
     }
@@ -95,7 +95,7 @@ public final class LibraryInputs {
     }
 
     private static boolean isRandom(Use use) {
-        return DICE.contains(use.owner() + "." + use.member())
+        return RANDOM_METHODS.contains(use.owner() + "." + use.member())
                 || (GENERATORS.contains(use.owner()) && use.name().startsWith("next"));
     }
 }

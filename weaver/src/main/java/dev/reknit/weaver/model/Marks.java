@@ -5,7 +5,7 @@ public final class Marks {
     /** The descriptor prefix of Reknit's annotations. */
     public static final String PACKAGE = "Ldev/reknit/";
 
-    /** The descriptor of the annotation that a woven class bears. */
+    /** The descriptor of the annotation on a woven class. */
     public static final String WOVEN = "Ldev/reknit/runtime/Woven;";
 
     /** The descriptor of the annotation that marks a parameter as the key. */

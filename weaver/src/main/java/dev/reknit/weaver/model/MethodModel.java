@@ -77,6 +77,7 @@ public record MethodModel(
 
     /** Returns a method whose only parameter has the result type of this method. */
     public MethodModel takingResult() {
+        // Captures the result type, without the thrown types that follow a ^ in a generic signature.
         String result = "\\(.*\\)([^^]*).*";
         return with(
                 descriptor.replaceFirst(result, "($1)V"),

@@ -44,11 +44,13 @@ final class PassedOn extends MethodVisitor {
 
     @Override
     public void visitInsn(int opcode) {
+        // Only constants and returns are allowed.
         doesMore |= opcode > Opcodes.DCONST_1 && (opcode < Opcodes.IRETURN || opcode > Opcodes.RETURN);
     }
 
     @Override
     public void visitVarInsn(int opcode, int variable) {
+        // Only loads are allowed.
         doesMore |= opcode > Opcodes.ALOAD;
     }
 

@@ -7,8 +7,8 @@ import net.bytebuddy.jar.asm.Opcodes;
  * {@code swap}. The Java Virtual Machine Specification, section 6.5.
  */
 public final class StackEffects {
-    private static final byte[] TAKEN = new byte[Opcodes.MONITOREXIT + 1];
-    private static final byte[] LEFT = new byte[Opcodes.MONITOREXIT + 1];
+    private static final byte[] POPPED = new byte[Opcodes.MONITOREXIT + 1];
+    private static final byte[] PUSHED = new byte[Opcodes.MONITOREXIT + 1];
 
     static {
         range(Opcodes.ACONST_NULL, Opcodes.ICONST_5, 0, 1);
@@ -59,20 +59,20 @@ public final class StackEffects {
         range(Opcodes.DCMPL, Opcodes.DCMPG, 4, 1);
     }
 
-    private static void range(int first, int last, int taken, int left) {
+    private static void range(int first, int last, int popped, int pushed) {
         for (int each = first; each <= last; each++) {
-            TAKEN[each] = (byte) taken;
-            LEFT[each] = (byte) left;
+            POPPED[each] = (byte) popped;
+            PUSHED[each] = (byte) pushed;
         }
     }
 
     /** Returns the number of stack slots that an instruction pops. */
     public static int taken(int opcode) {
-        return TAKEN[opcode];
+        return POPPED[opcode];
     }
 
     /** Returns the number of stack slots that an instruction pushes. */
     public static int left(int opcode) {
-        return LEFT[opcode];
+        return PUSHED[opcode];
     }
 }
