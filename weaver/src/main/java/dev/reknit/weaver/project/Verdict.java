@@ -25,8 +25,8 @@ final class Verdict {
     private final WovenProject project;
     private final WeaveOptions options;
     private final BuildTool tool;
-    private final List<String> obstacles = new ArrayList<>();
-    private final List<String> warned = new ArrayList<>();
+    private final List<String> failureReasons = new ArrayList<>();
+    private final List<String> loggedWarnings = new ArrayList<>();
 
     Verdict(WovenProject project, WeaveOptions options, BuildTool tool) {
         this.project = project;
@@ -53,13 +53,13 @@ final class Verdict {
             tool.debug(line, cause);
         });
         if (options.failOnError()) {
-            obstacle(errors, project.failures().size(), "error", "");
+            addFailureReason(errors, project.failures().size(), "error", "");
         }
-        obstacle(warnings, 0, "warning", ", with failOnWarning");
-        if (!obstacles.isEmpty()) {
-            throw new WeaveFailedException(obstacles);
+        addFailureReason(warnings, 0, "warning", ", with failOnWarning");
+        if (!failureReasons.isEmpty()) {
+            throw new WeaveFailedException(failureReasons);
         }
-        return List.copyOf(warned);
+        return List.copyOf(loggedWarnings);
     }
 
     private static boolean isAdvice(Problem warning) {
@@ -75,7 +75,7 @@ final class Verdict {
             // If the project already depends on one part of the runtime, suggest the missing part rather than the whole
             // runtime.
             String missing = (available.isEmpty() ? RuntimePart.ALL : needed).artifact();
-            obstacles.add("woven classes call " + missing + ", which is not on the class path of this project; "
+            failureReasons.add("woven classes call " + missing + ", which is not on the class path of this project; "
                     + tool.howToAdd(missing));
         }
         if (project.olderRuntime() != null) {
@@ -87,37 +87,37 @@ final class Verdict {
         }
     }
 
-    private void checkModule(ModuleDeclaration module, RuntimePart needed, RuntimePart named) {
+    private void checkModule(ModuleDeclaration module, RuntimePart needed, RuntimePart suggested) {
         if (!module.reads(needed)) {
-            obstacles.add("module " + module.name() + " has woven classes, which call " + named.artifact()
+            failureReasons.add("module " + module.name() + " has woven classes, which call " + suggested.artifact()
                     + ", but does not read it, and is signed or sealed; add to its module-info.java: requires "
-                    + named.module() + ";");
+                    + suggested.module() + ";");
         }
         project.report().classes().stream()
                 .filter(each -> each.durable() != null)
                 .map(each -> each.className().substring(0, each.className().lastIndexOf('.')))
                 .distinct()
                 .filter(each -> !module.opens(each))
-                .forEach(each -> obstacles.add("module " + module.name() + " has durable objects in package " + each
+                .forEach(each -> failureReasons.add("module " + module.name() + " has durable objects in package " + each
                         + ", which Reknit cannot read; add to its module-info.java: opens " + each + " to "
-                        + (module.reads(needed) ? module.openTo() : named.module()) + ";"));
+                        + (module.reads(needed) ? module.openTo() : suggested.module()) + ";"));
     }
 
     private void log(boolean fails, String line) {
         if (fails) {
             tool.error(line);
         } else {
-            warned.add(line);
+            loggedWarnings.add(line);
             tool.warn(line);
         }
     }
 
-    private void obstacle(List<Problem> problems, int failures, String kind, String why) {
+    private void addFailureReason(List<Problem> problems, int failures, String kind, String why) {
         int number = problems.size() + failures;
         if (number > 0) {
             long classes = failures
                     + problems.stream().map(Problem::className).distinct().count();
-            obstacles.add(WovenProject.count(number, kind, kind + "s") + " in " + WovenProject.classes(classes)
+            failureReasons.add(WovenProject.count(number, kind, kind + "s") + " in " + WovenProject.classes(classes)
                     + ", listed above" + why);
         }
     }

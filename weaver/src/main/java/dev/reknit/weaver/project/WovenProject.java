@@ -40,17 +40,21 @@ public record WovenProject(
         return new Verdict(this, options, tool).check();
     }
 
-    /** Describes a build that read a number of classes and wrote the given files. */
+    /**
+     * Describes a build that read a number of classes and wrote the given files, as in {@code Reknit: 3 methods in 2
+     * classes woven, 40 classes looked at}. The total of woven classes is appended if it differs from the first count
+     * of classes.
+     */
     public String summary(int read, Set<String> written) {
         Set<String> names = written.stream()
                 .filter(rewritten::containsKey)
                 .map(FileTrees::className)
                 .collect(Collectors.toSet());
-        WeaveReport now = new WeaveReport();
+        WeaveReport writtenReport = new WeaveReport();
         report.classes().stream()
                 .filter(each -> names.contains(each.className()))
-                .forEach(now::add);
-        WeaveReport.Totals woven = now.totals();
+                .forEach(writtenReport::add);
+        WeaveReport.Totals woven = writtenReport.totals();
         String members = count(woven.methods(), "method", "methods")
                 + (woven.fields() > 0 ? " and " + count(woven.fields(), "field", "fields") : "");
         return "Reknit: "
