@@ -31,7 +31,7 @@ final class FrontPrologue extends MethodVisitor {
     private final Constant gate;
 
     /** The number of {@code new} instructions for this class whose constructor call is still pending. */
-    private int created;
+    private int pendingNews;
 
     /**
      * Creates the visitor.
@@ -107,7 +107,7 @@ final class FrontPrologue extends MethodVisitor {
 
     @Override
     public void visitTypeInsn(int opcode, String of) {
-        created += opcode == Opcodes.NEW && of.equals(type.name()) ? 1 : 0;
+        pendingNews += opcode == Opcodes.NEW && of.equals(type.name()) ? 1 : 0;
         super.visitTypeInsn(opcode, of);
     }
 
@@ -115,8 +115,8 @@ final class FrontPrologue extends MethodVisitor {
     @Override
     public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
         if (name.equals("<init>") && owner.equals(type.name())) {
-            if (created > 0) {
-                created--;
+            if (pendingNews > 0) {
+                pendingNews--;
             } else {
                 gate.load(mv, type.name());
                 super.visitMethodInsn(Opcodes.INVOKEVIRTUAL, GATE, "replicaIsNext", "()V", false);

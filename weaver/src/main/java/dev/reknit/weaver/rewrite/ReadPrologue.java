@@ -46,18 +46,18 @@ final class ReadPrologue extends MethodVisitor {
         super.visitCode();
         Emitter emit = new Emitter(mv, type, method);
         Constant gate = gate(type);
-        Label own = new Label();
+        Label originalCode = new Label();
         gate.load(mv, type.name());
         emit.loadSelf();
         emit.callRuntime(GATE, "hasToAsk", "(Ljava/lang/Object;)Z");
-        mv.visitJumpInsn(Opcodes.IFEQ, own);
+        mv.visitJumpInsn(Opcodes.IFEQ, originalCode);
         gate.load(mv, type.name());
         emit.loadSelf();
         mv.visitLdcInsn(body + method.descriptor());
         emit.loadParameterArray();
         emit.callRuntime(GATE, "read", "(Ljava/lang/Object;Ljava/lang/String;[Ljava/lang/Object;)Ljava/lang/Object;");
         emit.returnUnboxed();
-        mv.visitLabel(own);
+        mv.visitLabel(originalCode);
         if (type.version() >= Opcodes.V1_6) {
             mv.visitFrame(Opcodes.F_SAME, 0, null, 0, null);
         }

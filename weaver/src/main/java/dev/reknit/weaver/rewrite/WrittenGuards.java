@@ -41,6 +41,8 @@ final class WrittenGuards {
             String name = each.values().name();
             if (attempts) {
                 names.add(name);
+                // Lists the explicit attributes that their values do not reveal: those equal to the default, and those
+                // chosen in a part of @Resilient.
                 boolean isPart = each.values().written().presets() != null;
                 if (isPart) {
                     explicit.add(name + "." + ResilientParts.MARKER);
