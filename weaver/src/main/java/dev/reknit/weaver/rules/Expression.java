@@ -47,17 +47,17 @@ public record Expression(String text, Map<String, Expression> named) {
         } catch (ParserException wrong) {
             throw new RuleException("\"" + text + "\" cannot be read as a pointcut; expected " + wrong.getMessage());
         }
-        return understood(parsed);
+        return inlineAndValidate(parsed);
     }
 
     /** Inlines named pointcuts, and rejects designators that do not statically select methods. */
-    private Pointcut understood(Pointcut part) {
+    private Pointcut inlineAndValidate(Pointcut part) {
         if (part instanceof AndPointcut both) {
-            return new AndPointcut(understood(both.getLeft()), understood(both.getRight()));
+            return new AndPointcut(inlineAndValidate(both.getLeft()), inlineAndValidate(both.getRight()));
         } else if (part instanceof OrPointcut either) {
-            return new OrPointcut(understood(either.getLeft()), understood(either.getRight()));
+            return new OrPointcut(inlineAndValidate(either.getLeft()), inlineAndValidate(either.getRight()));
         } else if (part instanceof NotPointcut not) {
-            return new NotPointcut(understood(not.getNegatedPointcut()));
+            return new NotPointcut(inlineAndValidate(not.getNegatedPointcut()));
         } else if (part instanceof ReferencePointcut reference) {
             return named(reference);
         } else if (part instanceof KindedPointcut kinded && kinded.getKind() != Shadow.MethodExecution) {

@@ -22,7 +22,10 @@ import org.aspectj.weaver.patterns.WithinAnnotationPointcut;
 import org.aspectj.weaver.patterns.WithinPointcut;
 import org.jspecify.annotations.Nullable;
 
-/** Derives name tests from the syntax trees of pointcuts. Not thread-safe. */
+/**
+ * Derives name tests from the syntax trees of pointcuts. A name test uses only the names in a class file to rule out
+ * classes that a pointcut cannot match. Not thread-safe.
+ */
 final class NameTests {
     private final List<byte[]> inherited = new ArrayList<>();
 

@@ -20,11 +20,11 @@ public final class RuleBook {
 
     private RuleBook(List<PointcutRule> rules) {
         this.rules = rules;
-        NameTests made = new NameTests();
-        this.inheritedAnnotations = made.inheritedAnnotations();
+        NameTests nameTests = new NameTests();
+        this.inheritedAnnotations = nameTests.inheritedAnnotations();
         for (PointcutRule each : rules) {
             Pointcut parsed = each.pointcut().parse();
-            tests.add(made.of(parsed));
+            tests.add(nameTests.of(parsed));
             supertypesOfPlatform |= PlatformNames.inSupertypes(parsed);
         }
     }

@@ -49,13 +49,13 @@ final class Tokens {
 
     /** Consumes and returns the next token, which must not be punctuation. */
     String take(String what) {
-        if (next == tokens.size() || isSign(tokens.get(next))) {
+        if (next == tokens.size() || isPunctuation(tokens.get(next))) {
             throw expected(what);
         }
         return tokens.get(next++);
     }
 
-    private static boolean isSign(String token) {
+    private static boolean isPunctuation(String token) {
         char first = token.charAt(0);
         return token.length() == 1 && !Character.isLetterOrDigit(first) && first != '_';
     }
@@ -66,9 +66,9 @@ final class Tokens {
         }
     }
 
-    void expectEnd(String or) {
+    void expectEnd(String alternative) {
         if (next < tokens.size()) {
-            throw expected(or);
+            throw expected(alternative);
         }
     }
 
