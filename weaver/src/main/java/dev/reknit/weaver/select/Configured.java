@@ -41,7 +41,7 @@ public final class Configured {
     /** Nothing is configured. */
     public static final Configured NONE = new Configured(List.of());
 
-    private static final String NAMED = "Ldev/reknit/Configured;";
+    private static final String CONFIGURED_ANNOTATION = "Ldev/reknit/Configured;";
 
     private static final Policies POLICIES = Policies.of(Stream.concat(
                     Stream.of(PolicyAnnotation.values())
@@ -188,7 +188,7 @@ public final class Configured {
         values.forEach((name, value) -> overrides.put(name, value.value()));
         Defaults defaults = defaults(type, method, applied, index);
         try {
-            filled(defaults, applied.values().with(overrides), index)
+            parseDefaults(defaults, applied.values().with(overrides), index)
                     .forEach((name, value) ->
                             values.put(name, value(value, defaults.settings().get(name))));
         } catch (SettingException refused) {
@@ -213,7 +213,7 @@ public final class Configured {
         Defaults defaults = defaults(type, method, applied, index);
         set.putAll(defaults.settings());
         try {
-            changes.putAll(filled(defaults, applied.values().with(changes), index));
+            changes.putAll(parseDefaults(defaults, applied.values().with(changes), index));
         } catch (SettingException refused) {
             found.add(problem(
                     type.binaryName(), method.display(), applied.values().name(), refused));
@@ -230,6 +230,7 @@ public final class Configured {
         }
     }
 
+    /** Returns the configured defaults, which apply to attributes that are neither written nor overridden. */
     private Defaults defaults(ClassModel type, MethodModel method, Applied applied, ClassIndex index) {
         Map<String, Setting> overrides = settings(type, method, applied);
         return new Defaults(
@@ -246,7 +247,7 @@ public final class Configured {
 
     /** Returns the name of a method's configuration; empty for none. */
     private String configuration(ClassModel type, MethodModel method, ClassIndex index) {
-        Optional<Declarations.Found> found = new Declarations(type, index).find(method, NAMED);
+        Optional<Declarations.Found> found = new Declarations(type, index).find(method, CONFIGURED_ANNOTATION);
         for (String key : target(type, method)
                 .configurations(found.isPresent() && found.get().on() != null)) {
             Setting setting = settings.get(key);
@@ -255,12 +256,12 @@ public final class Configured {
             }
         }
         return found.map(Declarations.Found::annotation)
-                .or(() -> index.annotation(type, NAMED).map(ClassIndex.OnClass::annotation))
+                .or(() -> index.annotation(type, CONFIGURED_ANNOTATION).map(ClassIndex.OnClass::annotation))
                 .map(each -> String.valueOf(each.values().get("value")).strip())
                 .orElse("");
     }
 
-    private static Map<String, Object> filled(Defaults defaults, AnnotationValues values, ClassIndex index) {
+    private static Map<String, Object> parseDefaults(Defaults defaults, AnnotationValues values, ClassIndex index) {
         return defaults.values(
                 values::number,
                 unit -> ChronoUnit.valueOf(values.constant(unit)),
@@ -271,6 +272,7 @@ public final class Configured {
         return new Target(List.of(type.binaryName()), method.name(), ConfiguredKey.parameters(method));
     }
 
+    /** Returns the settings that override the attributes of a method's policy, by attribute name. */
     private Map<String, Setting> settings(ClassModel type, MethodModel method, Applied applied) {
         Target target = target(type, method);
         boolean onClass = applied.source() == Applied.Source.CLASS;
@@ -325,6 +327,7 @@ public final class Configured {
                 refused.isDoubtful() ? WeaveCode.ATTRIBUTE_VALUE_AMBIGUOUS : null);
     }
 
+    /** Appends the setting of the problem's attribute to its message, or all settings if that attribute has none. */
     private static Problem withOrigin(Problem problem, Map<String, Setting> set) {
         Setting own = set.get(problem.attribute().substring(problem.attribute().indexOf('.') + 1));
         String origins = own != null

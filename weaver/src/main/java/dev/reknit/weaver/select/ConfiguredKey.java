@@ -27,22 +27,22 @@ record ConfiguredKey(Setting setting, Key key) {
         List<MethodModel> named = type.methods().stream()
                 .filter(each -> key.method().isEmpty() || each.name().equals(key.method()))
                 .toList();
-        List<MethodModel> meant = named.stream()
+        List<MethodModel> matching = named.stream()
                 .filter(each -> key.parameters().isEmpty() || parameters(each).equals(key.parameters()))
                 .toList();
         if (named.isEmpty()) {
             // The key may name a method inherited from a class that is not available, or a Guard.
             if ("java/lang/Object".equals(type.superName()) && !hasGuards(type)) {
-                found.add(problem(type, "there is no method " + key.method() + near(type)));
+                found.add(problem(type, "there is no method " + key.method() + spellingSuggestion(type)));
             }
-        } else if (meant.isEmpty()) {
+        } else if (matching.isEmpty()) {
             found.add(problem(
                     type,
                     "there is no method " + key.method() + key.parameters() + "; there is: "
                             + named.stream()
                                     .map(each -> each.name() + parameters(each))
                                     .collect(Collectors.joining(" "))));
-        } else if (!key.policy().isEmpty() && !isBorne(plan, meant)) {
+        } else if (!key.policy().isEmpty() && !mayHavePolicy(plan, matching)) {
             found.add(problem(
                     type,
                     key.method().isEmpty()
@@ -63,7 +63,7 @@ record ConfiguredKey(Setting setting, Key key) {
      * Returns whether the policy may be declared on the class or method that the key names. A class may inherit the
      * policy, and a class-level {@code enabled} key also applies to method annotations.
      */
-    private boolean isBorne(ClassPlan plan, List<MethodModel> methods) {
+    private boolean mayHavePolicy(ClassPlan plan, List<MethodModel> methods) {
         PolicyAnnotation guard = Configured.guard(key.policy());
         boolean ofClassAlone = key.method().isEmpty() && !key.attribute().equals(Key.ENABLED);
         return guard == null
@@ -81,7 +81,7 @@ record ConfiguredKey(Setting setting, Key key) {
                                         each.annotation(guard.descriptor()).isPresent());
     }
 
-    private String near(ClassModel type) {
+    private String spellingSuggestion(ClassModel type) {
         Stream<String> known = type.methods().stream().map(MethodModel::name);
         return Spelling.nearest(key.method(), known)
                 .map(each -> ", was " + each + " meant?")

@@ -20,14 +20,15 @@ import net.bytebuddy.jar.asm.Opcodes;
  */
 public final class Durability {
     /** The attributes that configure individual calls rather than the durable object. */
-    private static final Set<String> OF_CALLS = Set.of("restoreOn", "skipOn", "arguments", "rollBackFailedResult");
+    private static final Set<String> PER_CALL_ATTRIBUTES = Set.of("restoreOn", "skipOn", "arguments", "rollBackFailedResult");
 
     private Durability() {}
 
+    /** Returns the policy that a class's annotation implies for its methods, with only the per-call attributes. */
     static Applied ofMethods(Applied onClass) {
         AnnotationModel written = onClass.values().written();
         Map<String, Object> values = new LinkedHashMap<>(written.values());
-        values.keySet().retainAll(OF_CALLS);
+        values.keySet().retainAll(PER_CALL_ATTRIBUTES);
         AnnotationValues ofCalls =
                 new AnnotationValues(onClass.values().type(), new AnnotationModel(written.descriptor(), values));
         return new Applied(onClass.guard(), ofCalls, onClass.source(), onClass.inheritedFrom(), null, Map.of());
@@ -48,6 +49,7 @@ public final class Durability {
             if (each.hasState()) {
                 refused.add(refused(plan.type(), each.method(), why.line()));
             }
+            // Other policies stay in the plan, but not the one that the class implies, nor those of journaled methods.
             List<Applied> rest = new ArrayList<>(each.applied());
             rest.removeIf(one -> one.guard() == PolicyAnnotation.CHECKPOINTED && one.source() == Applied.Source.CLASS);
             if (!each.isJournaled() && !rest.isEmpty()) {
@@ -55,7 +57,8 @@ public final class Durability {
             }
         }
         return refusingConstruction(
-                new ClassPlan(plan.type(), methods, plan.fields(), problems, plan.rules(), null, refused, null, null),
+                new ClassPlan(plan.type(), methods, plan.fields(), problems, plan.rules(), /* durable= */ null, refused,
+                        /* replicas= */ null, /* journal= */ null),
                 index);
     }
 

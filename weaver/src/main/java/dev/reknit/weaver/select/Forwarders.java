@@ -28,8 +28,8 @@ final class Forwarders {
     static boolean contain(ClassModel type, MethodModel method) {
         for (Call each : method.passedOn()) {
             if (isOverload(type, method, each)
-                    || isStaticTwin(type, method, each)
-                    || isOfInterface(type, method, each)
+                    || isStaticForwarder(type, method, each)
+                    || isDefaultImplsForwarder(type, method, each)
                     || isDelegated(method, each)) {
                 return true;
             }
@@ -47,7 +47,7 @@ final class Forwarders {
     /**
      * Whether a static method forwards to a Kotlin companion (in a field named after it) or a Scala {@code MODULE$}.
      */
-    private static boolean isStaticTwin(ClassModel type, MethodModel method, Call call) {
+    private static boolean isStaticForwarder(ClassModel type, MethodModel method, Call call) {
         return method.isStatic()
                 && call.field() != null
                 && call.owner().startsWith(type.name() + "$")
@@ -56,7 +56,7 @@ final class Forwarders {
                 && call.descriptor().equals(method.descriptor());
     }
 
-    private static boolean isOfInterface(ClassModel type, MethodModel method, Call call) {
+    private static boolean isDefaultImplsForwarder(ClassModel type, MethodModel method, Call call) {
         return type.name().equals(call.owner() + "$DefaultImpls")
                 && call.name().equals("access$" + method.name() + "$jd");
     }

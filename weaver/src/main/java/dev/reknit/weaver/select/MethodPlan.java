@@ -8,7 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a method is woven.
+ * How a method is woven. Policies form two tiers: the <i>attempts</i> tier decides whether and how often the body runs,
+ * and the <i>state</i> tier rolls back or saves its changes. A <i>qualifier</i>, such as {@code @Classify}, only
+ * modifies the policies of the attempts tier.
  *
  * @param applied the annotations that take effect, outermost policy first
  * @param deferred whether its result is lazy, such as a publisher, and is guarded when it runs
@@ -80,7 +82,7 @@ public record MethodPlan(
     public int slots() {
         int slots = classifiesResults() ? 1 : 0;
         for (Applied each : applied) {
-            if (each.guard().tier() == PolicyAnnotation.Tier.ATTEMPTS && admits(each)) {
+            if (each.guard().tier() == PolicyAnnotation.Tier.ATTEMPTS && needsAdmission(each)) {
                 slots++;
             }
         }
@@ -96,7 +98,7 @@ public record MethodPlan(
     }
 
     /** Whether a policy needs an admission: it has work to do even if the first attempt succeeds. */
-    private static boolean admits(Applied applied) {
+    private static boolean needsAdmission(Applied applied) {
         AnnotationValues values = applied.values();
         return switch (applied.guard()) {
             case FALLBACK -> values.isWritten("lastKnownGood");

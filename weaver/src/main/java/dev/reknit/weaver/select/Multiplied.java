@@ -76,15 +76,15 @@ final class Multiplied {
     /** Returns whether a method is in a cycle of calls that multiplies attempts. */
     private boolean recurses(MethodPlan method) {
         return reachable(method).stream()
-                .anyMatch(each -> !isOne(each, method) && reachable(each).contains(method));
+                .anyMatch(each -> !shareClassRetry(each, method) && reachable(each).contains(method));
     }
 
     private Set<MethodPlan> reachable(MethodPlan from) {
         Set<MethodPlan> found = Collections.newSetFromMap(new IdentityHashMap<>());
-        Deque<MethodPlan> ahead = new ArrayDeque<>(next(from));
-        for (MethodPlan each = ahead.poll(); each != null; each = ahead.poll()) {
+        Deque<MethodPlan> pending = new ArrayDeque<>(next(from));
+        for (MethodPlan each = pending.poll(); each != null; each = pending.poll()) {
             if (found.add(each)) {
-                ahead.addAll(next(each));
+                pending.addAll(next(each));
             }
         }
         return found;
@@ -97,13 +97,13 @@ final class Multiplied {
         if (known != null) {
             return known;
         }
-        long most = 1;
+        long max = 1;
         for (MethodPlan each : next(method)) {
-            long own = isOne(each, method) ? 1 : attempts(retry(each));
-            most = Math.max(most, Math.min(ENDLESS, own * within(each)));
+            long own = shareClassRetry(each, method) ? 1 : attempts(retry(each));
+            max = Math.max(max, Math.min(ENDLESS, own * within(each)));
         }
-        within.put(key, most);
-        return most;
+        within.put(key, max);
+        return max;
     }
 
     /** Returns the first callee that multiplies the attempts, formatted for the warning. */
@@ -112,7 +112,7 @@ final class Multiplied {
             if (each == by) {
                 return "itself";
             }
-            if (!isOne(each, by) || within(each) > 1) {
+            if (!shareClassRetry(each, by) || within(each) > 1) {
                 return each.method().display();
             }
         }
@@ -124,7 +124,7 @@ final class Multiplied {
         return OwnCalls.nearest(type, from.method(), retried);
     }
 
-    private static boolean isOne(MethodPlan inner, MethodPlan outer) {
+    private static boolean shareClassRetry(MethodPlan inner, MethodPlan outer) {
         return retry(inner).source() == Applied.Source.CLASS
                 && retry(outer).source() == Applied.Source.CLASS
                 && retry(inner).values().equals(retry(outer).values());

@@ -36,8 +36,8 @@ final class Origins {
      */
     @Nullable
     Applied find(PolicyAnnotation guard, MethodModel method) {
-        boolean forOthers = guard.tier() == PolicyAnnotation.Tier.ATTEMPTS && method.has(Opcodes.ACC_ABSTRACT);
-        return forOthers ? null : findDeclared(guard, method);
+        boolean onlyForImplementations = guard.tier() == PolicyAnnotation.Tier.ATTEMPTS && method.has(Opcodes.ACC_ABSTRACT);
+        return onlyForImplementations ? null : findDeclared(guard, method);
     }
 
     /** Like {@link #find}, but also returns the annotation of an abstract method. */
@@ -55,7 +55,7 @@ final class Origins {
     Applied findQualifier(PolicyAnnotation guard, MethodModel method) {
         Applied found = find(guard, method);
         Declarations.Found ofClass = found == null ? declarations.onClass(guard.descriptor()) : null;
-        return ofClass == null ? found : applied(guard, ofClass, false);
+        return ofClass == null ? found : applied(guard, ofClass, /* isOnMethod= */ false);
     }
 
     /**
@@ -66,36 +66,36 @@ final class Origins {
     Applied findOnOverridden(PolicyAnnotation guard, MethodModel method) {
         Declarations.Found found =
                 declarations.findOnOverridden(method, guard.descriptor()).orElse(null);
-        return found == null ? null : applied(guard, found, false);
+        return found == null ? null : applied(guard, found, /* isOnMethod= */ false);
     }
 
     /** Returns the policies that a lambda gets from its functional interface. */
     List<Applied> find(ClassModel.Lambda lambda) {
         List<Applied> applied = new ArrayList<>();
-        ClassModel face = index.annotated(lambda.type()).orElse(null);
-        Declarations of = face == null ? null : new Declarations(face, index);
+        ClassModel functionalInterface = index.annotated(lambda.type()).orElse(null);
+        Declarations of = functionalInterface == null ? null : new Declarations(functionalInterface, index);
         for (PolicyAnnotation guard : PolicyAnnotation.values()) {
             if (of != null && guard.tier() != PolicyAnnotation.Tier.STATE) {
-                of.find(lambda, guard.descriptor()).ifPresent(each -> applied.add(applied(guard, each, false)));
+                of.find(lambda, guard.descriptor()).ifPresent(each -> applied.add(applied(guard, each, /* isOnMethod= */ false)));
             }
         }
         return MethodPlan.effective(applied);
     }
 
-    private Applied applied(PolicyAnnotation guard, Declarations.Found found, boolean ofMethod) {
+    private Applied applied(PolicyAnnotation guard, Declarations.Found found, boolean isOnMethod) {
         return Applied.plain(
                 guard,
                 new AnnotationValues(guard.annotation(), found.annotation()),
-                ofMethod ? Applied.Source.METHOD : Applied.Source.CLASS,
-                origin(found, ofMethod));
+                isOnMethod ? Applied.Source.METHOD : Applied.Source.CLASS,
+                origin(found, isOnMethod));
     }
 
     /**
      * Describes the supertype or composed annotation that an annotation comes from; null if it is declared directly.
      */
-    private @Nullable String origin(Declarations.Found found, boolean ofMethod) {
+    private @Nullable String origin(Declarations.Found found, boolean isOnMethod) {
         StringBuilder origin = new StringBuilder();
-        if (!ofMethod && found.owner() != type) {
+        if (!isOnMethod && found.owner() != type) {
             origin.append(found.owner().binaryName());
             if (found.on() != null) {
                 origin.append('.').append(found.on().display());
@@ -117,6 +117,7 @@ final class Origins {
             // Its parts count as written in its place.
             from = from.equals(RESILIENT) ? null : from.substring(0, from.indexOf(' ' + RESILIENT));
         }
+        // As origin() formats it, an @ denotes a composed annotation, and a parenthesis denotes a method.
         return from != null
                 && (from.indexOf('@') >= 0
                         || from.indexOf('(') >= 0

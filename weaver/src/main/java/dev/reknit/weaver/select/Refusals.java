@@ -43,7 +43,7 @@ final class Refusals {
             return Optional.of("Kotlin copies an inline function into its callers, which bypasses its policies; remove"
                     + " inline, or guard a function that it calls");
         }
-        if (isPieceOfSuspend(type, method)) {
+        if (isInStateMachine(type, method)) {
             return Optional.of("it is part of a coroutine's state machine; annotate a named suspend function");
         }
         if (method.isSuspend() && !DeferredWork.isGuarded(method, index)) {
@@ -53,7 +53,7 @@ final class Refusals {
             return Optional.of("it emits to a flow or a sequence, which is not allowed from the separate"
                     + " coroutine of an attempt; annotate the function that produces the values");
         }
-        String taken = type.isWoven() ? null : ownName(type);
+        String taken = type.isWoven() ? null : reservedName(type);
         if (taken != null) {
             return Optional.of("the class has a member " + taken + ", as woven classes have; give it another name, or"
                     + " weave the class as it was compiled");
@@ -61,6 +61,7 @@ final class Refusals {
         return foreignStage(method, index);
     }
 
+    /** Returns whether a suspend function emits to a flow or sequence, and so must stay in its caller's coroutine. */
     private static boolean isBoundToItsCaller(ClassModel type, MethodModel method, ClassIndex index) {
         for (Type each : method.parameters()) {
             ClassModel parameter = each.getSort() == Type.OBJECT
@@ -77,14 +78,14 @@ final class Refusals {
     }
 
     /** Whether a method belongs to a coroutine's state machine, which is called again after each suspension. */
-    private static boolean isPieceOfSuspend(ClassModel type, MethodModel method) {
+    private static boolean isInStateMachine(ClassModel type, MethodModel method) {
         return (method.name().equals("invokeSuspend") || method.descriptor().contains("/Continuation;)"))
                 && type.superName() != null
                 && type.superName().startsWith(COROUTINES);
     }
 
     /** Returns the name of a member that has the prefix reserved for generated members, or null. */
-    private static @Nullable String ownName(ClassModel type) {
+    private static @Nullable String reservedName(ClassModel type) {
         for (MethodModel each : type.methods()) {
             if (each.name().startsWith(Marks.PREFIX)) {
                 return each.name();
@@ -106,6 +107,7 @@ final class Refusals {
         return type.getInternalName().startsWith("java/");
     }
 
+    /** Returns the reason for refusing a method whose result is a stage type that Reknit cannot create. */
     private static Optional<String> foreignStage(MethodModel method, ClassIndex index) {
         Type result = method.result();
         if (result.getSort() != Type.OBJECT || method.isAsynchronous() || isPlatform(result)) {

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Selection {
     private static final int GENERATED = Opcodes.ACC_SYNTHETIC;
-    private static final String MADE =
+    private static final String SKIPPED_AS_GENERATED =
             "not applied: the name or the synthetic flag of the class marks it as generated, and calls"
                     + " are guarded in the class that it extends; if you wrote it, give it a name without $$";
 
@@ -55,7 +55,10 @@ public final class Selection {
     private final Origins origins;
     private final RecordedMethods recorded;
     private final List<MethodPlan> methods = new ArrayList<>();
+
+    /** The invalid methods that must fail when called, rather than run without their policies. */
     private final List<ClassPlan.RefusedMethod> refused = new ArrayList<>();
+
     private final List<ClassPlan.FieldPlan> fields = new ArrayList<>();
     private final List<Problem> problems = new ArrayList<>();
     private @Nullable Applied durable;
@@ -89,7 +92,7 @@ public final class Selection {
             ClassModel type, ClassIndex index, Rules.ForClass rules, Configured configured, boolean hints) {
         Selection selection = new Selection(type, index, rules, hints);
         if (GeneratedClasses.isContainerMade(type.name(), (type.access() & GENERATED) != 0)) {
-            selection.passOver();
+            selection.skipGeneratedClass();
         } else {
             selection.selectDurability();
             selection.selectReplicas();
@@ -115,7 +118,7 @@ public final class Selection {
      * Skips a generated class, which may have copies of annotations. Reports a warning, because a handwritten class may
      * have been mistaken for a generated class.
      */
-    private void passOver() {
+    private void skipGeneratedClass() {
         if (type.name().contains("$Proxy$_$$_Weld") || type.name().contains("$MockitoMock$")) {
             return; // Weld and Mockito copy the annotations into each of their subclasses.
         }
@@ -123,21 +126,21 @@ public final class Selection {
             warnOfAdapter();
             return;
         }
-        List<AnnotationModel> borne = new ArrayList<>(type.annotations());
+        List<AnnotationModel> annotations = new ArrayList<>(type.annotations());
         for (MethodModel each : type.methods()) {
-            borne.addAll(each.annotations());
+            annotations.addAll(each.annotations());
         }
         List<Class<? extends Annotation>> policies = new ArrayList<>(List.of(Resilient.class));
         for (PolicyAnnotation guard : PolicyAnnotation.values()) {
             policies.add(guard.annotation());
         }
         for (Class<? extends Annotation> policy : policies) {
-            Optional<AnnotationModel> found = AnnotationModel.find(borne, Type.getDescriptor(policy));
+            Optional<AnnotationModel> found = AnnotationModel.find(annotations, Type.getDescriptor(policy));
             if (found.isPresent()) {
                 AnnotationValues values = new AnnotationValues(policy, found.get());
                 Problems passedOver = new Problems();
                 passedOver.warning(
-                        WeaveCode.ANNOTATION_NOT_APPLIED, new Subject(type, null, null, values, index), MADE);
+                        WeaveCode.ANNOTATION_NOT_APPLIED, new Subject(type, null, null, values, index), SKIPPED_AS_GENERATED);
                 problems.addAll(passedOver.all());
                 return;
             }
@@ -169,13 +172,13 @@ public final class Selection {
             return;
         }
         ClassModel owner = onClass.owner();
-        Applied whole = Applied.plain(
+        Applied classPolicy = Applied.plain(
                 PolicyAnnotation.CHECKPOINTED,
                 new AnnotationValues(PolicyAnnotation.CHECKPOINTED.annotation(), onClass.annotation()),
                 Applied.Source.CLASS,
                 owner == type ? null : owner.binaryName());
         Problems found = new Problems();
-        Subject subject = new Subject(type, null, null, whole.values(), index);
+        Subject subject = new Subject(type, null, null, classPolicy.values(), index);
         Checks.check(subject, found);
         List<String> unnoticed = InheritedChanges.of(type, PolicyAnnotation.CHECKPOINTED.descriptor(), index);
         if (!unnoticed.isEmpty()) {
@@ -192,8 +195,8 @@ public final class Selection {
         }
         problems.addAll(found.all());
         if (!found.hasErrors()) {
-            durable = whole;
-            checkpointed = Durability.ofMethods(whole);
+            durable = classPolicy;
+            checkpointed = Durability.ofMethods(classPolicy);
         }
     }
 
@@ -240,14 +243,14 @@ public final class Selection {
         Problems found = new Problems();
         recorded.checkImplementations(found);
         problems.addAll(found.all());
-        visit(FormerNames.class, type.annotations(), null);
+        checkMarker(FormerNames.class, type.annotations(), null);
         index.annotation(type, Type.getDescriptor(Replicated.class))
-                .ifPresent(each -> visit(Replicated.class, List.of(each.annotation()), null));
+                .ifPresent(each -> checkMarker(Replicated.class, List.of(each.annotation()), null));
         for (MethodModel each : type.methods()) {
-            visit(each);
+            selectMethod(each);
         }
         for (FieldModel each : type.fields()) {
-            visit(each);
+            selectField(each);
         }
     }
 
@@ -272,7 +275,7 @@ public final class Selection {
         return method.signature() != null && !type.isWoven() && InlineFunctions.contain(type, method, index);
     }
 
-    private void visit(MethodModel method) {
+    private void selectMethod(MethodModel method) {
         if (!isDeclared(method) || refusesOverride(method)) {
             return;
         }
@@ -306,24 +309,25 @@ public final class Selection {
      * Adds a method to the plan, unless it has an error. An invalid annotation from an interface, abstract method or
      * composed annotation is dropped instead, so that the other policies still apply.
      *
+     * @param rulesAreValid whether the weaving rules were merged with the annotations without an error
      * @param before the number of problems that were found before this method was checked
      */
-    private void add(MethodModel method, List<Applied> applied, boolean sound, int before) {
-        boolean whole = sound;
-        List<Applied> acting = new ArrayList<>();
+    private void add(MethodModel method, List<Applied> applied, boolean rulesAreValid, int before) {
+        boolean canWeave = rulesAreValid;
+        List<Applied> active = new ArrayList<>();
         for (Applied each : applied) {
-            boolean own = isSound(method, each) && (each.guard() != PolicyAnnotation.JOURNALED || durable != null);
-            if (own) {
-                acting.add(each);
+            boolean isValid = validate(method, each) && (each.guard() != PolicyAnnotation.JOURNALED || durable != null);
+            if (isValid) {
+                active.add(each);
             }
-            whole &= own || origins.isElsewhere(each);
+            canWeave &= isValid || origins.isElsewhere(each);
         }
-        acting = effective(method, acting);
-        if (whole && !acting.isEmpty()) {
-            warnOfCallerQuestions(method, acting.get(0));
-            methods.add(plan(method, acting));
-        } else if (!whole
-                && (promisesMore(new MethodPlan(method, applied)) || new MethodPlan(method, applied).isRecorded())
+        active = effective(method, active);
+        if (canWeave && !active.isEmpty()) {
+            warnOfCallerLookups(method, active.get(0));
+            methods.add(plan(method, active));
+        } else if (!canWeave
+                && (mustNotRunUnwoven(new MethodPlan(method, applied)) || new MethodPlan(method, applied).isRecorded())
                 && hasBody(method)) {
             refused.add(Durability.refused(type, method, errors(before)));
         }
@@ -335,7 +339,7 @@ public final class Selection {
      */
     private void warnOfOverride(MethodModel method, List<Applied> applied) {
         if (!hasBody(method)
-                || promisesMore(new MethodPlan(method, applied))
+                || mustNotRunUnwoven(new MethodPlan(method, applied))
                 || origins.isOn(method, PolicyAnnotation.CHECKPOINTED)) {
             return;
         }
@@ -355,14 +359,14 @@ public final class Selection {
     }
 
     /** Returns whether the method promises durability or atomicity, and so must not run unwoven. */
-    private static boolean promisesMore(MethodPlan method) {
+    private static boolean mustNotRunUnwoven(MethodPlan method) {
         return method.isJournaled() || method.isAtomic();
     }
 
     /**
      * Warns of caller-sensitive code: a woven body is called by its own wrapper, which the JDK reports as the caller.
      */
-    private void warnOfCallerQuestions(MethodModel method, Applied first) {
+    private void warnOfCallerLookups(MethodModel method, Applied first) {
         Problems found = new Problems();
         for (String each : method.callerQuestions()) {
             found.warning(
@@ -374,23 +378,23 @@ public final class Selection {
         problems.addAll(found.all());
     }
 
-    private MethodPlan plan(MethodModel method, List<Applied> acting) {
-        MethodPlan plan = new MethodPlan(method, acting);
+    private MethodPlan plan(MethodModel method, List<Applied> active) {
+        MethodPlan plan = new MethodPlan(method, active);
         if (!plan.hasAttempts()) {
             return plan;
         }
         Problems found = new Problems();
-        Applied outermost = acting.get(0);
+        Applied outermost = active.get(0);
         DeferredWork.warn(new Subject(type, method, null, outermost.values(), index), found);
         for (Problem each : found.all()) {
             problems.add(outermost.rule() == null ? each : each.by(outermost.rule()));
         }
         if (hints) {
-            problems.addAll(Unreached.warnings(type, method, acting, index));
+            problems.addAll(Unreached.warnings(type, method, active, index));
         }
         return new MethodPlan(
                 method,
-                acting,
+                active,
                 DeferredWork.isGuarded(method, index),
                 ReadOnceTypes.isAmongParameters(method, index),
                 lockFreeAlternates(plan));
@@ -417,7 +421,8 @@ public final class Selection {
                 .toList();
     }
 
-    private boolean isSound(MethodModel method, Applied applied) {
+    /** Checks one policy of a method, records its problems, and returns whether it has no error. */
+    private boolean validate(MethodModel method, Applied applied) {
         Problems found = new Problems(hints || applied.guard().tier() != PolicyAnnotation.Tier.ATTEMPTS);
         Subject subject = new Subject(type, method, null, applied.values(), index);
         Checks.check(subject, found);
@@ -434,12 +439,12 @@ public final class Selection {
         for (ClassModel.Lambda each : type.lambdas()) {
             List<Applied> applied = origins.find(each);
             if (!applied.isEmpty()) {
-                visit(each, applied);
+                selectLambda(each, applied);
             }
         }
     }
 
-    private void visit(ClassModel.Lambda lambda, List<Applied> applied) {
+    private void selectLambda(ClassModel.Lambda lambda, List<Applied> applied) {
         MethodModel body = lambda.body().owner().equals(type.name())
                 ? type.method(lambda.body().name(), lambda.body().descriptor())
                         .filter(each -> each.has(GENERATED))
@@ -453,29 +458,30 @@ public final class Selection {
         if (body == null || applied.get(0).guard().isRecorded()) {
             reportUnguarded(lambda, applied, lambda.body().name());
         } else if (isWeavable(body, applied)) {
-            add(body, applied, true, problems.size());
+            add(body, applied, /* rulesAreValid= */ true, problems.size());
         }
     }
 
     private void reportUnguarded(ClassModel.Lambda lambda, List<Applied> applied, String target) {
         Problems found = new Problems();
         Subject subject = new Subject(type, null, null, applied.get(0).values(), index);
-        String face = lambda.type().replace('/', '.');
+        String interfaceName = lambda.type().replace('/', '.');
         if (applied.get(0).guard().isRecorded()) {
             found.error(
                     subject,
-                    "implements " + face
+                    "implements " + interfaceName
                             + " by a lambda or method reference, which has no stable name to record; write a class");
         } else {
             found.warning(
                     WeaveCode.ANNOTATION_NOT_APPLIED,
                     subject,
-                    "not applied: " + face + " asks for it, but is implemented by a reference to " + target
+                    "not applied: " + interfaceName + " asks for it, but is implemented by a reference to " + target
                             + ", which others may call as well; write a lambda that calls it");
         }
         problems.addAll(found.all());
     }
 
+    /** Returns the policies of a method: its annotations, merged with those that weaving rules add. */
     private List<Applied> applied(MethodModel method, Problems found) {
         List<Rules.Added> added = fromRules(method);
         List<Applied> applied = new ArrayList<>();
@@ -494,6 +500,7 @@ public final class Selection {
                 : MethodPlan.effective(applied);
     }
 
+    /** Returns a policy as annotations apply it to a method, before rules are merged; null if they do not. */
     private @Nullable Applied own(PolicyAnnotation guard, MethodModel method) {
         if (recorded.isReplayed(method) && !origins.isOn(method, guard)) {
             return null; // Policies of the class do not apply to a replayed body.
@@ -506,6 +513,8 @@ public final class Selection {
             Applied qualifier = origins.findQualifier(guard, method);
             return qualifier == null ? null : marks.read(method, qualifier);
         }
+        // The only state policy that a class implies is @Checkpointed. Methods that change nothing do not need it,
+        // unless the class is replicated.
         if (guard.tier() == PolicyAnnotation.Tier.STATE && !origins.isOn(method, guard)) {
             return isCoveredByClass(method)
                             && guard == PolicyAnnotation.CHECKPOINTED
@@ -583,6 +592,7 @@ public final class Selection {
         return effective(method, rest);
     }
 
+    /** Reports policies that cannot apply: as an error if the method itself has them, otherwise as a warning. */
     private void refuse(MethodModel method, List<Applied> applied, String reason) {
         for (Applied each : applied) {
             Problems found = new Problems();
@@ -599,7 +609,7 @@ public final class Selection {
     }
 
     /** Checks an annotation that adds no guard, but affects what is saved. */
-    private void visit(Class<? extends Annotation> mark, List<AnnotationModel> declared, @Nullable FieldModel field) {
+    private void checkMarker(Class<? extends Annotation> mark, List<AnnotationModel> declared, @Nullable FieldModel field) {
         Optional<AnnotationModel> own = AnnotationModel.find(declared, Type.getDescriptor(mark));
         if (own.isPresent()) {
             Problems found = new Problems();
@@ -608,10 +618,10 @@ public final class Selection {
         }
     }
 
-    private void visit(FieldModel field) {
-        visit(FormerNames.class, field.annotations(), field);
-        visit(Key.class, field.annotations(), field);
-        visit(Classify.class, field.annotations(), field);
+    private void selectField(FieldModel field) {
+        checkMarker(FormerNames.class, field.annotations(), field);
+        checkMarker(Key.class, field.annotations(), field);
+        checkMarker(Classify.class, field.annotations(), field);
         for (PolicyAnnotation guard : PolicyAnnotation.values()) {
             Optional<AnnotationModel> own = field.annotation(guard.descriptor());
             if (own.isPresent() && guard.onField() && guard.tier() == PolicyAnnotation.Tier.ATTEMPTS) {

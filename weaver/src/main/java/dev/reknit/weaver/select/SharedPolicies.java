@@ -21,14 +21,14 @@ final class SharedPolicies {
     static List<Problem> warnings(ClassModel type, List<MethodPlan> methods, ClassIndex index) {
         Problems problems = new Problems();
         for (MethodPlan outer : methods) {
-            for (Applied own : outer.applied()) {
-                String consequence = consequence(own.guard());
-                List<MethodPlan> called = consequence.isEmpty() || !isShared(own.values())
+            for (Applied outerPolicy : outer.applied()) {
+                String consequence = consequence(outerPolicy.guard());
+                List<MethodPlan> called = consequence.isEmpty() || !isShared(outerPolicy.values())
                         ? List.of()
-                        : OwnCalls.nearest(type, outer.method(), sharing(own, outer, methods));
+                        : OwnCalls.nearest(type, outer.method(), sharing(outerPolicy, outer, methods));
                 if (!called.isEmpty()) {
                     problems.warning(
-                            new Subject(type, outer.method(), null, own.values(), index),
+                            new Subject(type, outer.method(), null, outerPolicy.values(), index),
                             "calls " + called.get(0).method().display() + ", " + consequence);
                 }
             }
@@ -51,15 +51,15 @@ final class SharedPolicies {
     }
 
     /** Returns the other methods that share the state of a policy, by name and descriptor. */
-    private static Map<String, MethodPlan> sharing(Applied own, MethodPlan outer, List<MethodPlan> methods) {
+    private static Map<String, MethodPlan> sharing(Applied outerPolicy, MethodPlan outer, List<MethodPlan> methods) {
         Map<String, MethodPlan> found = new HashMap<>();
         for (MethodPlan each : methods) {
-            Applied other = each.applied(own.guard());
+            Applied other = each.applied(outerPolicy.guard());
             if (each != outer
                     && other != null
                     && isShared(other.values())
-                    && name(other.values()).equals(name(own.values()))
-                    && !isAppliedOnce(own, other)) {
+                    && name(other.values()).equals(name(outerPolicy.values()))
+                    && !isAppliedOnce(outerPolicy, other)) {
                 found.put(OwnCalls.key(each.method()), each);
             }
         }

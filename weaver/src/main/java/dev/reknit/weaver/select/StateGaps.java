@@ -26,7 +26,7 @@ import net.bytebuddy.jar.asm.Type;
  * once, and that a call which fails has applied none.
  */
 final class StateGaps {
-    private static final String DECLARATION = "rollBackFailedResult";
+    private static final String ROLL_BACK_FAILED_RESULT = "rollBackFailedResult";
 
     private final ClassPlan type;
     private final MethodPlan plan;
@@ -84,7 +84,10 @@ final class StateGaps {
         return problems.all();
     }
 
-    /** An annotation on the method declares that it changes state. That of a durable class also covers its queries. */
+    /**
+     * Returns whether the method changes state. An annotation on the method declares that it does, unless it is
+     * read-only. The annotation of a durable class also covers queries, so the code is searched for writes.
+     */
     private boolean changesState() {
         return state.source() == Applied.Source.CLASS
                 ? writes.areIn(type.type().name(), plan.method())
@@ -93,7 +96,7 @@ final class StateGaps {
     }
 
     private void checkFailedResult() {
-        if (!state.values().isWritten(DECLARATION)) {
+        if (!state.values().isWritten(ROLL_BACK_FAILED_RESULT)) {
             if (plan.applied(PolicyAnnotation.FALLBACK) != null
                     && plan.applied(PolicyAnnotation.RETRY) == null
                     && plan.applied(PolicyAnnotation.REDUNDANT) == null
@@ -103,16 +106,17 @@ final class StateGaps {
                         WeaveCode.FAILED_RESULT_COMMITTED,
                         at,
                         "keeps the changes of a result that @Classify counts as failed, although @Fallback replaces"
-                                + " that result; set " + DECLARATION + " = true, or false if the changes must stay");
+                                + " that result; set " + ROLL_BACK_FAILED_RESULT + " = true, or false if the changes must stay");
             }
         } else if (state.source() != Applied.Source.CLASS
-                && state.values().flag(DECLARATION)
+                && state.values().flag(ROLL_BACK_FAILED_RESULT)
                 && !plan.classifiesResults()) {
             problems.warning(
-                    at, DECLARATION, true, "has no effect unless a policy has a result to @Classify; remove it");
+                    at, ROLL_BACK_FAILED_RESULT, true, "has no effect unless a policy has a result to @Classify; remove it");
         }
     }
 
+    /** Returns whether {@code @Classify} may count a result of the method as a failure. */
     private boolean mayFailResult() {
         Applied applied = plan.applied(PolicyAnnotation.CLASSIFY);
         if (applied == null
@@ -131,12 +135,14 @@ final class StateGaps {
         return classify.types("value").stream().anyMatch(each -> inspects(each, result.name()));
     }
 
+    /** Returns whether a predicate may be passed a result of the given type, rather than only exceptions. */
     private boolean mayTest(MethodModel predicate, String result) {
         return !(Types.boxed(Signatures.parameters(predicate).get(0)) instanceof TypeUse.Named tested)
                 || (!at.types().is(tested.name(), "java/lang/Throwable")
                         && (at.types().is(result, tested.name()) || at.types().is(tested.name(), result)));
     }
 
+    /** Returns whether a classifier overrides {@code classifyResult} in a way that may apply to the result type. */
     private boolean inspects(Type classifier, String result) {
         List<Located> found = at.index()
                 .find(classifier.getInternalName())
@@ -178,18 +184,21 @@ final class StateGaps {
                         at,
                         "does not roll back a rejected result of the alternate " + alternate.display()
                                 + ", which commits by its own annotation; put @Atomic on this method only, or set "
-                                + DECLARATION + " = false on the alternate if its changes must stay");
+                                + ROLL_BACK_FAILED_RESULT + " = false on the alternate if its changes must stay");
             }
         }
     }
 
-    /** No scope encloses an atomic alternate, or an annotated alternate of an atomic method. */
+    /**
+     * Returns whether an alternate commits before its result is tested, and does not declare what happens to a failed
+     * result. No scope encloses an atomic alternate, or an annotated alternate of an atomic method.
+     */
     private boolean commitsByItself(MethodModel alternate) {
         return (plan.isAtomic()
                         ? StateWrites.isAnnotated(alternate)
                         : alternate.annotation(AtomicCheck.ANNOTATION).isPresent())
                 && alternate.annotations().stream()
-                        .noneMatch(each -> each.values().containsKey(DECLARATION));
+                        .noneMatch(each -> each.values().containsKey(ROLL_BACK_FAILED_RESULT));
     }
 
     private boolean rejectsResults() {

@@ -27,11 +27,12 @@ import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Warns where the annotations do not show whether a call is repeated. That is the case for a method or pool with
- * {@code HttpFailures} that has neither {@code @Idempotent} nor a request that the runtime can read, for an
- * undeclared SQL or gRPC call with a repeating policy, and for an
- * undeclared method with a repeating policy that calls a method which may forbid the repetition. It also warns of an
- * HTTP call with {@code @Resilient} that has neither a classifier nor {@code @Idempotent}.
+ * Warns where the annotations do not show whether a call is repeated. That is the case for a method or pool with {@code
+ * HttpFailures} that has neither {@code @Idempotent} nor a request that the runtime can read, for an undeclared SQL or
+ * gRPC call with a repeating policy, and for an undeclared method with a repeating policy that calls a method which may
+ * forbid the repetition. A method is <i>undeclared</i> if neither {@code @Idempotent} nor a setting declares its
+ * idempotency. This class also warns of an HTTP call with {@code @Resilient} that has neither a classifier nor {@code
+ * @Idempotent}.
  */
 final class UndeclaredIdempotency {
     private static final Type HTTP_FAILURES = Type.getObjectType("dev/reknit/runtime/classify/HttpFailures");
@@ -175,15 +176,15 @@ final class UndeclaredIdempotency {
     }
 
     private void checkPool(ClassPlan.FieldPlan pool) {
-        ClassModel face = interfaceOf(pool.field());
-        if (face == null) {
+        ClassModel poolInterface = interfaceOf(pool.field());
+        if (poolInterface == null) {
             return;
         }
         List<String> undeclared = new ArrayList<>();
         List<String> assumed = new ArrayList<>();
-        for (MethodModel each : methods(face)) {
+        for (MethodModel each : methods(poolInterface)) {
             if (each.annotation(PROBE).isEmpty()) {
-                Qualifiers qualifiers = of(pool.field(), face, each);
+                Qualifiers qualifiers = of(pool.field(), poolInterface, each);
                 if (needsSearch(each, qualifiers)) {
                     undeclared.add(each.display());
                 } else if (qualifiers.isAssumedIdempotent()) {
@@ -210,6 +211,7 @@ final class UndeclaredIdempotency {
         }
     }
 
+    /** Returns whether idempotency depends on an HTTP method that neither the annotations nor the signature reveal. */
     private boolean needsSearch(MethodModel method, Qualifiers qualifiers) {
         return qualifiers.dependsOnRequest()
                 && Requests.ofAnnotations(method, index) == Idempotency.NO_REQUEST
@@ -229,6 +231,7 @@ final class UndeclaredIdempotency {
         }
     }
 
+    /** Returns the outermost policy that may execute the method more than once; null if there is none. */
     private static @Nullable Applied repeating(MethodPlan method) {
         for (Applied each : method.applied()) {
             boolean repeats = switch (each.guard()) {
@@ -250,31 +253,31 @@ final class UndeclaredIdempotency {
     private @Nullable String markingCallee(MethodModel caller) {
         CodeUses uses = code == null ? new CodeUses(index) : code;
         code = uses;
-        Use first = new Use(false, type.name(), caller.name(), caller.descriptor());
+        Use first = new Use(/* isField= */ false, type.name(), caller.name(), caller.descriptor());
         Set<Use> seen = new HashSet<>(Set.of(first));
         Set<String> fields = new HashSet<>();
-        List<Use> foreign = new ArrayList<>();
-        Deque<Use> ahead = new ArrayDeque<>(List.of(first));
-        for (Use next = ahead.poll(); next != null; next = ahead.poll()) {
+        List<Use> externalCalls = new ArrayList<>();
+        Deque<Use> pending = new ArrayDeque<>(List.of(first));
+        for (Use next = pending.poll(); next != null; next = pending.poll()) {
             for (Use each : uses.of(next)) {
-                boolean own = each.owner().equals(type.name());
+                boolean isInThisClass = each.owner().equals(type.name());
                 if (!seen.add(each)) {
                     continue;
                 }
                 if (each.isField()) {
                     fields.add(each.owner() + "." + each.name());
-                } else if (own && type.method(each.name(), each.descriptor()).isPresent()) {
+                } else if (isInThisClass && type.method(each.name(), each.descriptor()).isPresent()) {
                     MethodPlan guarded = guarded(each);
                     if (guarded != null && marks(guarded.method(), of(guarded))) {
                         return guarded.method().display();
                     }
-                    ahead.add(each);
+                    pending.add(each);
                 } else if (!each.name().equals("<init>") && !each.owner().startsWith("[")) {
-                    foreign.add(each);
+                    externalCalls.add(each);
                 }
             }
         }
-        for (Use each : foreign) {
+        for (Use each : externalCalls) {
             String marking = marking(each, fields);
             if (marking != null) {
                 return marking;
@@ -326,6 +329,7 @@ final class UndeclaredIdempotency {
         return null;
     }
 
+    /** Returns whether a call of a method may mark the enclosing calls as not to be repeated. */
     private boolean marks(MethodModel method, Qualifiers qualifiers) {
         return qualifiers.isDeclaredNotIdempotent()
                 || (qualifiers.dependsOnRequest() && Requests.ofAnnotations(method, index) != Idempotency.IDEMPOTENT);
@@ -360,18 +364,18 @@ final class UndeclaredIdempotency {
                 configured.declaresIdempotency(owner, method.name()));
     }
 
-    private Qualifiers of(FieldModel pool, ClassModel face, MethodModel method) {
+    private Qualifiers of(FieldModel pool, ClassModel poolInterface, MethodModel method) {
         return new Qualifiers(
-                ofPool(pool, face, method, PolicyAnnotation.IDEMPOTENT),
-                ofPool(pool, face, method, PolicyAnnotation.CLASSIFY),
+                ofPool(pool, poolInterface, method, PolicyAnnotation.IDEMPOTENT),
+                ofPool(pool, poolInterface, method, PolicyAnnotation.CLASSIFY),
                 configured.declaresIdempotency(type, pool.name())
-                        || configured.declaresIdempotency(face, method.name()));
+                        || configured.declaresIdempotency(poolInterface, method.name()));
     }
 
     /** Finds a qualifier on the interface's method, the field, the interface or the field's class, in that order. */
     private @Nullable AnnotationModel ofPool(
-            FieldModel pool, ClassModel face, MethodModel method, PolicyAnnotation qualifier) {
-        Declarations.Found found = find(face, method, qualifier);
+            FieldModel pool, ClassModel poolInterface, MethodModel method, PolicyAnnotation qualifier) {
+        Declarations.Found found = find(poolInterface, method, qualifier);
         if (found != null && found.on() != null) {
             return found.annotation();
         }
@@ -394,10 +398,10 @@ final class UndeclaredIdempotency {
     }
 
     /** Returns the instance methods that an interface declares or inherits from other interfaces. */
-    private List<MethodModel> methods(ClassModel face) {
+    private List<MethodModel> methods(ClassModel poolInterface) {
         List<MethodModel> found = new ArrayList<>();
         Set<String> seen = new HashSet<>();
-        for (ClassModel each : withSupertypes(face)) {
+        for (ClassModel each : withSupertypes(poolInterface)) {
             for (MethodModel method : each.isInterface() ? each.methods() : List.<MethodModel>of()) {
                 if (!method.isStatic() && !method.has(Opcodes.ACC_PRIVATE) && seen.add(OwnCalls.key(method))) {
                     found.add(method);
