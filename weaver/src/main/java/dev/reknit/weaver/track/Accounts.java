@@ -36,6 +36,7 @@ final class Accounts {
         this.superclasses = new Superclasses(index, (name, subclass) -> null);
     }
 
+    /** Describes the state fields of a class; empty if it is neither tracked nor has a checkpointed method. */
     List<StateField> of(ClassModel type, @Nullable TrackedNest nest, boolean checkpointed) {
         StateAccount account = new StateAccount(index, name -> logs(name, type.name()), checkpointed);
         TrackedClass tracked = nest == null ? null : nest.find(type.name());
@@ -48,7 +49,7 @@ final class Accounts {
             return account.ofTracked(
                     type, Set.of(String.valueOf(copied.get().constant()).split(",")));
         }
-        return checkpointed ? account.ofCopied(type, whyNot(type)) : List.of();
+        return checkpointed ? account.ofCopied(type, whyNotTracked(type)) : List.of();
     }
 
     /** Returns the roles of a class's fields that are not state, and of all fields of the unwoven ones among its parts. */
@@ -73,7 +74,7 @@ final class Accounts {
         return roles;
     }
 
-    private String whyNot(ClassModel type) {
+    private String whyNotTracked(ClassModel type) {
         if (decisions.failure(type.name()) != null) {
             return "weaving it so that it logs its changes failed";
         }

@@ -24,7 +24,7 @@ final class AllowedClasses {
     private final boolean onlyExposed;
     private final Set<String> names = new TreeSet<>();
     private final Set<String> seen = new HashSet<>();
-    private final Deque<String> ahead = new ArrayDeque<>();
+    private final Deque<String> pending = new ArrayDeque<>();
 
     private AllowedClasses(ClassIndex index, Subtypes subtypes, boolean onlyExposed) {
         this.onlyExposed = onlyExposed;
@@ -56,13 +56,13 @@ final class AllowedClasses {
     private void add(Collection<String> found) {
         for (String each : found) {
             if (!RawClassFile.isPlatform(each) && seen.add(each)) {
-                ahead.add(each);
+                pending.add(each);
             }
         }
     }
 
     private void follow() {
-        for (String next = ahead.poll(); next != null; next = ahead.poll()) {
+        for (String next = pending.poll(); next != null; next = pending.poll()) {
             ClassModel type = index.find(next).orElse(null);
             if (type != null) {
                 if (!type.local()) {

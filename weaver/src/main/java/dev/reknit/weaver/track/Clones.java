@@ -64,9 +64,9 @@ final class Clones extends MethodVisitor {
         return false;
     }
 
-    private void copied(String face) {
+    private void copied(String interfaceName) {
         super.visitInsn(Opcodes.DUP);
-        super.visitTypeInsn(Opcodes.CHECKCAST, face);
+        super.visitTypeInsn(Opcodes.CHECKCAST, interfaceName);
     }
 
     @Override

@@ -16,7 +16,7 @@ import net.bytebuddy.utility.OpenedClassReader;
  */
 final class ConstructorFields extends MethodVisitor {
     private static final String VALUES = Type.getInternalName(ConstructorValues.class);
-    private static final List<String> NAMED =
+    private static final List<String> COMPARATOR_AND_CLOCK_TYPES =
             List.of("Ljava/util/Comparator;", "Ljava/time/Clock;", "Ljava/time/InstantSource;");
 
     private final SavedClass saved;
@@ -52,7 +52,7 @@ final class ConstructorFields extends MethodVisitor {
         isMonitor = constructs && createsObject && owner.equals(Names.OBJECT);
         createsObject &= !isMonitor;
         if (constructs || opcode == Opcodes.INVOKESTATIC) {
-            for (String each : NAMED) {
+            for (String each : COMPARATOR_AND_CLOCK_TYPES) {
                 holdsNamed |= descriptor.contains(each)
                         && !owner.equals("java/util/Comparator")
                         && !owner.startsWith("java/time/");
@@ -80,7 +80,7 @@ final class ConstructorFields extends MethodVisitor {
             // clock.
             if (owner.equals(saved.name())
                     && descriptor.startsWith("L")
-                    && (isSaved(name) || NAMED.contains(descriptor))) {
+                    && (isSaved(name) || COMPARATOR_AND_CLOCK_TYPES.contains(descriptor))) {
                 prepare(name, descriptor);
             }
             holdsNamed = false;
@@ -102,7 +102,7 @@ final class ConstructorFields extends MethodVisitor {
         if (isMonitor) {
             super.visitInsn(Opcodes.POP);
             super.visitMethodInsn(Opcodes.INVOKESTATIC, VALUES, "monitor", "()Ljava/lang/Object;", false);
-        } else if (holdsNamed || NAMED.contains(descriptor)) {
+        } else if (holdsNamed || COMPARATOR_AND_CLOCK_TYPES.contains(descriptor)) {
             named.add(field);
             super.visitInsn(Opcodes.DUP);
             super.visitLdcInsn(Type.getObjectType(saved.name()));

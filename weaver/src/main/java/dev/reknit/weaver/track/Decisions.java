@@ -13,9 +13,17 @@ import org.jspecify.annotations.Nullable;
 final class Decisions {
     private final Map<String, TrackedNest> nests = new HashMap<>();
     private final Map<String, TrackingDecisions.Failure> failures = new HashMap<>();
+
+    /** The classes that stay unwoven, or that only get barriers for other nests. */
     private final NameHashes passed = new NameHashes();
+
+    /** For each class, the number of other nests for which it needs barriers. */
     private final Map<String, Integer> bound = new HashMap<>();
+
+    /** For each woven class, the nest description with which it was woven. */
     private final Map<String, TrackedNest> given = new HashMap<>();
+
+    /** The classes that must read the time and random values through the journal. */
     private final Set<String> helpers = new TreeSet<>();
 
     /**
@@ -42,14 +50,14 @@ final class Decisions {
      * Records a tracked nest, and returns it. If another thread has decided first, returns that thread's nest instead,
      * or null if that thread has left a member unwoven.
      */
-    synchronized @Nullable TrackedNest agree(NestMembers kin, TrackedNest nest) {
-        for (String each : kin.members().keySet()) {
+    synchronized @Nullable TrackedNest agree(NestMembers classes, TrackedNest nest) {
+        for (String each : classes.members().keySet()) {
             TrackedNest other = nests.get(each);
             if (other != null || passed.contains(each)) {
                 return other;
             }
         }
-        for (String each : kin.members().keySet()) {
+        for (String each : classes.members().keySet()) {
             nests.put(each, nest);
         }
         return nest;

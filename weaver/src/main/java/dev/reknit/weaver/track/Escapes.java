@@ -14,7 +14,7 @@ import net.bytebuddy.jar.asm.Type;
 /** Finds the places where a class passes arrays to code without write barriers. */
 final class Escapes {
     private static final String ARRAYS = "java/util/Arrays";
-    private static final Set<String> READING_ARRAYS = Set.of(
+    private static final Set<String> READ_ONLY_METHODS_OF_ARRAYS = Set.of(
             "copyOf",
             "copyOfRange",
             "equals",
@@ -62,7 +62,7 @@ final class Escapes {
     /** Whether a method may write to an array that it is given, without logging that. */
     boolean mayWrite(int opcode, String owner, String name, String descriptor) {
         if (owner.equals(ARRAYS)) {
-            return !READING_ARRAYS.contains(name);
+            return !READ_ONLY_METHODS_OF_ARRAYS.contains(name);
         }
         Set<String> writing = READING.get(owner);
         return writing != null ? writing.contains(name) : !isLogged(opcode, owner, name, descriptor);
@@ -73,13 +73,13 @@ final class Escapes {
         if (!owner.equals(type.name()) && nest.find(owner) == null) {
             return false;
         }
-        ClassModel in = owner.equals(type.name()) ? type : index.find(owner).orElse(null);
-        MethodModel method = in == null ? null : in.method(name, descriptor).orElse(null);
-        return in != null
+        ClassModel declaring = owner.equals(type.name()) ? type : index.find(owner).orElse(null);
+        MethodModel method = declaring == null ? null : declaring.method(name, descriptor).orElse(null);
+        return declaring != null
                 && method != null
                 && !method.has(Opcodes.ACC_NATIVE)
                 && (opcode == Opcodes.INVOKESPECIAL
-                        || (in.access() & Opcodes.ACC_FINAL) != 0
+                        || (declaring.access() & Opcodes.ACC_FINAL) != 0
                         || method.isStatic()
                         || method.has(Opcodes.ACC_PRIVATE)
                         || method.has(Opcodes.ACC_FINAL));

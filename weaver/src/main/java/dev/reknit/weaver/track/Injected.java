@@ -34,7 +34,7 @@ record Injected(ClassIndex index) {
      */
     private boolean isInjected(ClassModel type, Set<String> seen) {
         boolean here = (type.access() & Opcodes.ACC_ABSTRACT) == 0
-                && hasOneToInject(type)
+                && hasSoleInjectableConstructor(type)
                 && isComponent(type.annotations(), new HashSet<>());
         String parent = type.superName();
         return here
@@ -46,7 +46,7 @@ record Injected(ClassIndex index) {
                                 .isPresent());
     }
 
-    private static boolean hasOneToInject(ClassModel type) {
+    private static boolean hasSoleInjectableConstructor(ClassModel type) {
         List<MethodModel> constructors = type.methods().stream()
                 .filter(each -> each.name().equals("<init>"))
                 .toList();
@@ -55,8 +55,8 @@ record Injected(ClassIndex index) {
                 && constructors.get(0).annotations().isEmpty();
     }
 
-    private boolean isComponent(List<AnnotationModel> borne, Set<String> seen) {
-        for (AnnotationModel each : borne) {
+    private boolean isComponent(List<AnnotationModel> annotations, Set<String> seen) {
+        for (AnnotationModel each : annotations) {
             String descriptor = each.descriptor();
             if (descriptor.equals(COMPONENT)
                     || (!descriptor.startsWith("Ljava/")

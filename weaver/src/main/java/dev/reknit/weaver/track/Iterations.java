@@ -104,6 +104,7 @@ final class Iterations extends MethodVisitor {
         return argument.getSort() == Type.OBJECT && TYPES.contains(argument.getInternalName());
     }
 
+    /** Writes the call that passes the possible hash table on top of the stack to the runtime, and pops it. */
     private void meet() {
         super.visitMethodInsn(Opcodes.INVOKESTATIC, Names.ORDER, "meet", "(Ljava/lang/Object;)V", false);
     }

@@ -27,7 +27,7 @@ final class LibraryClasses {
     private final Set<Application> byPackage = ConcurrentHashMap.newKeySet();
 
     /** The answers of {@link #needsWeaving}. */
-    private final Map<String, Boolean> needy = new ConcurrentHashMap<>();
+    private final Map<String, Boolean> needsWeavingByName = new ConcurrentHashMap<>();
 
     LibraryClasses(ClassIndex index, TrackingDecisions.Scope scope) {
         this.index = index;
@@ -84,6 +84,7 @@ final class LibraryClasses {
         return null;
     }
 
+    /** Returns whether a class stays unwoven because of its origin, and the package rule does not select it. */
     private boolean isForeign(ClassModel type) {
         return isForeignByOrigin(type) && assumedPattern(type) == null;
     }
@@ -100,10 +101,10 @@ final class LibraryClasses {
     }
 
     private boolean needsWeaving(ClassModel type) {
-        Boolean known = needy.get(type.name());
+        Boolean known = needsWeavingByName.get(type.name());
         if (known == null) {
             known = !type.isWoven() && (UnwovenClasses.needWeaving(type, index) || needsRecording(type));
-            needy.put(type.name(), known);
+            needsWeavingByName.put(type.name(), known);
         }
         return known && scope.covers(type.name());
     }

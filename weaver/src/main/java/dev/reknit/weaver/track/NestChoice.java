@@ -21,7 +21,7 @@ final class NestChoice {
     private static final int NO_FIELDS_OF_ITS_OWN =
             Opcodes.ACC_INTERFACE | Opcodes.ACC_ENUM | Opcodes.ACC_RECORD | Opcodes.ACC_MODULE;
 
-    private final NestMembers kin;
+    private final NestMembers nest;
     private final FieldChoice fields;
     private final Superclasses superclasses;
     private final Predicate<String> isExtended;
@@ -35,8 +35,8 @@ final class NestChoice {
      * @param isExtended tests whether a class is known to be a superclass of a tracked class
      * @param java the lowest Java version that the classes will run on, as far as it is known
      */
-    NestChoice(NestMembers kin, FieldChoice fields, Superclasses superclasses, Predicate<String> isExtended, int java) {
-        this.kin = kin;
+    NestChoice(NestMembers nest, FieldChoice fields, Superclasses superclasses, Predicate<String> isExtended, int java) {
+        this.nest = nest;
         this.fields = fields;
         this.superclasses = superclasses;
         this.isExtended = isExtended;
@@ -45,7 +45,7 @@ final class NestChoice {
 
     TrackedNest choose() {
         Map<String, TrackedClass> members = new LinkedHashMap<>();
-        for (Member each : kin.members().values()) {
+        for (Member each : nest.members().values()) {
             TrackedClass tracked = choose(each.type(), new HashSet<>());
             if (tracked != null) {
                 members.put(tracked.name(), tracked);
@@ -55,30 +55,30 @@ final class NestChoice {
     }
 
     /** How a class is tracked; null if it is not. Superclasses of the same nest are chosen first. */
-    private @Nullable TrackedClass choose(ClassModel type, Set<String> underway) {
+    private @Nullable TrackedClass choose(ClassModel type, Set<String> inProgress) {
         Optional<TrackedClass> known = chosen.get(type.name());
-        if (known == null && underway.add(type.name())) {
-            known = Optional.ofNullable(make(type, underway));
+        if (known == null && inProgress.add(type.name())) {
+            known = Optional.ofNullable(make(type, inProgress));
             chosen.put(type.name(), known);
         }
         return known == null ? null : known.orElse(null);
     }
 
-    private @Nullable TrackedClass make(ClassModel type, Set<String> underway) {
+    private @Nullable TrackedClass make(ClassModel type, Set<String> inProgress) {
         List<String> above = (type.access() & NO_FIELDS_OF_ITS_OWN) == 0 ? superclasses.of(type) : null;
         if (above == null || isValue(type) || superclasses.inherited(type) != Kind.UNKNOWN) {
             return null;
         }
         String tracked = null;
         for (String each : above) {
-            Member mate = kin.members().get(each);
-            Boolean is = mate != null
-                    ? Boolean.valueOf(choose(mate.type(), underway) != null)
+            Member nestmate = nest.members().get(each);
+            Boolean isTracked = nestmate != null
+                    ? Boolean.valueOf(choose(nestmate.type(), inProgress) != null)
                     : superclasses.isTracked(each, type.name());
-            if (is == null) {
+            if (isTracked == null) {
                 return null;
             }
-            tracked = tracked == null && is ? each : tracked;
+            tracked = tracked == null && isTracked ? each : tracked;
         }
         return make(fields, type, tracked, above.size() + 1);
     }
@@ -106,7 +106,7 @@ final class NestChoice {
     private boolean isValue(ClassModel type) {
         boolean extended = (type.access() & Opcodes.ACC_ABSTRACT) != 0
                 || isExtended.test(type.name())
-                || kin.members().values().stream()
+                || nest.members().values().stream()
                         .anyMatch(each -> type.name().equals(each.type().superName()));
         return !extended && type.annotation("Ldev/reknit/Checkpointed;").isEmpty() && fields.hasValuesOnly(type);
     }

@@ -35,8 +35,8 @@ record NestMembers(String host, Map<String, Member> members) {
             return null;
         }
         Set<String> reached = new HashSet<>(Set.of(host));
-        Deque<String> ahead = new ArrayDeque<>(reached);
-        for (String next = ahead.poll(); next != null; next = ahead.poll()) {
+        Deque<String> pending = new ArrayDeque<>(reached);
+        for (String next = pending.poll(); next != null; next = pending.poll()) {
             Member member = members.containsKey(next) ? members.get(next) : read(next, index);
             if (member == null || members.size() >= LIMIT) {
                 return null;
@@ -44,7 +44,7 @@ record NestMembers(String host, Map<String, Member> members) {
             members.put(next, member);
             for (String each : member.type().nest().members()) {
                 if (reached.add(each)) {
-                    ahead.add(each);
+                    pending.add(each);
                 }
             }
         }

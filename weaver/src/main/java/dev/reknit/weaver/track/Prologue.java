@@ -98,6 +98,7 @@ final class Prologue extends MethodVisitor {
     @Override
     public void visitLocalVariable(
             String name, String descriptor, @Nullable String signature, Label from, Label to, int index) {
+        // The upper bits hold the slots of the arguments, and count a receiver even for a static method.
         int arguments = (Type.getArgumentsAndReturnSizes(method.descriptor()) >> 2) - (method.isStatic() ? 1 : 0);
         boolean isParameter = index < arguments && from.equals(originalStart);
         super.visitLocalVariable(name, descriptor, signature, isParameter ? start : from, to, index);

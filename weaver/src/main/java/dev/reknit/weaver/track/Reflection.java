@@ -31,8 +31,8 @@ public final class Reflection {
      */
     static boolean isReached(ClassIndex index, ClassModel durable, String state) {
         CodeUses code = new CodeUses(index);
-        List<String> made = List.of(state.replace('.', '/').split(","));
-        for (Use method : CallGraph.reach(index, code, durable, methods(index, durable), made)) {
+        List<String> stateClasses = List.of(state.replace('.', '/').split(","));
+        for (Use method : CallGraph.reach(index, code, durable, methods(index, durable), stateClasses)) {
             for (Use each : code.of(method)) {
                 if (!each.isField() && writes(each.owner(), each.name())) {
                     return true;

@@ -28,21 +28,21 @@ record Roots(List<Owner> owners, boolean inherited, boolean durable) {
      */
     record Owner(Member member, List<MethodModel> methods) {}
 
-    static Roots of(NestMembers kin, TrackingDecisions.Plans plans, OwnedTypes types, OwnedTypes saved) {
+    static Roots of(NestMembers nest, TrackingDecisions.Plans plans, OwnedTypes types, OwnedTypes saved) {
         List<Owner> owners = new ArrayList<>();
         boolean inherited = false;
         boolean durable = false;
-        for (Member each : kin.members().values()) {
+        for (Member each : nest.members().values()) {
             List<MethodModel> methods = plans.checkpointed(each.type(), each.classFile());
-            boolean own = plans.isDurable(each.type());
-            if (own || !methods.isEmpty()) {
+            boolean isDurableClass = plans.isDurable(each.type());
+            if (isDurableClass || !methods.isEmpty()) {
                 types.libraries().addApplication(each.type().name());
             }
-            if (own || !methods.isEmpty() || types.isOwned(each.type())) {
+            if (isDurableClass || !methods.isEmpty() || types.isOwned(each.type())) {
                 owners.add(new Owner(each, methods));
             }
             inherited |= types.isInherited(each.type().name());
-            durable |= own
+            durable |= isDurableClass
                     || saved.isOwned(each.type())
                     || saved.isInherited(each.type().name());
         }

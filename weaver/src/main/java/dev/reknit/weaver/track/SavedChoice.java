@@ -27,7 +27,7 @@ final class SavedChoice {
             Opcodes.ACC_INTERFACE | Opcodes.ACC_ENUM | Opcodes.ACC_RECORD | Opcodes.ACC_MODULE;
     private static final int VISIBLE_TO_SUBCLASSES = Opcodes.ACC_PUBLIC | Opcodes.ACC_PROTECTED;
 
-    private final NestMembers kin;
+    private final NestMembers nest;
     private final ClassIndex index;
     private final Superclasses.Known known;
     private final Function<ClassModel, @Nullable String> durable;
@@ -42,13 +42,13 @@ final class SavedChoice {
      * @param durable supplies the names for {@link SavedClass#classes}
      */
     SavedChoice(
-            NestMembers kin,
+            NestMembers nest,
             ClassIndex index,
             Superclasses.Known known,
             Function<ClassModel, @Nullable String> durable,
             LibraryClasses libraries) {
         this.libraries = libraries;
-        this.kin = kin;
+        this.nest = nest;
         this.index = index;
         this.known = known;
         this.durable = durable;
@@ -58,28 +58,28 @@ final class SavedChoice {
     /** Returns the saveable classes, by internal name. */
     Map<String, SavedClass> choose() {
         Map<String, SavedClass> saved = new LinkedHashMap<>();
-        for (Member each : kin.members().values()) {
+        for (Member each : nest.members().values()) {
             choose(each.type(), new HashSet<>()).ifPresent(one -> saved.put(one.name(), one));
         }
         return saved;
     }
 
-    private Optional<SavedClass> choose(ClassModel type, Set<String> underway) {
+    private Optional<SavedClass> choose(ClassModel type, Set<String> inProgress) {
         Optional<SavedClass> made = chosen.get(type.name());
-        if (made == null && underway.add(type.name())) {
-            made = make(type, underway);
+        if (made == null && inProgress.add(type.name())) {
+            made = make(type, inProgress);
             chosen.put(type.name(), made);
         }
         return made == null ? Optional.empty() : made;
     }
 
-    private Optional<SavedClass> make(ClassModel type, Set<String> underway) {
+    private Optional<SavedClass> make(ClassModel type, Set<String> inProgress) {
         String parent = type.superName();
-        if (parent == null || type.local() || (type.access() & NO_OBJECTS_OF_ITS_OWN) != 0 || hasOddNames(type)) {
+        if (parent == null || type.local() || (type.access() & NO_OBJECTS_OF_ITS_OWN) != 0 || hasWhitespaceInNames(type)) {
             return Optional.empty();
         }
-        Boolean chained = isSaved(parent, type, underway);
-        if (chained == null || (!chained && !isBare(parent, type))) {
+        Boolean isParentSaveable = isSaved(parent, type, inProgress);
+        if (isParentSaveable == null || (!isParentSaveable && !isStatelessBase(parent, type))) {
             return Optional.empty();
         }
         List<FieldModel> fields = type.fields().stream().filter(State::has).toList();
@@ -88,7 +88,7 @@ final class SavedChoice {
         boolean reflects = classes != null && Reflection.isReached(index, type, classes);
         return Optional.of(new SavedClass(
                 type.name(),
-                chained,
+                isParentSaveable,
                 made,
                 fields,
                 classes,
@@ -101,18 +101,19 @@ final class SavedChoice {
      * Returns whether the name of a class or of a field contains whitespace. Such names cannot be saved, because the
      * constant that lists the fields separates names by spaces.
      */
-    private static boolean hasOddNames(ClassModel type) {
+    private static boolean hasWhitespaceInNames(ClassModel type) {
         return type.name().chars().anyMatch(Character::isWhitespace)
                 || type.fields().stream().anyMatch(each -> each.name().chars().anyMatch(Character::isWhitespace));
     }
 
-    private @Nullable Boolean isSaved(String parent, ClassModel subclass, Set<String> underway) {
+    /** Returns whether a superclass is saveable; null if that is not known. */
+    private @Nullable Boolean isSaved(String parent, ClassModel subclass, Set<String> inProgress) {
         if (RawClassFile.isPlatform(parent)) {
             return false;
         }
-        Member mate = kin.members().get(parent);
-        return mate != null
-                ? Boolean.valueOf(choose(mate.type(), underway).isPresent())
+        Member nestmate = nest.members().get(parent);
+        return nestmate != null
+                ? Boolean.valueOf(choose(nestmate.type(), inProgress).isPresent())
                 : known.is(parent, subclass.name());
     }
 
@@ -120,7 +121,7 @@ final class SavedChoice {
      * Returns whether a superclass and all classes above it are stateless, and have a no-argument constructor that a
      * subclass can call.
      */
-    private boolean isBare(String parent, ClassModel subclass) {
+    private boolean isStatelessBase(String parent, ClassModel subclass) {
         if (RawClassFile.isPlatform(parent)) {
             return CapturableTypes.holdsNothing(parent.replace('/', '.')) && !parent.equals("java/lang/Record");
         }
@@ -130,7 +131,7 @@ final class SavedChoice {
                 && type.fields().stream().noneMatch(State::has)
                 && (type.fields().stream().allMatch(FieldModel::isStatic) || !libraries.hasForm(parent))
                 && hasPlainConstructor(type, subclass)
-                && isBare(type.superName(), type);
+                && isStatelessBase(type.superName(), type);
     }
 
     private static boolean hasPlainConstructor(ClassModel type, ClassModel subclass) {

@@ -19,7 +19,7 @@ import net.bytebuddy.jar.asm.Type;
 /** Describes how each state field of a class is rolled back, and at what cost. */
 final class StateAccount {
     /** The declared types that may hold a tracked collection. */
-    private static final Set<String> LOGGING = Set.of(("Collection,List,Set,SortedSet,NavigableSet,Queue,Deque,Map,"
+    private static final Set<String> TRACKABLE_COLLECTIONS = Set.of(("Collection,List,Set,SortedSet,NavigableSet,Queue,Deque,Map,"
                     + "SortedMap,NavigableMap,AbstractCollection,AbstractList,AbstractSequentialList,AbstractSet,"
                     + "AbstractQueue,AbstractMap,ArrayList,LinkedList,ArrayDeque,PriorityQueue,HashMap,LinkedHashMap,"
                     + "TreeMap,EnumMap,HashSet,LinkedHashSet,TreeSet,BitSet,concurrent/ConcurrentMap,"
@@ -31,7 +31,7 @@ final class StateAccount {
     private final ClassIndex index;
     private final Superclasses superclasses;
     private final Predicate<String> logs;
-    private final String when;
+    private final String whenCopied;
 
     /**
      * Creates the description.
@@ -44,7 +44,7 @@ final class StateAccount {
         this.index = index;
         this.superclasses = new Superclasses(index, (name, subclass) -> null);
         this.logs = logs;
-        this.when = checkpointed ? "at the start of every call" : "when a call accesses it";
+        this.whenCopied = checkpointed ? "at the start of every call" : "when a call accesses it";
     }
 
     /**
@@ -69,7 +69,7 @@ final class StateAccount {
                 .filter(State::has)
                 .map(each -> isConstant(each)
                         ? new StateField(each.name(), Handling.SHARED, null)
-                        : new StateField(each.name(), Handling.COPIED, when + ", since " + why))
+                        : new StateField(each.name(), Handling.COPIED, whenCopied + ", since " + why))
                 .toList();
     }
 
@@ -87,7 +87,7 @@ final class StateAccount {
         } else {
             why = "classes outside its nest may write it; make it private";
         }
-        return new StateField(field.name(), Handling.COPIED, when + ", since " + why);
+        return new StateField(field.name(), Handling.COPIED, whenCopied + ", since " + why);
     }
 
     /** Describes a logged field. Its value may still need copying. */
@@ -109,7 +109,7 @@ final class StateAccount {
                 : new StateField(
                         field.name(),
                         Handling.COPIED,
-                        when + ", all of it, since a " + type.getClassName() + " does not log its changes");
+                        whenCopied + ", all of it, since a " + type.getClassName() + " does not log its changes");
     }
 
     private static StateField tracked(FieldModel field) {
@@ -133,7 +133,7 @@ final class StateAccount {
     private boolean logsChanges(String name, Verdict verdict) {
         if (RawClassFile.isPlatform(name)) {
             return verdict.kind() == Kind.UNKNOWN && !name.startsWith("java/util/")
-                    || (name.startsWith("java/util/") && LOGGING.contains(name.substring("java/util/".length())));
+                    || (name.startsWith("java/util/") && TRACKABLE_COLLECTIONS.contains(name.substring("java/util/".length())));
         }
         return logs.test(name);
     }

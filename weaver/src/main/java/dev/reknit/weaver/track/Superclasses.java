@@ -60,15 +60,15 @@ final class Superclasses {
      */
     Kind inherited(ClassModel type) {
         Set<String> seen = new HashSet<>(Set.of(type.name()));
-        Deque<ClassModel> ahead = new ArrayDeque<>(List.of(type));
-        for (ClassModel next = ahead.poll(); next != null; next = ahead.poll()) {
+        Deque<ClassModel> pending = new ArrayDeque<>(List.of(type));
+        for (ClassModel next = pending.poll(); next != null; next = pending.poll()) {
             for (String each : next.supertypes()) {
                 Kind kind = CapturableTypes.verdict(each.replace('/', '.')).kind();
                 if (kind == Kind.SHARED || kind == Kind.REFUSED) {
                     return kind;
                 }
                 if (seen.add(each)) {
-                    index.find(each).ifPresent(ahead::add);
+                    index.find(each).ifPresent(pending::add);
                 }
             }
         }

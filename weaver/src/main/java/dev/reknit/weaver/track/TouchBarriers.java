@@ -16,12 +16,14 @@ record TouchBarriers(MethodVisitor code, int log) {
     /**
      * Writes the barriers of a call whose operands are on the stack.
      *
+     * @param barriers the barrier of the receiver, followed by that of each argument
      * @param free the first unused local variable
      * @return how many local variables the code needs
      */
     int before(int opcode, String owner, String name, String descriptor, Barrier[] barriers, int free) {
         Type[] arguments = Type.getArgumentTypes(descriptor);
         int[] locals = new int[arguments.length];
+        // Move the arguments to local variables, which leaves the receiver, if any, on top of the stack.
         int next = free;
         for (int i = arguments.length - 1; i >= 0; i--) {
             locals[i] = next;

@@ -100,7 +100,7 @@ public record TrackedClass(
                 name, trackedSuperclass, level, logged, copied, uncertain, parts, hasMarks, hasMarks && hasMet);
     }
 
-    /** Whether there is a field to save. */
+    /** Returns whether a logged field is not final, so that its old value may have to be logged. */
     boolean isSaved() {
         return logged.stream().anyMatch(each -> !each.isFinal());
     }

@@ -36,8 +36,8 @@ final class WorkflowClasses {
     }
 
     /**
-     * Covers the application of a class, given its workflows and steps. One without the runtime of workflows, which may
-     * only declare steps in an interface, must not come to need it.
+     * Registers the application of a class, given its workflows and steps. An application without the workflow runtime,
+     * which may only declare steps in an interface, is skipped so that weaving adds no dependency on it.
      */
     void add(ClassModel type, List<MethodModel> recorded) {
         Application application = Application.of(index, type.name());
