@@ -120,7 +120,7 @@ public final class UnreachedDurations {
         long maxDuration = retry.nanos("maxDuration", "durationUnit");
         long shortest = retry.nanos("delay", "delayUnit") - retry.nanos("jitter", "jitterDelayUnit");
         if (insideTimeout && shortest >= limitNanos) {
-            add(retry, "delay", shortest, "so no hedged attempt ever starts; lower delay, or raise Timeout.value");
+            add(retry, "delay", shortest, "so no retry ever starts; lower delay, or raise Timeout.value");
         } else if (!insideTimeout
                 && maxDuration > 0
                 && maxDuration <= limitNanos
