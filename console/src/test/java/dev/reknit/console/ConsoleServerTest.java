@@ -32,6 +32,7 @@ class ConsoleServerTest {
      * The response to the first request, which has the token. It redirects to {@link #root}, and sets {@link #cookie}.
      */
     private static String welcome;
+
     private static String root;
     private static String cookie;
 

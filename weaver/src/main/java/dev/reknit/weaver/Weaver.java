@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  * {@link ClassRewriter} change the bytecode. Finally, a {@link ClassReport} describes the result.
  */
 public final class Weaver {
-    private static final Weaver STANDARD = new Weaver(Rules.NONE, Configured.NONE, /* tracking= */ null, /* hints= */ true);
+    private static final Weaver STANDARD =
+            new Weaver(Rules.NONE, Configured.NONE, /* tracking= */ null, /* hints= */ true);
 
     private final Rules rules;
     private final Configured configured;
@@ -307,8 +308,7 @@ public final class Weaver {
     private Weaving weaveLoaded(byte[] classFile, ClassIndex index, boolean inUse) {
         ClassModel type = ClassModelReader.whole(classFile);
         if (type.isWoven()) {
-            return new Weaving(
-                    null, true, Reports.of(plan(type, classFile, index), configured, tracking, null, index));
+            return new Weaving(null, true, Reports.of(plan(type, classFile, index), configured, tracking, null, index));
         }
         letPass(type.name());
         ClassPlan plan = LoadedRefusals.possible(plan(type, classFile, index), inUse, index);

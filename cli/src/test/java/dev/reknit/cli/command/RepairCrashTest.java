@@ -44,6 +44,7 @@ class RepairCrashTest {
      * The number of seeds for each crash in the slow profile. The seed decides which writes the simulated disk loses.
      */
     private static final int LOSS_PATTERNS = 6;
+
     private static final Set<String> READS = Set.of("list", "open", "read", "size", "close", "toString");
 
     /** The keys of the removed shops, named after where their state was: a pack, the journal or a checkpoint file. */

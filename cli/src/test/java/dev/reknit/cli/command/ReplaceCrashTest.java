@@ -36,6 +36,7 @@ class ReplaceCrashTest {
 
     /** The sales at {@code position}, to which the store is restored. */
     private final Map<String, Integer> then = new TreeMap<>();
+
     private long position;
 
     @Test

@@ -45,6 +45,7 @@ class Bucket4jRateLimitsTest {
     /** Installs the limits with a timeout so long that a slow machine does not look like an outage. */
     private static final Function<DataSource, Bucket4jRateLimits> PATIENT =
             pool -> Bucket4jRateLimits.installPostgres(pool, Duration.ofSeconds(30));
+
     private static PostgresServer server;
 
     private final String url = server.newSchemaUrl();

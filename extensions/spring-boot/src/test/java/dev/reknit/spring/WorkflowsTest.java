@@ -53,6 +53,7 @@ import org.springframework.web.client.HttpClientErrorException;
 class WorkflowsTest {
     /** The ways in which a workflow calls its step: on {@code this} or through the proxy, and atomic or not. */
     static final List<String> WAYS = List.of("this", "proxy", "atomic this", "atomic proxy");
+
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir

@@ -19,6 +19,7 @@ final class CallTrace {
 
     /** The span of the call, which is the parent of those of its attempts; null until a span is written. */
     private @Nullable Span call;
+
     private int attempts;
 
     /**

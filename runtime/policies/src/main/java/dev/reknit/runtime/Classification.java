@@ -105,7 +105,9 @@ public final class Classification {
                 Arrays.stream(classify.value()).map(Classification::create).toArray(Classifier[]::new);
         failIf = OutcomePredicate.of(method, "failIf", classify.failIf());
         retryIf = OutcomePredicate.of(method, "retryIf", classify.retryIf());
-        answers = retryWithAnswers == null ? null : new FailureMatcher(retryWithAnswers.retryOn(), retryWithAnswers.answers());
+        answers = retryWithAnswers == null
+                ? null
+                : new FailureMatcher(retryWithAnswers.retryOn(), retryWithAnswers.answers());
         causes = classify.causes();
         closesDiscarded = classify.closeDiscarded();
         maxDelay = Duration.ofNanos(Nanos.of(classify.maxRetryAfter(), classify.maxRetryAfterUnit()));
@@ -138,7 +140,10 @@ public final class Classification {
 
     /** Resolves the settings of a method, given its retry if that lists {@link Retry#answers}. */
     static Classification of(
-            Guarded method, @Nullable Classify classify, @Nullable Idempotent idempotent, @Nullable Retry retryWithAnswers) {
+            Guarded method,
+            @Nullable Classify classify,
+            @Nullable Idempotent idempotent,
+            @Nullable Retry retryWithAnswers) {
         if (classify == null && idempotent == null && retryWithAnswers == null) {
             return DEFAULT;
         }
@@ -189,7 +194,9 @@ public final class Classification {
     /** Classifies the failure if there is one, and otherwise the result. */
     public Verdict verdict(@Nullable Object self, @Nullable Object result, @Nullable Throwable failure) {
         if (failure != null) {
-            return answers != null && excludes(answers, failure) ? Verdict.ANSWER : ofFailure(self, failure, /* withSuppressed= */ true);
+            return answers != null && excludes(answers, failure)
+                    ? Verdict.ANSWER
+                    : ofFailure(self, failure, /* withSuppressed= */ true);
         }
         Verdict verdict = inspectsResults && result != null ? recognize(self, result, /* thrown= */ false) : null;
         return verdict == null ? Verdict.ANSWER : verdict;
@@ -321,7 +328,10 @@ public final class Classification {
     private boolean endsUnsentRetries(@Nullable Object self, Throwable failure) {
         List<Throwable> retried = Causes.retriedBefore(failure);
         return !retried.isEmpty()
-                && retried.stream().allMatch(each -> ofFailure(self, each, /* withSuppressed= */ true).repeat() == Repeat.ALWAYS);
+                && retried.stream()
+                        .allMatch(each -> ofFailure(self, each, /* withSuppressed= */ true)
+                                        .repeat()
+                                == Repeat.ALWAYS);
     }
 
     /** Returns whether an earlier request may have been sent, judging by the suppressed exceptions in a cause chain. */
@@ -331,7 +341,8 @@ public final class Classification {
                 .filter(each -> each instanceof TimeoutException
                         || FailureMatcher.isCausedBy(each, IOException.class)
                         || recognizes(self, each))
-                .anyMatch(each -> ofFailure(self, each, /* withSuppressed= */ false).repeat() != Repeat.ALWAYS);
+                .anyMatch(each ->
+                        ofFailure(self, each, /* withSuppressed= */ false).repeat() != Repeat.ALWAYS);
     }
 
     /** Classifies one exception of a cause chain; null if it is not recognized. */

@@ -50,7 +50,8 @@ final class ConfiguredFailures {
     }
 
     /** Checks the two lists of a policy: the exceptions that it acts on, and those that it exempts. */
-    private void checkLists(Annotation policy, String onName, Class<?>[] onTypes, String exceptName, Class<?>[] exceptTypes) {
+    private void checkLists(
+            Annotation policy, String onName, Class<?>[] onTypes, String exceptName, Class<?>[] exceptTypes) {
         String name = policy.annotationType().getSimpleName();
         Listed on = new Listed(name, onName, List.of(onTypes));
         Listed except = new Listed(name, exceptName, List.of(exceptTypes));

@@ -40,8 +40,12 @@ import org.jspecify.annotations.Nullable;
  * parallel. Thread-safe.
  */
 public final class Environment {
-    private static final Environment SYSTEM =
-            new Environment(SystemTime.INSTANCE, SystemTime.INSTANCE, /* random= */ null, /* brokenListeners= */ null, /* isSystem= */ true);
+    private static final Environment SYSTEM = new Environment(
+            SystemTime.INSTANCE,
+            SystemTime.INSTANCE,
+            /* random= */ null,
+            /* brokenListeners= */ null,
+            /* isSystem= */ true);
 
     /** The number of bindings in all threads. While it is 0, {@link #current} skips the thread local. */
     private static final AtomicInteger BOUND = new AtomicInteger();

@@ -346,7 +346,9 @@ public final class Gate {
             return null;
         }
         Way found = wayOf(self);
-        Run run = hasDetour(found) ? begin(found, /* tickets= */ null, Detour.TAKEN, self, arguments, /* body= */ null) : null;
+        Run run = hasDetour(found)
+                ? begin(found, /* tickets= */ null, Detour.TAKEN, self, arguments, /* body= */ null)
+                : null;
         return run == null ? null : CallDriver.failed(run, Detour.TAKEN);
     }
 
@@ -395,7 +397,8 @@ public final class Gate {
             run.succeed(result);
             return CallDriver.ended(run);
         }
-        Run begun = new Run(taken == null ? wayOf(self) : taken, self, arguments, tickets, /* body= */ null, /* timedFor= */ 0);
+        Run begun = new Run(
+                taken == null ? wayOf(self) : taken, self, arguments, tickets, /* body= */ null, /* timedFor= */ 0);
         return CallDriver.returned(begun, result);
     }
 
@@ -436,7 +439,8 @@ public final class Gate {
         if (stage == null && tickets == null || way.plan().isEmpty()) {
             return stage;
         }
-        return new StageDriver(new Run(way, self, arguments, tickets, /* body= */ null, /* timedFor= */ 0)).follow(stage);
+        return new StageDriver(new Run(way, self, arguments, tickets, /* body= */ null, /* timedFor= */ 0))
+                .follow(stage);
     }
 
     /** Handles a first attempt of an asynchronous method that threw or was rejected; see {@link #staged}. */

@@ -36,6 +36,7 @@ public final class GivenUp {
 
     /** The identity hash code of the call's receiver, which the record must not retain. */
     private final int self;
+
     private final int policy;
     private final long thread;
 

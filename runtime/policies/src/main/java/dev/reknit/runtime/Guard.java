@@ -208,7 +208,8 @@ public final class Guard {
     @SuppressWarnings({"unchecked", "NullAway"}) // The result comes from the body or from its fallback.
     public <T extends @Nullable Object, X extends Exception> T call(@Nullable Object key, Body<T, X> body) throws X {
         try {
-            Object result = SharedPath.call(calls, calls.ownWay(null), /* staged= */ false, /* self= */ null, key, body);
+            Object result =
+                    SharedPath.call(calls, calls.ownWay(null), /* staged= */ false, /* self= */ null, key, body);
             calls.look(null, result);
             return (T) result;
         } catch (Throwable outcome) {
@@ -253,7 +254,8 @@ public final class Guard {
     public <T extends @Nullable Object> CompletionStage<T> stage(
             @Nullable Object key, Body<? extends CompletionStage<T>, ?> body) {
         try {
-            return (CompletionStage<T>) SharedPath.call(stages, stages.ownWay(null), /* staged= */ true, /* self= */ null, key, body);
+            return (CompletionStage<T>)
+                    SharedPath.call(stages, stages.ownWay(null), /* staged= */ true, /* self= */ null, key, body);
         } catch (Throwable unguarded) {
             // Like a woven method without a plan, the guard passes the exception on.
             throw Gate.undeclared(unguarded);

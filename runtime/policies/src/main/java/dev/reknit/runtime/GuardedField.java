@@ -98,7 +98,10 @@ public final class GuardedField {
 
     /** Returns the context for state that all methods of the pool share. */
     public PlanContext context() {
-        return new PlanContext(new GuardedLambda(site, /* asynchronous= */ false, List.of(), /* ordered= */ false), site.owner(), environment);
+        return new PlanContext(
+                new GuardedLambda(site, /* asynchronous= */ false, List.of(), /* ordered= */ false),
+                site.owner(),
+                environment);
     }
 
     /**

@@ -131,10 +131,12 @@ final class GuardedLambda implements Guarded, GuardTarget {
 
     /** Returns the attributes of one of the annotations that the application has set. */
     Set<String> explicit(Annotation policy) {
-        PolicySettings<?> resilient = settings.containsKey(policy.annotationType()) ? null : settings.get(Resilient.class);
+        PolicySettings<?> resilient =
+                settings.containsKey(policy.annotationType()) ? null : settings.get(Resilient.class);
         return resilient == null
                 ? SyntheticAnnotation.explicit(policy)
-                : ResilientPolicies.explicit(SyntheticAnnotation.explicit(resilient.annotation()), policy.annotationType());
+                : ResilientPolicies.explicit(
+                        SyntheticAnnotation.explicit(resilient.annotation()), policy.annotationType());
     }
 
     /** Returns the name that {@link PolicySettings#importedAs} has given to a policy; null for none. */

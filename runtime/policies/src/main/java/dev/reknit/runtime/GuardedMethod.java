@@ -198,7 +198,9 @@ public final class GuardedMethod implements Guarded {
      * attempt.
      */
     GuardedMethod blocking() {
-        return deferred == null && returnsLater() ? new GuardedMethod(lookup, method, /* deferred= */ null, /* blocking= */ true) : this;
+        return deferred == null && returnsLater()
+                ? new GuardedMethod(lookup, method, /* deferred= */ null, /* blocking= */ true)
+                : this;
     }
 
     /** Returns whether callers receive a future or publisher, even if the attempts are guarded as blocking. */

@@ -36,7 +36,10 @@ final class IdlePolicies {
             return; // The exception lists of an intercepted method differ from those that the checks below expect.
         }
         boolean isCheckedByWeaver = method instanceof GuardedMethod;
-        if (isCheckedByWeaver && method.keyParameter() >= 0 && method.annotation(Workflow.class) == null && ignoresKey(inForce)) {
+        if (isCheckedByWeaver
+                && method.keyParameter() >= 0
+                && method.annotation(Workflow.class) == null
+                && ignoresKey(inForce)) {
             environment
                     .configuration()
                     .withoutEffect(

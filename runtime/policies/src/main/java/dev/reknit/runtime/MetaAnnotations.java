@@ -54,7 +54,8 @@ final class MetaAnnotations {
                 && bearer(element, type) == null;
     }
 
-    private static <A extends Annotation> @Nullable A carriedBy(Annotation[] candidates, Class<A> type, Set<Class<?>> seen) {
+    private static <A extends Annotation> @Nullable A carriedBy(
+            Annotation[] candidates, Class<A> type, Set<Class<?>> seen) {
         for (Annotation each : candidates) {
             Class<? extends Annotation> carrier = each.annotationType();
             if (!mayCarry(carrier) || !seen.add(carrier)) {
@@ -134,7 +135,8 @@ final class MetaAnnotations {
         Map<String, Object> changes = new HashMap<>();
         OpenPackages.share(carrier.annotationType());
         for (Method each : carrier.annotationType().getDeclaredMethods()) {
-            String attribute = each.getParameterCount() == 0 ? targetAttribute(each, carried.annotationType(), siblings) : null;
+            String attribute =
+                    each.getParameterCount() == 0 ? targetAttribute(each, carried.annotationType(), siblings) : null;
             if (attribute != null && each.trySetAccessible()) {
                 changes.put(attribute, SyntheticAnnotation.read(each, carrier));
             }
@@ -143,7 +145,8 @@ final class MetaAnnotations {
     }
 
     /** Returns the attribute of a carried annotation that an attribute of its carrier sets; null for none. */
-    private static @Nullable String targetAttribute(Method attribute, Class<? extends Annotation> carried, Annotation[] siblings) {
+    private static @Nullable String targetAttribute(
+            Method attribute, Class<? extends Annotation> carried, Annotation[] siblings) {
         for (Annotation each : attribute.getDeclaredAnnotations()) {
             if (each.annotationType().getSimpleName().equals(ALIAS)) {
                 return alias(each, attribute.getName(), carried);

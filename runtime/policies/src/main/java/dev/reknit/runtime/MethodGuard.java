@@ -65,7 +65,8 @@ public final class MethodGuard {
      */
     public static MethodGuard of(MethodHandles.Lookup lookup, String name, MethodType type) {
         Class<?> result = type.returnType();
-        boolean returnsStage = result == CompletionStage.class || result == CompletableFuture.class || result == Future.class;
+        boolean returnsStage =
+                result == CompletionStage.class || result == CompletableFuture.class || result == Future.class;
         return new MethodGuard(
                 lookup.lookupClass(),
                 CallSites.sharedGate(lookup, name, type.toMethodDescriptorString()),
@@ -100,7 +101,11 @@ public final class MethodGuard {
 
     /** Returns a guard that serves only to {@link #plan} a method. It shares the state of the method's own guard. */
     public static MethodGuard forPlanning(GuardedMethod method) {
-        return new MethodGuard(method.site().owner(), Gate.of(new GuardTarget.Found(method), Way.SLOTS), /* returnsStage= */ false, /* returnsObject= */ false);
+        return new MethodGuard(
+                method.site().owner(),
+                Gate.of(new GuardTarget.Found(method), Way.SLOTS),
+                /* returnsStage= */ false,
+                /* returnsObject= */ false);
     }
 
     /**

@@ -295,12 +295,14 @@ final class PlanBuilder {
     }
 
     private Classification classification() {
-        Retry retryWithAnswers = effective.get("Retry") instanceof Retry retry && retry.answers().length > 0 ? retry : null;
+        Retry retryWithAnswers =
+                effective.get("Retry") instanceof Retry retry && retry.answers().length > 0 ? retry : null;
         if (retryWithAnswers == null && !mayHave("Classify") && !mayHave("Idempotent")) {
             return Classification.DEFAULT;
         }
         Classify classify = qualifier(Classify.class);
-        Classification classification = Classification.of(method, classify, qualifier(Idempotent.class), retryWithAnswers);
+        Classification classification =
+                Classification.of(method, classify, qualifier(Idempotent.class), retryWithAnswers);
         if (classify != null) {
             effective.put("Classify", classify);
         }

@@ -165,13 +165,19 @@ public final class PooledMethod implements Guarded {
     /** Makes a call whose layer must act before the first attempt. */
     public @Nullable Object start(Call call) throws Throwable {
         return SharedPath.failed(
-                new Run(way, call.self(), call.arguments(), /* tickets= */ null, call, /* timedFor= */ 0), asynchronous(), Detour.TAKEN, call);
+                new Run(way, call.self(), call.arguments(), /* tickets= */ null, call, /* timedFor= */ 0),
+                asynchronous(),
+                Detour.TAKEN,
+                call);
     }
 
     /** Continues a call whose first attempt threw. */
     public @Nullable Object failed(Call call, Throwable failure) throws Throwable {
         return SharedPath.failed(
-                new Run(way, call.self(), call.arguments(), ENTERED, call, /* timedFor= */ 0), asynchronous(), failure, call);
+                new Run(way, call.self(), call.arguments(), ENTERED, call, /* timedFor= */ 0),
+                asynchronous(),
+                failure,
+                call);
     }
 
     /** Continues a call whose first attempt returned a pending stage or a failed result. */

@@ -103,7 +103,9 @@ final class StageDriver {
     private @Nullable Step admission() {
         AtomicReference<@Nullable Throwable> rejection = new AtomicReference<>();
         boolean wasComplete = result.await(
-                layers.admission(), (ignored, failure) -> rejection.set(failure), () -> drive(admitted(rejection.get())));
+                layers.admission(),
+                (ignored, failure) -> rejection.set(failure),
+                () -> drive(admitted(rejection.get())));
         return wasComplete ? admitted(rejection.get()) : null;
     }
 

@@ -106,17 +106,44 @@ public final class Way {
      * @param slots how many slots the woven code has
      */
     Way(@Nullable Class<?> type, @Nullable Guarded method, Environment environment, Plan plan, int slots) {
-        this(type, method, environment, plan, slots, invocations(type, method, environment, plan), /* successes= */ null, /* followed= */ false, /* firstAttempts= */ null);
+        this(
+                type,
+                method,
+                environment,
+                plan,
+                slots,
+                invocations(type, method, environment, plan),
+                /* successes= */ null,
+                /* followed= */ false,
+                /* firstAttempts= */ null);
     }
 
     /** Returns the way of a pool's method. The pool has meters of its own. */
     static Way ofPool(PooledMethod method, Environment environment, Plan plan) {
-        return new Way(null, method, environment, plan, /* slots= */ 1, /* invocations= */ null, /* successes= */ null, /* followed= */ false, /* firstAttempts= */ null);
+        return new Way(
+                null,
+                method,
+                environment,
+                plan,
+                /* slots= */ 1,
+                /* invocations= */ null,
+                /* successes= */ null,
+                /* followed= */ false,
+                /* firstAttempts= */ null);
     }
 
     /** Returns a way without policies that sends every call on the detour. */
     static Way ofBypass(Guarded method) {
-        return new Way(null, method, Environment.system(), Plan.EMPTY, /* slots= */ 0, /* invocations= */ null, /* successes= */ null, /* followed= */ true, /* firstAttempts= */ null);
+        return new Way(
+                null,
+                method,
+                Environment.system(),
+                Plan.EMPTY,
+                /* slots= */ 0,
+                /* invocations= */ null,
+                /* successes= */ null,
+                /* followed= */ true,
+                /* firstAttempts= */ null);
     }
 
     private static @Nullable InvocationMeters invocations(
@@ -201,7 +228,16 @@ public final class Way {
             Way known = ofFollowed;
             ofFollowed = known != null
                     ? known
-                    : new Way(type, method, environment, plan, slots, invocations, /* successes= */ null, /* followed= */ true, firstAttempts);
+                    : new Way(
+                            type,
+                            method,
+                            environment,
+                            plan,
+                            slots,
+                            invocations,
+                            /* successes= */ null,
+                            /* followed= */ true,
+                            firstAttempts);
             return ofFollowed;
         }
         return environment.metrics().countsSuccesses() ? counted(method, invocations) : this;
@@ -220,7 +256,16 @@ public final class Way {
             FastPaths.useMarks();
             FirstAttempts attempts = new FirstAttempts(
                     Repeats.nameOf(method), plan.classification().effect());
-            known = new Way(type, method, environment, plan, slots, invocations, /* successes= */ null, /* followed= */ false, attempts);
+            known = new Way(
+                    type,
+                    method,
+                    environment,
+                    plan,
+                    slots,
+                    invocations,
+                    /* successes= */ null,
+                    /* followed= */ false,
+                    attempts);
             marked = known;
         }
         return known;
@@ -237,7 +282,8 @@ public final class Way {
             List<Counter> counters = plan.successes(0);
             counters.add(invocations.returned());
             SuccessCount all = meters(type, method, environment).successes(counters);
-            known = new Way(type, method, environment, plan, slots, invocations, all, /* followed= */ false, firstAttempts);
+            known = new Way(
+                    type, method, environment, plan, slots, invocations, all, /* followed= */ false, firstAttempts);
             counted = known;
         }
         return known;

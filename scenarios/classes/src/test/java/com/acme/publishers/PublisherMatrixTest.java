@@ -43,6 +43,7 @@ class PublisherMatrixTest {
     private final Flux<String> silent = Flux.<String>never().doOnCancel(cancelled::incrementAndGet);
     /** What the subscribers have received: values, {@link #END}, and failures as {@link #busy} or by their class. */
     private final List<Object> signals = new ArrayList<>();
+
     private VirtualTime time;
 
     @Test

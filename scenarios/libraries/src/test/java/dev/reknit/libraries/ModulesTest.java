@@ -76,6 +76,7 @@ class ModulesTest {
 
     /** The output of the first run of {@code SHOP} on a store; {@code SECOND} is that of the next run. */
     private static final String FIRST = "{0=true [2 of 0, 1 of 0]}";
+
     private static final String SECOND = "{0=true [3 of 0, 1 of 0, 1 of 0], 1=false [1 of 1]}";
 
     @TempDir

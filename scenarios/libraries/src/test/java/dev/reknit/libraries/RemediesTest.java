@@ -37,6 +37,7 @@ class RemediesTest {
     private static final String MAIN = "com.acme.Main";
     /** The argument with which the generated program calls {@code step} on each object before it prints it. */
     private static final String STEP = "step";
+
     private static final String FAILED = " failed: ";
     private static final String UNWRITABLE = """
             package org.parts;

@@ -45,7 +45,8 @@ public final class DeferredWork {
             "kotlin/jvm/functions/Function0");
 
     /** Reknit's own services, listed for class indexes that cannot read service files. */
-    private static final List<String> BUILT_IN_SERVICES = List.of("dev/reknit/reactor/MonoResult", "dev/reknit/reactor/FluxResult");
+    private static final List<String> BUILT_IN_SERVICES =
+            List.of("dev/reknit/reactor/MonoResult", "dev/reknit/reactor/FluxResult");
 
     private DeferredWork() {}
 

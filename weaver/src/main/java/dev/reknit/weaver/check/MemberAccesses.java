@@ -33,6 +33,7 @@ public final class MemberAccesses extends MethodVisitor {
     private final NavigableMap<Integer, Object> origins = new TreeMap<>();
     /** The height of the stack at each jump target and exception handler that is known so far. */
     private final Map<Label, Integer> heightsAtTargets = new HashMap<>();
+
     private final Set<Label> visitedLabels = new HashSet<>();
     private final List<Handler> handlers = new ArrayList<>();
     /** The current height of the operand stack, in slots. */
@@ -129,7 +130,11 @@ public final class MemberAccesses extends MethodVisitor {
         int size = Type.getType(descriptor).getSize();
         int read = opcode == Opcodes.GETFIELD || opcode == Opcodes.GETSTATIC ? size : 0;
         // A write pops the value. GETFIELD and PUTFIELD, the two higher opcodes, also pop the receiver.
-        add(opcode, new Use(/* isField= */ true, owner, name, descriptor), size - read + (opcode >= Opcodes.GETFIELD ? 1 : 0), read);
+        add(
+                opcode,
+                new Use(/* isField= */ true, owner, name, descriptor),
+                size - read + (opcode >= Opcodes.GETFIELD ? 1 : 0),
+                read);
     }
 
     @Override

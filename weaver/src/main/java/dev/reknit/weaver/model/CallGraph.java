@@ -39,6 +39,7 @@ public final class CallGraph {
     private final Predicate<String> within;
     /** Selects those of them whose methods are visited. */
     private final Predicate<ClassModel> entered;
+
     private final int maxMethods;
 
     private final Set<Use> reached = new LinkedHashSet<>();

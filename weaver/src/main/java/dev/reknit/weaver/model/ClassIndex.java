@@ -33,6 +33,7 @@ public final class ClassIndex {
     private final Map<String, List<ClassModel>> services = new ConcurrentHashMap<>();
     /** The cached answers of {@link #passesOnAnnotations(String)}. */
     private final Map<String, Boolean> passOn = new ConcurrentHashMap<>();
+
     private final Map<String, Origin> origins = new ConcurrentHashMap<>();
     private final Carriers carriers = new Carriers(this);
 

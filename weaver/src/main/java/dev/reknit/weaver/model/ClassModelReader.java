@@ -27,6 +27,7 @@ public final class ClassModelReader extends ClassVisitor {
     private final List<String> permitted = new ArrayList<>();
     /** The parameters with Spring's {@code @Value}. */
     private final List<InjectedFields.Parameter> configured = new ArrayList<>(0);
+
     private int version;
     private int access;
     private int nestedAccess = -1;

@@ -46,6 +46,7 @@ public final class ProjectWeaver {
     private final Map<String, byte[]> rewritten = new TreeMap<>();
     /** The woven class files, including those that were already woven, by relative path. */
     private final Map<String, byte[]> guarded = new TreeMap<>();
+
     private final Map<String, RuntimeException> failures = new TreeMap<>();
     private final Set<String> matchedRules = new TreeSet<>();
     private final WeaveReport report = new WeaveReport();

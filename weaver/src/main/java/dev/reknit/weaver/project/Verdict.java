@@ -98,9 +98,10 @@ final class Verdict {
                 .map(each -> each.className().substring(0, each.className().lastIndexOf('.')))
                 .distinct()
                 .filter(each -> !module.opens(each))
-                .forEach(each -> failureReasons.add("module " + module.name() + " has durable objects in package " + each
-                        + ", which Reknit cannot read; add to its module-info.java: opens " + each + " to "
-                        + (module.reads(needed) ? module.openTo() : suggested.module()) + ";"));
+                .forEach(
+                        each -> failureReasons.add("module " + module.name() + " has durable objects in package " + each
+                                + ", which Reknit cannot read; add to its module-info.java: opens " + each + " to "
+                                + (module.reads(needed) ? module.openTo() : suggested.module()) + ";"));
     }
 
     private void log(boolean fails, String line) {

@@ -16,10 +16,10 @@ import net.bytebuddy.jar.asm.Type;
 final class AttemptsWrapper {
     private static final String SELF_AND_ARGUMENTS = "Ljava/lang/Object;[Ljava/lang/Object;";
     private static final String CHAIN_AND_TICKETS = "L" + Names.WAY + ";[J";
-    private static final String FAILED =
-            "(L" + Names.RUN + ";" + CHAIN_AND_TICKETS + "Ljava/lang/Throwable;" + SELF_AND_ARGUMENTS + ")L" + Names.RUN + ";";
-    private static final String RETURNED =
-            "(L" + Names.RUN + ";" + CHAIN_AND_TICKETS + "Ljava/lang/Object;" + SELF_AND_ARGUMENTS + ")L" + Names.RUN + ";";
+    private static final String FAILED = "(L" + Names.RUN + ";" + CHAIN_AND_TICKETS + "Ljava/lang/Throwable;"
+            + SELF_AND_ARGUMENTS + ")L" + Names.RUN + ";";
+    private static final String RETURNED = "(L" + Names.RUN + ";" + CHAIN_AND_TICKETS + "Ljava/lang/Object;"
+            + SELF_AND_ARGUMENTS + ")L" + Names.RUN + ";";
     private static final String STAGED =
             "(" + CHAIN_AND_TICKETS + "Ljava/lang/Object;" + SELF_AND_ARGUMENTS + ")Ljava/lang/Object;";
     private static final String STAGE_FAILED =
@@ -33,6 +33,7 @@ final class AttemptsWrapper {
     private final int[] tickets;
     /** The local variable that holds the resolved policy chain. */
     private final int way;
+
     private final boolean passesResult;
 
     /** The frame types of the locals that hold the policy chain ({@code Way}) and the admission tickets. */

@@ -25,6 +25,7 @@ final class MonitorBlocks extends MethodVisitor {
     private final List<Range> ranges = new ArrayList<>();
     /** The handlers that release the monitor of {@code this}. */
     private final Set<Label> handlers = new HashSet<>();
+
     private final Set<Label> visitedLabels = new HashSet<>();
 
     /** The local variables that hold {@code this}. */
@@ -38,6 +39,7 @@ final class MonitorBlocks extends MethodVisitor {
     private boolean hasJustLockedThis;
     /** The number of {@code synchronized (this)} blocks that enclose the current instruction. */
     private int depth;
+
     private boolean found;
     private boolean mayWaitOutside;
 

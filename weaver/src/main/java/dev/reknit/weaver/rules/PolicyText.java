@@ -152,8 +152,8 @@ final class PolicyText {
                 .map(Method::getName)
                 .sorted()
                 .toList();
-        throw new RuleException(annotation.getSimpleName() + " has no attribute " + name + suggestion(name, known.stream())
-                + "; allowed: " + String.join(", ", known));
+        throw new RuleException(annotation.getSimpleName() + " has no attribute " + name
+                + suggestion(name, known.stream()) + "; allowed: " + String.join(", ", known));
     }
 
     private Object value(String attribute, Class<?> type) {

@@ -20,7 +20,8 @@ import net.bytebuddy.jar.asm.Opcodes;
  */
 public final class Durability {
     /** The attributes that configure individual calls rather than the durable object. */
-    private static final Set<String> PER_CALL_ATTRIBUTES = Set.of("restoreOn", "skipOn", "arguments", "rollBackFailedResult");
+    private static final Set<String> PER_CALL_ATTRIBUTES =
+            Set.of("restoreOn", "skipOn", "arguments", "rollBackFailedResult");
 
     private Durability() {}
 
@@ -57,8 +58,16 @@ public final class Durability {
             }
         }
         return refusingConstruction(
-                new ClassPlan(plan.type(), methods, plan.fields(), problems, plan.rules(), /* durable= */ null, refused,
-                        /* replicas= */ null, /* journal= */ null),
+                new ClassPlan(
+                        plan.type(),
+                        methods,
+                        plan.fields(),
+                        problems,
+                        plan.rules(),
+                        /* durable= */ null,
+                        refused,
+                        /* replicas= */ null,
+                        /* journal= */ null),
                 index);
     }
 

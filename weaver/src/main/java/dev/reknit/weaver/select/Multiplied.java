@@ -76,7 +76,8 @@ final class Multiplied {
     /** Returns whether a method is in a cycle of calls that multiplies attempts. */
     private boolean recurses(MethodPlan method) {
         return reachable(method).stream()
-                .anyMatch(each -> !shareClassRetry(each, method) && reachable(each).contains(method));
+                .anyMatch(each ->
+                        !shareClassRetry(each, method) && reachable(each).contains(method));
     }
 
     private Set<MethodPlan> reachable(MethodPlan from) {

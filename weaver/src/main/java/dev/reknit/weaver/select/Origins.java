@@ -36,7 +36,8 @@ final class Origins {
      */
     @Nullable
     Applied find(PolicyAnnotation guard, MethodModel method) {
-        boolean onlyForImplementations = guard.tier() == PolicyAnnotation.Tier.ATTEMPTS && method.has(Opcodes.ACC_ABSTRACT);
+        boolean onlyForImplementations =
+                guard.tier() == PolicyAnnotation.Tier.ATTEMPTS && method.has(Opcodes.ACC_ABSTRACT);
         return onlyForImplementations ? null : findDeclared(guard, method);
     }
 
@@ -76,7 +77,8 @@ final class Origins {
         Declarations of = functionalInterface == null ? null : new Declarations(functionalInterface, index);
         for (PolicyAnnotation guard : PolicyAnnotation.values()) {
             if (of != null && guard.tier() != PolicyAnnotation.Tier.STATE) {
-                of.find(lambda, guard.descriptor()).ifPresent(each -> applied.add(applied(guard, each, /* isOnMethod= */ false)));
+                of.find(lambda, guard.descriptor())
+                        .ifPresent(each -> applied.add(applied(guard, each, /* isOnMethod= */ false)));
             }
         }
         return MethodPlan.effective(applied);

@@ -140,7 +140,9 @@ public final class Selection {
                 AnnotationValues values = new AnnotationValues(policy, found.get());
                 Problems passedOver = new Problems();
                 passedOver.warning(
-                        WeaveCode.ANNOTATION_NOT_APPLIED, new Subject(type, null, null, values, index), SKIPPED_AS_GENERATED);
+                        WeaveCode.ANNOTATION_NOT_APPLIED,
+                        new Subject(type, null, null, values, index),
+                        SKIPPED_AS_GENERATED);
                 problems.addAll(passedOver.all());
                 return;
             }
@@ -609,7 +611,8 @@ public final class Selection {
     }
 
     /** Checks an annotation that adds no guard, but affects what is saved. */
-    private void checkMarker(Class<? extends Annotation> mark, List<AnnotationModel> declared, @Nullable FieldModel field) {
+    private void checkMarker(
+            Class<? extends Annotation> mark, List<AnnotationModel> declared, @Nullable FieldModel field) {
         Optional<AnnotationModel> own = AnnotationModel.find(declared, Type.getDescriptor(mark));
         if (own.isPresent()) {
             Problems found = new Problems();

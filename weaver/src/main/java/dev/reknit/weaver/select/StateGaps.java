@@ -106,13 +106,17 @@ final class StateGaps {
                         WeaveCode.FAILED_RESULT_COMMITTED,
                         at,
                         "keeps the changes of a result that @Classify counts as failed, although @Fallback replaces"
-                                + " that result; set " + ROLL_BACK_FAILED_RESULT + " = true, or false if the changes must stay");
+                                + " that result; set " + ROLL_BACK_FAILED_RESULT
+                                + " = true, or false if the changes must stay");
             }
         } else if (state.source() != Applied.Source.CLASS
                 && state.values().flag(ROLL_BACK_FAILED_RESULT)
                 && !plan.classifiesResults()) {
             problems.warning(
-                    at, ROLL_BACK_FAILED_RESULT, true, "has no effect unless a policy has a result to @Classify; remove it");
+                    at,
+                    ROLL_BACK_FAILED_RESULT,
+                    true,
+                    "has no effect unless a policy has a result to @Classify; remove it");
         }
     }
 

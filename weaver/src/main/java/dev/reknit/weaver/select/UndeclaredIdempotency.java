@@ -266,7 +266,8 @@ final class UndeclaredIdempotency {
                 }
                 if (each.isField()) {
                     fields.add(each.owner() + "." + each.name());
-                } else if (isInThisClass && type.method(each.name(), each.descriptor()).isPresent()) {
+                } else if (isInThisClass
+                        && type.method(each.name(), each.descriptor()).isPresent()) {
                     MethodPlan guarded = guarded(each);
                     if (guarded != null && marks(guarded.method(), of(guarded))) {
                         return guarded.method().display();

@@ -26,9 +26,11 @@ final class Accesses {
     private final ClassIndex index;
     /** The field references of each class, until {@link #finish} resolves them. */
     private final Map<String, List<MemberReference>> named = new TreeMap<>();
+
     private final Set<String> byHandles = new HashSet<>();
     /** For each class, another class that is already woven and calls its write barrier. */
     private final Map<String, String> touched = new ConcurrentHashMap<>();
+
     private final Map<String, Map<MemberReference, MemberReference>> byAccessor = new ConcurrentHashMap<>();
     private final Map<MemberReference, Set<String>> byField = new ConcurrentHashMap<>();
     private volatile boolean isFinished;

@@ -244,7 +244,9 @@ final class Barriers extends Operands {
 
     private void returned() {
         Type result = Type.getReturnType(body.descriptor());
-        if (result.getSort() == Type.ARRAY && Escapes.isOpen(body.access(), body.name()) && mustSave(result, operand(0))) {
+        if (result.getSort() == Type.ARRAY
+                && Escapes.isOpen(body.access(), body.name())
+                && mustSave(result, operand(0))) {
             letOut();
         }
     }

@@ -52,6 +52,7 @@ final class Creations extends MethodVisitor {
 
     /** The lowest Java version that the class will run on. */
     private final int java;
+
     private final Construction construction;
 
     /**

@@ -73,8 +73,10 @@ final class Escapes {
         if (!owner.equals(type.name()) && nest.find(owner) == null) {
             return false;
         }
-        ClassModel declaring = owner.equals(type.name()) ? type : index.find(owner).orElse(null);
-        MethodModel method = declaring == null ? null : declaring.method(name, descriptor).orElse(null);
+        ClassModel declaring =
+                owner.equals(type.name()) ? type : index.find(owner).orElse(null);
+        MethodModel method =
+                declaring == null ? null : declaring.method(name, descriptor).orElse(null);
         return declaring != null
                 && method != null
                 && !method.has(Opcodes.ACC_NATIVE)

@@ -127,6 +127,7 @@ final class GeneratedFields {
         private boolean isNullCheck;
         /** Whether the current statement has read a generated value, which is one from a clock or a random source. */
         private boolean generated;
+
         private boolean returnsGenerated;
         private int unconstructed;
 

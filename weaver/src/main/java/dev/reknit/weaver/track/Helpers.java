@@ -65,7 +65,8 @@ final class Helpers {
         origins.add(index.origin(durable.name()));
         applications.add(Application.of(index, durable.name()));
         CodeUses code = new CodeUses(index);
-        List<String> stateClasses = Stream.of(state.get().replace('.', '/').split(",")).toList();
+        List<String> stateClasses =
+                Stream.of(state.get().replace('.', '/').split(",")).toList();
         Map<String, Problem> problems = new LinkedHashMap<>();
         for (Use method : CallGraph.reach(index, code, durable, roots, stateClasses)) {
             List<Use> inputs =

@@ -20,6 +20,7 @@ final class MarkMembers {
     private static final int CALLED_BY_KEEPER = Opcodes.ACC_PUBLIC | Opcodes.ACC_SYNTHETIC;
     /** The bit of a mark that asks for the keeper to be notified when one of the object's untracked parts is read. */
     private static final int ASKED_BIT = 62;
+
     private static final String VAR_HANDLE = "java/lang/invoke/VarHandle";
     private static final Handle FIELD_HANDLE = new Handle(
             Opcodes.H_INVOKESTATIC,

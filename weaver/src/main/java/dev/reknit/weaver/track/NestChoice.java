@@ -35,7 +35,8 @@ final class NestChoice {
      * @param isExtended tests whether a class is known to be a superclass of a tracked class
      * @param java the lowest Java version that the classes will run on, as far as it is known
      */
-    NestChoice(NestMembers nest, FieldChoice fields, Superclasses superclasses, Predicate<String> isExtended, int java) {
+    NestChoice(
+            NestMembers nest, FieldChoice fields, Superclasses superclasses, Predicate<String> isExtended, int java) {
         this.nest = nest;
         this.fields = fields;
         this.superclasses = superclasses;

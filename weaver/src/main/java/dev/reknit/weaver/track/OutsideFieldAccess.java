@@ -193,7 +193,8 @@ final class OutsideFieldAccess {
             @Nullable TrackedNest own,
             TrackingDecisions.Plans plans,
             Function<ClassModel, @Nullable TrackedNest> decide) {
-        Map<MemberReference, TrackedClass> foreignFields = foreignFields(type, classFile, other -> tracked(other, decide));
+        Map<MemberReference, TrackedClass> foreignFields =
+                foreignFields(type, classFile, other -> tracked(other, decide));
         foreignFields.values().removeIf(each -> own != null && own.find(each.name()) != null);
         if (foreignFields.isEmpty() || own != null) {
             return own == null ? null : own.near(foreignFields);

@@ -112,6 +112,7 @@ final class PlainCreations extends ClassVisitor {
         private int last = -1;
         /** The number of the latest {@code newKeySet} call in the method. */
         private int keySet = -1;
+
         private boolean isAfterKeySet;
 
         Finder(String key) {

@@ -57,8 +57,11 @@ final class ReferenceBridges {
                 boolean isVirtual = opcode == Opcodes.INVOKEVIRTUAL || opcode == Opcodes.INVOKEINTERFACE;
                 if (keepsViews && isVirtual && rules.returnsView(owner, name)) {
                     int tag = isInterface ? Opcodes.H_INVOKEINTERFACE : Opcodes.H_INVOKEVIRTUAL;
-                    Handle bridge =
-                            bridge(new Handle(tag, owner, name, descriptor, isInterface), new Type[0], line, /* registersView= */ true);
+                    Handle bridge = bridge(
+                            new Handle(tag, owner, name, descriptor, isInterface),
+                            new Type[0],
+                            line,
+                            /* registersView= */ true);
                     super.visitMethodInsn(Opcodes.INVOKESTATIC, type.name(), bridge.getName(), bridge.getDesc(), false);
                 } else {
                     super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);

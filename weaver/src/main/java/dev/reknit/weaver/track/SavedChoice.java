@@ -75,7 +75,10 @@ final class SavedChoice {
 
     private Optional<SavedClass> make(ClassModel type, Set<String> inProgress) {
         String parent = type.superName();
-        if (parent == null || type.local() || (type.access() & NO_OBJECTS_OF_ITS_OWN) != 0 || hasWhitespaceInNames(type)) {
+        if (parent == null
+                || type.local()
+                || (type.access() & NO_OBJECTS_OF_ITS_OWN) != 0
+                || hasWhitespaceInNames(type)) {
             return Optional.empty();
         }
         Boolean isParentSaveable = isSaved(parent, type, inProgress);

@@ -72,7 +72,8 @@ final class Saving {
      *
      * @param tracked tests whether a superclass is tracked, and makes that decision if it is still open
      */
-    TrackedNest choose(TrackedNest nest, NestMembers nestMembers, Superclasses.Known tracked, TrackingDecisions.Plans plans) {
+    TrackedNest choose(
+            TrackedNest nest, NestMembers nestMembers, Superclasses.Known tracked, TrackingDecisions.Plans plans) {
         for (Member each : nestMembers.members().values()) {
             for (String parent : each.type().supertypes()) {
                 if (!RawClassFile.isPlatform(parent)) {
@@ -81,8 +82,9 @@ final class Saving {
             }
         }
         Superclasses.Known known = (name, subclass) -> tracked.is(name, subclass) == null ? null : isSaved(name);
-        return nest.with(
-                new SavedChoice(nestMembers, index, known, type -> allowlist(type, nestMembers, plans), types.libraries()).choose());
+        return nest.with(new SavedChoice(
+                        nestMembers, index, known, type -> allowlist(type, nestMembers, plans), types.libraries())
+                .choose());
     }
 
     private boolean isSaved(String name) {
@@ -101,8 +103,8 @@ final class Saving {
         if (member == null || !plans.isDurable(type)) {
             return null;
         }
-        List<String> names =
-                new ArrayList<>(List.of(allowlist(type, member.classFile(), plans).split(",", -1)));
+        List<String> names = new ArrayList<>(
+                List.of(allowlist(type, member.classFile(), plans).split(",", -1)));
         for (String each : renamed) {
             if (!names.contains(each)) {
                 names.add(RenamedClasses.PREFIX + each);

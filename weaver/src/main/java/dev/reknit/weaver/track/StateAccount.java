@@ -19,13 +19,14 @@ import net.bytebuddy.jar.asm.Type;
 /** Describes how each state field of a class is rolled back, and at what cost. */
 final class StateAccount {
     /** The declared types that may hold a tracked collection. */
-    private static final Set<String> TRACKABLE_COLLECTIONS = Set.of(("Collection,List,Set,SortedSet,NavigableSet,Queue,Deque,Map,"
-                    + "SortedMap,NavigableMap,AbstractCollection,AbstractList,AbstractSequentialList,AbstractSet,"
-                    + "AbstractQueue,AbstractMap,ArrayList,LinkedList,ArrayDeque,PriorityQueue,HashMap,LinkedHashMap,"
-                    + "TreeMap,EnumMap,HashSet,LinkedHashSet,TreeSet,BitSet,concurrent/ConcurrentMap,"
-                    + "concurrent/ConcurrentHashMap,concurrent/ConcurrentLinkedQueue,"
-                    + "concurrent/CopyOnWriteArrayList,concurrent/CopyOnWriteArraySet")
-            .split(","));
+    private static final Set<String> TRACKABLE_COLLECTIONS =
+            Set.of(("Collection,List,Set,SortedSet,NavigableSet,Queue,Deque,Map,"
+                            + "SortedMap,NavigableMap,AbstractCollection,AbstractList,AbstractSequentialList,AbstractSet,"
+                            + "AbstractQueue,AbstractMap,ArrayList,LinkedList,ArrayDeque,PriorityQueue,HashMap,LinkedHashMap,"
+                            + "TreeMap,EnumMap,HashSet,LinkedHashSet,TreeSet,BitSet,concurrent/ConcurrentMap,"
+                            + "concurrent/ConcurrentHashMap,concurrent/ConcurrentLinkedQueue,"
+                            + "concurrent/CopyOnWriteArrayList,concurrent/CopyOnWriteArraySet")
+                    .split(","));
 
     private final FieldChoice choice;
     private final ClassIndex index;
@@ -133,7 +134,8 @@ final class StateAccount {
     private boolean logsChanges(String name, Verdict verdict) {
         if (RawClassFile.isPlatform(name)) {
             return verdict.kind() == Kind.UNKNOWN && !name.startsWith("java/util/")
-                    || (name.startsWith("java/util/") && TRACKABLE_COLLECTIONS.contains(name.substring("java/util/".length())));
+                    || (name.startsWith("java/util/")
+                            && TRACKABLE_COLLECTIONS.contains(name.substring("java/util/".length())));
         }
         return logs.test(name);
     }

@@ -212,7 +212,8 @@ public final class TrackingDecisions {
             TrackedNest own = nest(type, classFile, plans, new HashSet<>());
             nest = own == null && decisions.hasPassed(type.name())
                     ? null
-                    : outsideAccess.around(type, classFile, own, plans, each -> nest(each.name(), plans, new HashSet<>()));
+                    : outsideAccess.around(
+                            type, classFile, own, plans, each -> nest(each.name(), plans, new HashSet<>()));
             given = nest == null || decisions.give(type.name(), nest, own != null, bonds);
         }
         return nest;
@@ -269,9 +270,10 @@ public final class TrackingDecisions {
     private TrackedNest choose(NestMembers nestMembers, Roots roots, Plans plans, Set<String> underway) {
         Superclasses.Known tracked = (name, subclass) -> isTracked(name, subclass, roots.durable(), plans, underway);
         Superclasses superclasses = new Superclasses(index, tracked);
-        boolean handles = nestMembers.members().values().stream().anyMatch(each -> FieldChoice.usesHandles(each.classFile()));
-        FieldChoice fields =
-                new FieldChoice(index, handles, (type, field) -> outsideAccess.isClosed(type, field, nestMembers, plans));
+        boolean handles =
+                nestMembers.members().values().stream().anyMatch(each -> FieldChoice.usesHandles(each.classFile()));
+        FieldChoice fields = new FieldChoice(
+                index, handles, (type, field) -> outsideAccess.isClosed(type, field, nestMembers, plans));
         TrackedNest nest = new NestChoice(nestMembers, fields, superclasses, types::isInherited, scope.java()).choose();
         TrackedNest chosen = roots.durable() ? saving.choose(nest, nestMembers, tracked, plans) : nest;
         return chosen.subclasses(new MarkSubclasses(chosen, nestMembers, index, tracked, decisions).find());

@@ -165,7 +165,11 @@ public final class TrackingRewriter extends ClassVisitor {
             MethodVisitor guarded = found == null
                     ? code
                     : new Barriers(
-                            code, nest, escapes, open, body(access, name, descriptor, /* log= */ -1, found.locals(), /* checkpointed= */ false));
+                            code,
+                            nest,
+                            escapes,
+                            open,
+                            body(access, name, descriptor, /* log= */ -1, found.locals(), /* checkpointed= */ false));
             return saved == null ? guarded : new ConstructorFields(guarded, saved, named);
         }
         if (found == null) {

@@ -94,6 +94,7 @@ class TransactionModelTest {
 
     /** The outcome that the caller of each order has seen. Rows and objects must agree with it. */
     private final Map<Order, Outcome> model = new ConcurrentHashMap<>();
+
     private final AtomicLong ids = new AtomicLong();
     private final AtomicLong slowestNanos = new AtomicLong();
     private final SimulatedDisk disk = new SimulatedDisk();

@@ -87,6 +87,7 @@ public final class FolderRunStore implements RunStore {
 
     /** The prefix that a claim adds to the reason of a run, by workflow version; see {@link #markClaims}. */
     private final Map<String, String> patchMarks = new ConcurrentHashMap<>();
+
     private volatile LongSupplier testOffsetMillis = () -> 0;
 
     private volatile boolean paused;

@@ -45,6 +45,7 @@ final class BackedUpLayer implements Layer {
 
     /** The files of the current attempt, from the time it requests them; null between attempts. */
     private volatile @Nullable HeldFiles held;
+
     private volatile boolean returnedStage;
 
     BackedUpLayer(BackedUp annotation, Run run) {
@@ -144,7 +145,10 @@ final class BackedUpLayer implements Layer {
     public @Nullable Runnable abandoned() {
         HeldFiles current = held;
         held = null;
-        return current == null ? null : () -> current.work.whenComplete((value, failure) -> current.end(/* failed= */ true, /* outcome= */ null));
+        return current == null
+                ? null
+                : () -> current.work.whenComplete(
+                        (value, failure) -> current.end(/* failed= */ true, /* outcome= */ null));
     }
 
     private BackedUpException waitTimedOut(@Nullable Throwable cause) {
@@ -181,12 +185,14 @@ final class BackedUpLayer implements Layer {
 
         /** This attempt's place among the calls of this process that wait for the files. */
         private final FileTurn turn;
+
         private final long begun = System.nanoTime();
         private final List<FileSavepoint> savepoints = new ArrayList<>();
         private final ReentrantLock lock = new ReentrantLock();
 
         /** The stage that the method has returned, if any. An abandoned attempt is restored only after it completes. */
         private volatile CompletionStage<?> work = CompletableFuture.completedFuture(true);
+
         private boolean isBackedUp;
         private boolean hasEnded;
 

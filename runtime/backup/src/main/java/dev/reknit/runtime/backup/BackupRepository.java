@@ -464,7 +464,10 @@ public final class BackupRepository implements AutoCloseable {
     void rollBack(Backup backup, Path target, Predicate<Path> spared) {
         Manifest manifest = operation(
                 "read backup " + backup.number(), () -> storage.catalog().get(backup.number()));
-        restore(Selection.of(manifest, "", target, /* besideStore= */ false, spared), FolderRestore.Existing.TRUSTED, progress -> {});
+        restore(
+                Selection.of(manifest, "", target, /* besideStore= */ false, spared),
+                FolderRestore.Existing.TRUSTED,
+                progress -> {});
     }
 
     private BackupProgress restore(

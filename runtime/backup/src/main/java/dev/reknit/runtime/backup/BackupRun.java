@@ -71,8 +71,9 @@ final class BackupRun {
         kind = previous().isEmpty() ? BackupKind.FULL : options.kind();
         long last = BackupNumbers.last(storage.folder());
         // A backup that resumes an interrupted one takes over its number.
-        boolean continues =
-                !earlierBackups.isEmpty() && !earlierBackups.get(0).isFinished() && earlierBackups.get(0).number() == last;
+        boolean continues = !earlierBackups.isEmpty()
+                && !earlierBackups.get(0).isFinished()
+                && earlierBackups.get(0).number() == last;
         number = continues ? last : last + 1;
         packs = storage.writer(this::afterPack);
         fileList = new EntryWriter(packs);

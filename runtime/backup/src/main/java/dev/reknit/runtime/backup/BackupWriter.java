@@ -29,12 +29,14 @@ final class BackupWriter {
 
     /** Whether a folder is traversed, as opposed to the files of a store alone. */
     private boolean sawFolder;
+
     private boolean reportedDamage;
     private long storeBytes;
     private long verifiedBytes;
 
     /** Estimates the total size for progress reports; 0 if it is unknown. */
     private LongSupplier expected;
+
     private final Set<String> missed = new LinkedHashSet<>();
     private List<String> excluded = List.of();
     private long files;

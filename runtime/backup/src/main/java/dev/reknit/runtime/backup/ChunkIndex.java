@@ -45,6 +45,7 @@ final class ChunkIndex {
 
         /** The earlier copies of the chunks that are stored more than once. */
         final Map<Place, ChunkId> superseded = new ConcurrentHashMap<>();
+
         final Map<Long, String> keyIds = new ConcurrentSkipListMap<>();
         final Map<Long, String> damage = new ConcurrentSkipListMap<>();
         final Map<String, RuntimeException> lackingKeys = new ConcurrentHashMap<>();

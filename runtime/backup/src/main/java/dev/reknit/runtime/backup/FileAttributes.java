@@ -47,7 +47,8 @@ final class FileAttributes {
     static void restrict(Path path, Entry entry) throws IOException {
         Found now = read(path, "");
         if (UNIX && entry.mode() >= 0 && now != null) {
-            int allowed = now.entry().mode() & (OWNER_PERMISSIONS | (now.entry().group() == entry.group() ? entry.mode() : 0));
+            int allowed = now.entry().mode()
+                    & (OWNER_PERMISSIONS | (now.entry().group() == entry.group() ? entry.mode() : 0));
             if (allowed != now.entry().mode()) {
                 Files.setAttribute(path, "unix:mode", allowed);
             }

@@ -129,7 +129,8 @@ final class FileSavepoint {
             if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
                 FolderRestore.delete(
                         path,
-                        each -> isStoreOrRepository(each) || (!each.equals(path) && excluded.test(FileNames.between(path, each))));
+                        each -> isStoreOrRepository(each)
+                                || (!each.equals(path) && excluded.test(FileNames.between(path, each))));
             }
             return;
         }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class FileTurn {
     /** The waiting and granted turns, in order of arrival. Its monitor also guards {@link #holds}. */
     private static final Set<FileTurn> ALL = new LinkedHashSet<>();
+
     private static final ThreadLocal<@Nullable FileTurn> CURRENT = new ThreadLocal<>();
 
     private final List<Path> paths;

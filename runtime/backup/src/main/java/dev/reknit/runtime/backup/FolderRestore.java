@@ -55,11 +55,13 @@ final class FolderRestore {
 
     /** The selected file or folder, from the root of the backup; empty for everything. */
     private final String wanted;
+
     private final Path target;
     private final Existing existing;
 
     /** Matches the existing paths that must not be deleted, although the backup lacks them. */
     private final Predicate<Path> spared;
+
     private final Consumer<BackupProgress> progress;
 
     /** The folders on the current path, innermost first, each with the names that the backup has in it. */

@@ -65,7 +65,8 @@ final class PackWriter implements AutoCloseable {
     }
 
     /** A hashed and compressed chunk. The record is null if the repository already contains the chunk. */
-    private record Prepared(ChunkId id, int length, @Nullable PackedRecord record) {}
+    private record Prepared(
+            ChunkId id, int length, @Nullable PackedRecord record) {}
 
     /** A chunk that is being prepared or, if {@code piece} is null, an action that {@link #then} has queued. */
     private record Queued(@Nullable FutureTask<Prepared> piece, int bytes, Taker taker) {}
@@ -137,7 +138,8 @@ final class PackWriter implements AutoCloseable {
         }
         isDraining = true;
         try {
-            while (!queue.isEmpty() && (queuedBytes > maxBytes || queue.size() > maxChunks || isDone(queue.element()))) {
+            while (!queue.isEmpty()
+                    && (queuedBytes > maxBytes || queue.size() > maxChunks || isDone(queue.element()))) {
                 Queued next = queue.remove();
                 queuedBytes -= next.bytes();
                 next.taker().take(next.piece() == null ? NONE : store(await(next.piece())));

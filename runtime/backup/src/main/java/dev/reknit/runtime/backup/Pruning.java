@@ -64,9 +64,11 @@ final class Pruning {
         // Clones of one store share its id. If their log positions interleave, each clone keeps its own backups.
         for (int i = 1; i < ofSource.size(); i++) {
             String place = ofSource.get(i).origin().place();
-            if (ofSource.get(i).backup().position() < ofSource.get(i - 1).backup().position()
+            if (ofSource.get(i).backup().position()
+                            < ofSource.get(i - 1).backup().position()
                     && !place.equals(ofSource.get(i - 1).origin().place())
-                    && !isRestore.test(ofSource.get(i - 1).backup(), ofSource.get(i).backup())) {
+                    && !isRestore.test(
+                            ofSource.get(i - 1).backup(), ofSource.get(i).backup())) {
                 kept.addAll(retention.kept(
                         ofSource.stream()
                                 .filter(each -> each.origin().place().equals(place))
@@ -91,8 +93,9 @@ final class Pruning {
         }
         List<Manifest> ofSource = regular(source);
         Manifest newest = ofSource.get(ofSource.size() - 1);
-        Manifest complete =
-                ofSource.stream().filter(each -> each.backup().missed().isEmpty()).reduce(newest, (one, later) -> later);
+        Manifest complete = ofSource.stream()
+                .filter(each -> each.backup().missed().isEmpty())
+                .reduce(newest, (one, later) -> later);
         for (Manifest each : new HashSet<>(List.of(newest, complete))) {
             verifySuccessor(each, expired);
         }

@@ -80,7 +80,8 @@ final class Sources {
         if (store != null) {
             for (Manifest each : newestOfEachSource()) {
                 String formerPath = Origin.path(each.backup().source());
-                if (each.origin().sourceId().equals(Origin.id(formerPath, owner)) && hasMoved(store, formerPath, each)) {
+                if (each.origin().sourceId().equals(Origin.id(formerPath, owner))
+                        && hasMoved(store, formerPath, each)) {
                     return match(each, here);
                 }
             }

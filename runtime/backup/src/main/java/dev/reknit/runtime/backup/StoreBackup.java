@@ -37,6 +37,7 @@ final class StoreBackup {
 
     /** The store's files in the earlier backups, by name. Removing one has it read from the store again. */
     private final Map<String, Entry> known;
+
     private final BackupWriter writer;
     private final String path;
     private final ChunkReader reader;

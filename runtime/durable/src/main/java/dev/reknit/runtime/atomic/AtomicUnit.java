@@ -50,6 +50,7 @@ public final class AtomicUnit extends HeldLocks {
 
     /** The changes to make just before the commit; see {@link #defer}. */
     private List<Runnable> deferred = List.of();
+
     private UUID id = NO_ID;
     private String changedIdentities = "";
     private @Nullable String name;

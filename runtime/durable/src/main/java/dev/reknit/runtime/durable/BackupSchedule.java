@@ -188,7 +188,8 @@ public final class BackupSchedule {
         Stores stores = Stores.of(environment);
         StoreSettings settings = stores.part(name, PART, PROPERTY_NAMES, loader);
         if (settings.text(TO, "").isEmpty()) {
-            if (PROPERTY_NAMES.stream().anyMatch(each -> !settings.text(each, "").isEmpty())) {
+            if (PROPERTY_NAMES.stream()
+                    .anyMatch(each -> !settings.text(each, "").isEmpty())) {
                 environment.publish(
                         StoreCode.BACKUP_TARGET_MISSING.at(name, name, "reknit.store." + name + ".backup.to"));
             }

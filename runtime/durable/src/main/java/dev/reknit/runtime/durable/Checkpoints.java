@@ -57,8 +57,8 @@ public final class Checkpoints {
      * @throws dev.reknit.runtime.store.StoreException if the store cannot be opened or read
      */
     public static <T> T get(Class<T> type, Object key) {
-        return type.cast(
-                Objects.requireNonNull(keyed(type).get(Objects.requireNonNull(key, "key"), /* factory= */ null, /* creates= */ true)));
+        return type.cast(Objects.requireNonNull(
+                keyed(type).get(Objects.requireNonNull(key, "key"), /* factory= */ null, /* creates= */ true)));
     }
 
     /**
@@ -88,7 +88,8 @@ public final class Checkpoints {
      * @throws IllegalArgumentException if the class has a key, or no constructor without parameters
      */
     public static <T> T singleton(Class<T> type) {
-        return type.cast(Objects.requireNonNull(keyless(type).get(KeyedObjects.NO_KEY, /* factory= */ null, /* creates= */ true)));
+        return type.cast(Objects.requireNonNull(
+                keyless(type).get(KeyedObjects.NO_KEY, /* factory= */ null, /* creates= */ true)));
     }
 
     /** As {@link #singleton(Class)}, with a factory that constructs the object each time it has to be loaded. */
@@ -103,8 +104,8 @@ public final class Checkpoints {
      * exists once it has been changed for the first time. A transaction also finds the new objects that it has locked.
      */
     public static <T> Optional<T> find(Class<T> type, Object key) {
-        return Optional.ofNullable(
-                type.cast(keyed(type).get(Objects.requireNonNull(key, "key"), /* factory= */ null, /* creates= */ false)));
+        return Optional.ofNullable(type.cast(
+                keyed(type).get(Objects.requireNonNull(key, "key"), /* factory= */ null, /* creates= */ false)));
     }
 
     /** As {@link #find(Class, Object)}, with a factory as for {@link #get(Class, Object, Function)}. */

@@ -94,6 +94,7 @@ public final class StoreRestore {
 
     /** The id that was passed to {@link #inHistory}, or null. */
     private @Nullable String declaredHistory;
+
     private List<JournalCopy> shipped = List.of();
 
     /** In a rehearsal, the store that the real restore would replace; otherwise null. */
@@ -361,7 +362,8 @@ public final class StoreRestore {
      *
      * @param isStaged whether the target's own files may be needed, so that they are replaced in one atomic step
      */
-    private long restoreFromTimeline(Archive archive, Timeline timeline, Folder target, boolean isStaged) throws IOException {
+    private long restoreFromTimeline(Archive archive, Timeline timeline, Folder target, boolean isStaged)
+            throws IOException {
         requireComplete(archive, timeline);
         Folder files = StoreFiles.until(archive.state().history(), timeline.last(), needlessFiles(archive, timeline));
         isExact = !archive.lacksErasedRecords(timeline, /* only= */ null);

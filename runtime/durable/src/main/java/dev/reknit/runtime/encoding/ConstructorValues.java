@@ -430,7 +430,8 @@ public final class ConstructorValues {
                     Map<Integer, Object> indexed = NamedValueLookup.indexed(Instances.get(field, root), types);
                     // The index at the time of the assignment comes first, since the constructor may have added more.
                     indexed.values()
-                            .forEach(value -> origins(value).forEach(each -> putIfOfField(each.name, value, field, values)));
+                            .forEach(value ->
+                                    origins(value).forEach(each -> putIfOfField(each.name, value, field, values)));
                     indexed.forEach((index, value) ->
                             putIfOfField(new Name(level.getName(), field.getName(), index), value, field, values));
                 }

@@ -56,6 +56,7 @@ public record StateHash(long value, Map<String, Integer> classes) {
 
         /** The fields to ignore, as {@code Class.field}. */
         private final Set<String> notes;
+
         private final Set<Long> comparatorNames = new HashSet<>();
 
         /**

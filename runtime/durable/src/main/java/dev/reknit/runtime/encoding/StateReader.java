@@ -554,7 +554,9 @@ public final class StateReader extends ByteInput {
     @Internal
     public boolean mustWaitForChanges(Descriptor type) {
         if (graph.defersContents()) {
-            graph.stored().scan().keys(type, /* changes= */ true, new ByteInput(bytes, at, end), number -> isDeferred = true);
+            graph.stored()
+                    .scan()
+                    .keys(type, /* changes= */ true, new ByteInput(bytes, at, end), number -> isDeferred = true);
         }
         return isDeferred;
     }

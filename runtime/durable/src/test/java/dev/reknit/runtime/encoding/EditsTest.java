@@ -34,6 +34,7 @@ class EditsTest {
 
     /** The encodings so far, oldest first. The root has the number 1. */
     private final List<Saved> chain = new ArrayList<>();
+
     private final Random random = new Random(Long.getLong("reknit.seed", 1));
 
     @BeforeEach

@@ -124,7 +124,8 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
             queued = call;
             if (enclosing != null) {
                 // The enclosing attempts may hold all permits, and wait for this call.
-                enclosing.offerTo(() -> !enclosing.work().hasEnded() && call.borrow(() -> share(enclosing, /* borrowed= */ true)));
+                enclosing.offerTo(() ->
+                        !enclosing.work().hasEnded() && call.borrow(() -> share(enclosing, /* borrowed= */ true)));
             }
         } else {
             int granted = cell == StripedPermits.NONE ? policy.park(permits, enclosing) : cell;

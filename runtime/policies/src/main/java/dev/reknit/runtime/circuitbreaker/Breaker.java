@@ -457,7 +457,8 @@ public final class Breaker implements Viewed {
             return new CircuitBreakerOpenException(name, BreakerState.FORCED_OPEN, Duration.ZERO);
         }
         BreakerState state = current instanceof Open ? BreakerState.OPEN : BreakerState.HALF_OPEN;
-        Duration left = Duration.ofNanos(current instanceof Open open ? Math.max(0, open.remaining(clock.nanoTime())) : 0);
+        Duration left =
+                Duration.ofNanos(current instanceof Open open ? Math.max(0, open.remaining(clock.nanoTime())) : 0);
         // The message of the last failure may contain the data of another caller.
         Throwable last = lastFailure();
         return last == null

@@ -322,7 +322,9 @@ abstract sealed class CircuitState {
         boolean hasSlowTrials(long now) {
             Outcomes expected = outcomes;
             for (Trial each : trials) {
-                expected = settings.isSlow(now - each.began) ? expected.plus(/* hasFailed= */ false, /* wasSlow= */ true) : expected;
+                expected = settings.isSlow(now - each.began)
+                        ? expected.plus(/* hasFailed= */ false, /* wasSlow= */ true)
+                        : expected;
             }
             return expected.reasonToOpen(settings) != null;
         }

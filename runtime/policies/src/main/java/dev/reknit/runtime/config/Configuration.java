@@ -216,7 +216,10 @@ public final class Configuration {
         for (Setting each : settings.all()) {
             String property = each.key().startsWith(prefix) ? each.key().substring(prefix.length()) : ".";
             if (property.indexOf('.') < 0 && !properties.contains(property) && !found.containsValue(each)) {
-                reportUnmatched(loader, each.key(), each + ": there is no " + property + Key.meantOr("; allowed: ", property, properties));
+                reportUnmatched(
+                        loader,
+                        each.key(),
+                        each + ": there is no " + property + Key.meantOr("; allowed: ", property, properties));
             }
         }
         return found;

@@ -97,8 +97,8 @@ public record Key(String type, String method, String parameters, String policy, 
         if (parts[0].equals(PROGRAM)) {
             List<String> known =
                     Stream.concat(GLOBAL.stream(), OF_PROCESS.stream()).toList();
-            throw new IllegalArgumentException(
-                    "not a key" + meant(text, known) + "; allowed: " + String.join(", ", GLOBAL) + ", " + DEFAULTS_SYNTAX);
+            throw new IllegalArgumentException("not a key" + meant(text, known) + "; allowed: "
+                    + String.join(", ", GLOBAL) + ", " + DEFAULTS_SYNTAX);
         }
         if (parts.length < 2 || parts.length > 4 || hasBlank(parts)) {
             throw new IllegalArgumentException(
@@ -108,7 +108,10 @@ public record Key(String type, String method, String parameters, String policy, 
         String attribute = parts[parts.length - 1];
         String before = parts[parts.length - 2];
         String type = parts.length > 2 ? parts[0] : "";
-        if (!policies.has(before) && WITHOUT_POLICY.contains(attribute) && parts.length < 4 && isPlace(before, type, policies)) {
+        if (!policies.has(before)
+                && WITHOUT_POLICY.contains(attribute)
+                && parts.length < 4
+                && isPlace(before, type, policies)) {
             return type.isEmpty() ? new Key(before, "", "", "", attribute) : of(type, before, "", attribute);
         }
         return of(

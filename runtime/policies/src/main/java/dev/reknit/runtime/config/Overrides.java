@@ -320,7 +320,8 @@ public final class Overrides {
         if (enabled != null && !Values.flag(enabled)) {
             return null;
         }
-        Map<String, Object> changes = new Applied(annotation, Set::of).override(/* onClass= */ true, /* onlyNamed= */ true);
+        Map<String, Object> changes =
+                new Applied(annotation, Set::of).override(/* onClass= */ true, /* onlyNamed= */ true);
         return changes.isEmpty() ? annotation : SyntheticAnnotation.of(annotation, changes);
     }
 

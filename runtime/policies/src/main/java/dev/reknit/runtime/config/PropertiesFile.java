@@ -153,7 +153,8 @@ public final class PropertiesFile {
         String key = unescaped(logical.subSequence(0, end), firstLine);
         String escaped = logical.subSequence(value, length).toString();
         boolean hasEscapedPath = escaped.indexOf('\\') >= 0 && LocationKeys.hasPath(Texts.trimmed(key));
-        return new Setting(key, unescaped(hasEscapedPath ? marked(escaped) : escaped, firstLine), name + ":" + firstLine);
+        return new Setting(
+                key, unescaped(hasEscapedPath ? marked(escaped) : escaped, firstLine), name + ":" + firstLine);
     }
 
     /**

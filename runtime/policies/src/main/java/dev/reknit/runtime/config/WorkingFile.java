@@ -31,6 +31,7 @@ final class WorkingFile {
 
     /** The attributes at the last poll or reading. */
     private Stamp seen = Stamp.ABSENT;
+
     private Source settings = Source.of(List.of());
     private boolean wasParsed;
     private @Nullable UnreadFile unread;

@@ -25,6 +25,7 @@ final class FallbackPolicy implements Policy {
 
     /** The cache of results; null unless {@code lastKnownGood} is set. */
     private final @Nullable LastKnownGood known;
+
     private final long maxAgeNanos;
     private final long maxWeight;
 

@@ -39,6 +39,7 @@ final class Beans {
 
     /** The subjects whose registration has been attempted. A subject is the object that a bean exposes. */
     private final Set<Object> known = Collections.newSetFromMap(new WeakHashMap<>());
+
     private final List<Registered> registered = new ArrayList<>();
     private final AtomicBoolean pending = new AtomicBoolean();
 

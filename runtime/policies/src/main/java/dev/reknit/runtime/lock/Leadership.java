@@ -27,6 +27,7 @@ final class Leadership implements AutoCloseable {
 
     /** Whether {@link #askedNanos}, the end of the latest request to the store, limits the next request. */
     private boolean asked;
+
     private long askedNanos;
 
     /** One period of leadership. */

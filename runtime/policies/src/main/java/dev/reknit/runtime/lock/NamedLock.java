@@ -42,6 +42,7 @@ final class NamedLock {
 
     /** The renewal of the lease that was acquired last. */
     private volatile @Nullable Renewal current;
+
     private volatile long turnBeganNanos;
 
     /** The request whose next poll is scheduled, if any. */

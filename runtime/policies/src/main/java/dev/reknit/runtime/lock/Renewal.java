@@ -32,6 +32,7 @@ final class Renewal {
 
     /** The timer of the next check for expiry. */
     private @Nullable Cancellable end;
+
     private final AtomicBoolean released = new AtomicBoolean();
     private boolean stopped;
     private volatile Hold hold = new Hold(0, 0);

@@ -123,6 +123,7 @@ final class FixedLimit implements Limit {
 
         /** The permits that this object can grant in all, including those that it has granted. */
         private final int given;
+
         private volatile int left;
 
         Window(long begin, long nanos, long acceptedBefore, int takenBefore, int given, int left) {

@@ -25,6 +25,7 @@ final class Ballot {
 
     /** Half of all votes. A majority must exceed this number. */
     private final double needed;
+
     private final List<Vote> votes = new ArrayList<>();
 
     /** The answer of one instance: a result, or an exception that counts as an answer. */

@@ -68,6 +68,7 @@ final class Failover {
 
     /** The value of the field or method that supplies the members; null until this call has read it. */
     private @Nullable Object sourceValue;
+
     private @Nullable Roster roster;
     private double @Nullable [] weights;
 
@@ -121,7 +122,8 @@ final class Failover {
             Prober.await(plan, roster());
             return null;
         }
-        CompletableFuture<?> listed = sourceValue() instanceof Members<?> members ? members.firstRead(environment) : null;
+        CompletableFuture<?> listed =
+                sourceValue() instanceof Members<?> members ? members.firstRead(environment) : null;
         if (listed != null) {
             return listed.thenCompose(any -> roster().ready);
         }

@@ -138,7 +138,8 @@ final class FieldPlan {
 
     /** Creates the plan for the replicas of a class. The owner of their group is the list of their names. */
     static FieldPlan ofReplicas(MethodHandles.Lookup lookup, Site site, Redundant redundant) {
-        return new FieldPlan(lookup, site, redundant, Source.ofOwner(site.toString()), String.class, true, /* field= */ null);
+        return new FieldPlan(
+                lookup, site, redundant, Source.ofOwner(site.toString()), String.class, true, /* field= */ null);
     }
 
     private FieldPlan(

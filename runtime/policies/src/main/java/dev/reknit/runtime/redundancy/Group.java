@@ -28,6 +28,7 @@ final class Group implements InvocationHandler {
     private final @Nullable Object owner;
     /** The round-robin counter. */
     private final AtomicInteger turns;
+
     private final Routing routing = new Routing();
     private final Prober prober = new Prober(this);
     private volatile @Nullable GroupHealth health;

@@ -28,6 +28,7 @@ final class GroupHealth {
     private final Pools numbers;
     /** The failures and recoveries of the pool as a whole. {@link #line} adds them to the totals of the field. */
     private final Lifeline whole;
+
     private final PoolLifelines.Line line;
     private volatile FieldPlan plan;
     /** Finds the members that fail more often than the others; null if such members are not ejected. */

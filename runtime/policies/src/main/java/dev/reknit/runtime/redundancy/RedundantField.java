@@ -32,6 +32,7 @@ public final class RedundantField {
 
     /** Whether the interface or the annotation declares a probe. Set together with {@link #factory}. */
     private boolean probed;
+
     private volatile boolean generated;
     private final AtomicInteger groups = new AtomicInteger();
 

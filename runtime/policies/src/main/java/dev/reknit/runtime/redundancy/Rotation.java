@@ -17,6 +17,7 @@ final class Rotation {
 
     /** The roster positions of the members in {@link #slots}, in ascending order. */
     private final int[] candidates;
+
     private final Slot[] slots;
     private final boolean expires;
     private final long expiresAt;

@@ -48,7 +48,9 @@ record Selector(
         return switch (strategy) {
             case FAILOVER, VOTE -> first(candidates);
             case ROUND_ROBIN ->
-                weights == null ? candidates[Math.floorMod(turn, candidates.length)] : atWeightFraction(candidates, goldenFraction());
+                weights == null
+                        ? candidates[Math.floorMod(turn, candidates.length)]
+                        : atWeightFraction(candidates, goldenFraction());
             case LEAST_LOADED -> lessLoaded(candidates);
             case FASTEST -> fastest(candidates);
         };

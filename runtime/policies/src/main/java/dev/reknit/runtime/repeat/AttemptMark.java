@@ -32,6 +32,7 @@ public final class AttemptMark {
     private String latest = "";
     /** Whether the call has had a second attempt. */
     private boolean repeated;
+
     private boolean ended;
 
     /** Restores the thread's previous mark. */

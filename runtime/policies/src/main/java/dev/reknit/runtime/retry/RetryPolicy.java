@@ -42,9 +42,11 @@ final class RetryPolicy implements Policy {
     private final RulesOutRetry rulesOutRetry = new RulesOutRetry();
     /** Selects the failures that are retried; null for no restriction. {@link #ignoreTest} excludes failures. */
     private final @Nullable Predicate<Object> failureTest;
+
     private final @Nullable Predicate<Object> ignoreTest;
     /** Selects the results that are retried; null for none. */
     private final @Nullable ResultTest resultTest;
+
     private final @Nullable BudgetShare budget;
     private final String budgetName;
     private final Environment environment;
@@ -58,6 +60,7 @@ final class RetryPolicy implements Policy {
 
     /** Identifies the callee of a call from its receiver and key; null if all calls have the same callee. */
     private final @Nullable ToIntBiFunction<@Nullable Object, @Nullable Object> calleeHash;
+
     private final @Nullable FutileRetries futile;
 
     /** Null unless calls await a recovery. */
@@ -116,7 +119,9 @@ final class RetryPolicy implements Policy {
         if (exposesAttempt) {
             return new ExposingLayer.FirstAttempt(new RetryAdmission(this, environment.watch()));
         }
-        return timesCalls() || resultTest != null || budget != null ? new RetryAdmission(this, environment.watch()) : null;
+        return timesCalls() || resultTest != null || budget != null
+                ? new RetryAdmission(this, environment.watch())
+                : null;
     }
 
     @Override
@@ -260,7 +265,8 @@ final class RetryPolicy implements Policy {
     boolean callsForRetry(Run run) throws Throwable {
         Throwable failure = run.failure();
         if (failure == null) {
-            return run.verdict().repeat() != Repeat.NEVER || (resultTest != null && resultTest.test(run.self(), run.value()));
+            return run.verdict().repeat() != Repeat.NEVER
+                    || (resultTest != null && resultTest.test(run.self(), run.value()));
         }
         boolean awaited = awaitsRecovery() && failure instanceof CircuitBreakerOpenException;
         if (!awaited && !run.classification().matches(matcher, failure)) {

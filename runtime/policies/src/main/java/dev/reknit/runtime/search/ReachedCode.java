@@ -236,6 +236,7 @@ record ReachedCode(
         private final Set<Use> seen = new HashSet<>();
         /** The uses that the walk does not follow: members of libraries, and all fields. */
         private final List<Use> ofLibraries = new ArrayList<>();
+
         private final List<Method> callbacks = new ArrayList<>();
         private final List<Field> staticFields = new ArrayList<>();
 
@@ -246,6 +247,7 @@ record ReachedCode(
         private Idempotency found = Idempotency.NO_REQUEST;
         /** The name of the last method found that is declared not idempotent; empty for none. */
         private String nonIdempotent = "";
+
         private int methods;
 
         Walk(Class<?> origin, Declarations declarations) {

@@ -111,6 +111,7 @@ final class TimerWatch implements Watch {
 
         /** Whether this call has set the thread's interrupt flag, and so must clear it. */
         private boolean interrupted;
+
         private transient @Nullable Cancellable timer;
 
         Call(Thread thread, long deadlineNanos) {

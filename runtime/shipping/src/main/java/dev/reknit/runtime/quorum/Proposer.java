@@ -215,7 +215,10 @@ final class Proposer {
     /** Returns the replies of a majority that grants the request, or fails with a {@link Setback}. */
     private CompletableFuture<List<Reply>> vote(Request request) {
         Membership members = request.membership();
-        return rounds.ask(members.places(), request, replies -> isGrantedByMajority(members, replies) || isOvertaken(replies))
+        return rounds.ask(
+                        members.places(),
+                        request,
+                        replies -> isGrantedByMajority(members, replies) || isOvertaken(replies))
                 .thenApply(replies -> {
                     replies.values().forEach(each -> learn(each.roll().membership()));
                     if (isGrantedByMajority(members, replies.values())) {

@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 record Rounds(Network network, Clock clock, Scheduler scheduler, RandomGenerator random, long patienceNanos) {
     /** The ratio of the operation's timeout to the longest pause before the first retry. */
     private static final int PAUSES_IN_PATIENCE = 1000;
+
     private static final int MAX_DOUBLINGS = 5;
 
     /**

@@ -44,11 +44,13 @@ final class BackupShipper {
     private Sweeper sweeper;
     /** The local files at the start of the last shipment. */
     private Map<String, Stamp> seen = Map.of();
+
     private Terms.@Nullable Term term;
     private byte[] id = {};
     private @Nullable Upload upload;
     /** The generation that the site is confirmed to have; null if the next call must ship again. */
     private Upload.@Nullable Generation shipped;
+
     private long sweptMillis;
     private volatile @Nullable Instant newest;
 

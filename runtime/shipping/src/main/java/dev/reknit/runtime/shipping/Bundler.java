@@ -26,6 +26,7 @@ final class Bundler {
 
     /** The offset of each content in {@code open}, the bundle that is being filled. */
     private final Map<Content, Integer> offsets = new LinkedHashMap<>();
+
     private final ByteArrayOutputStream open = new ByteArrayOutputStream();
     private final List<Bundle> sealed = new ArrayList<>();
     private Map<Content, Extent> inline = Map.of();

@@ -39,6 +39,7 @@ final class Download {
 
     /** The index that was read last. {@link #known} is that index with the tails that were read since. */
     private @Nullable Manifest knownIndex;
+
     private @Nullable Manifest known;
 
     /** The generation name of the state to read; empty for the newest state. */

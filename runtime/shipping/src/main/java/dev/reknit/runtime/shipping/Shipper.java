@@ -44,6 +44,7 @@ final class Shipper {
     private final AtomicBoolean inDoubt = new AtomicBoolean();
     /** The objects that sweeps have found missing or damaged, which the next shipment replaces. */
     private final AtomicReference<Set<String>> lost = new AtomicReference<>(Set.of());
+
     private volatile @Nullable Term term;
     private volatile Upload.@Nullable Generation generation;
     private @Nullable LossGuard guard;
@@ -148,7 +149,8 @@ final class Shipper {
     }
 
     /** Ships a pinned state as an index or a tail. {@code before} is null if the state at the site is unknown. */
-    private Shipped send(Term currentTerm, Upload to, @Nullable Shipped before, Pin pin, long millis) throws IOException {
+    private Shipped send(Term currentTerm, Upload to, @Nullable Shipped before, Pin pin, long millis)
+            throws IOException {
         if (before == null) {
             to.distrustUnsent();
         }

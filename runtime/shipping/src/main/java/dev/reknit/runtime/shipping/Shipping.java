@@ -46,20 +46,24 @@ final class Shipping implements ShippingListener {
     private final Shipper shipper;
     /** Whether the store may be opened only if the site is reachable. */
     private final boolean needsSite;
+
     private final Backlog backlog;
     private final MeterSet meters;
     private final Worker log;
     private final Worker heartbeat;
     /** The workers that sweep the site and ship backups. */
     private final List<Worker> chores = new ArrayList<>();
+
     private final List<Worker> workers = new CopyOnWriteArrayList<>();
     /** Completes with whether the first shipping round has reached the site. */
     private final CompletableFuture<Boolean> contact = new CompletableFuture<>();
+
     private volatile long progressNanos = System.nanoTime();
     /** The failure of the last shipping round, which may be temporary; null after a success. */
     private volatile @Nullable Throwable trouble;
     /** Why the store has stopped for good; null while it works. */
     private volatile @Nullable StoreFailedException failure;
+
     private volatile @Nullable Worker renewal;
     private volatile boolean resigned;
     private volatile boolean closed;

@@ -26,6 +26,7 @@ final class SiteFile extends ReadFile {
 
     /** The number of bytes that were fetched exactly as requested, instead of in blocks. */
     private long exactBytes;
+
     private long lastBlock = -BLOCK;
 
     record Range(String object, long offset, int length) {}

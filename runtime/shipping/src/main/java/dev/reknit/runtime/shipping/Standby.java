@@ -58,6 +58,7 @@ public final class Standby implements AutoCloseable {
     private final long claim = new SecureRandom().nextLong();
     /** The mark that each download wrote last. If the folder has another one, someone else has changed it. */
     private final Map<Download, StandbyMark> marks = new HashMap<>();
+
     private @Nullable String quorum;
 
     /**

@@ -52,6 +52,7 @@ final class Tenure {
     private final Clock clock;
     /** Identifies this folder on this machine in heartbeats, to distinguish it from a copy. */
     private final String place;
+
     private volatile String copyId;
     private volatile History history;
     private volatile boolean isSynchronous;

@@ -73,6 +73,7 @@ final class Upload {
     private long garbageLeft;
     /** Whether a file no longer begins with the bytes that were sent, which a tail cannot express. */
     private boolean isRewritten;
+
     private boolean followsErasure;
 
     /** Whether the site still has another history, in which the same names may stand for other files. */

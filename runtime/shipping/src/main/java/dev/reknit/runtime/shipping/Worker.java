@@ -31,6 +31,7 @@ final class Worker {
 
     /** The outcome of the next round that begins. */
     private volatile CompletableFuture<Boolean> next = new CompletableFuture<>();
+
     private volatile boolean asked;
     private volatile boolean stopped;
 

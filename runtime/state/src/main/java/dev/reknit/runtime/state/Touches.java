@@ -127,7 +127,8 @@ final class Touches {
         LogScope scope = log.scope(log.depth() - 1);
         touchUnlocked(object, depth == Depth.ALL);
         // A library object is copied with its internals, once in a scope.
-        boolean withInternals = depth != Depth.ALL && role == Role.UNWOVEN && Libraries.hasLibraryState(object.getClass());
+        boolean withInternals =
+                depth != Depth.ALL && role == Role.UNWOVEN && Libraries.hasLibraryState(object.getClass());
         if ((depth == Depth.OBJECT || withInternals) && (isCopied(scope, object) || scope.hasTouched(object))) {
             skip(object);
         } else if (findLockedStates() && mayLeadToPart(object, role, depth)) {

@@ -25,6 +25,7 @@ public final class BackupFileReader implements AutoCloseable {
 
     /** The bytes that were read ahead, from the file offset {@code windowStart} on. */
     private ByteBuffer window = ByteBuffer.allocate(0);
+
     private long windowStart;
 
     /** The offset after the record that was read last. */

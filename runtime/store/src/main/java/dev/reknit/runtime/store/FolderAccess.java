@@ -25,9 +25,11 @@ final class FolderAccess implements DirectAccess {
     private final StoreEncryption secrets;
     /** The segments, by their first positions. */
     private final NavigableMap<Long, Source> segments = new ConcurrentSkipListMap<>();
+
     private final Map<Long, Source> snapshots = new ConcurrentHashMap<>();
     /** The ranges of lost records, from the first position of each to its last. */
     private final NavigableMap<Long, Long> lost = new ConcurrentSkipListMap<>();
+
     private final AtomicInteger idleFiles = new AtomicInteger();
 
     /**

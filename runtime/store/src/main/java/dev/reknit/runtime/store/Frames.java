@@ -18,6 +18,7 @@ final class Frames {
     private long nextSequence;
     /** The index in the buffer of the record that was loaded last; {@link #length} is the length of its data. */
     private int at;
+
     private int length;
 
     /** The window's buffer, and a second view of it whose position and limit may be changed freely. */

@@ -128,7 +128,8 @@ final class GroupCommitQueue {
     @GuardedBy("lock")
     private boolean needsShutdownMarker;
 
-    GroupCommitQueue(Batch one, Batch other, int maxBytes, long next, boolean needsShutdownMarker, BooleanSupplier outage) {
+    GroupCommitQueue(
+            Batch one, Batch other, int maxBytes, long next, boolean needsShutdownMarker, BooleanSupplier outage) {
         this.outage = outage;
         this.filling = one;
         this.other = other;

@@ -25,6 +25,7 @@ final class GrowingSegments {
     private final StoreEncryption secrets;
     /** The first positions of the segments. */
     private final NavigableSet<Long> firsts = new ConcurrentSkipListSet<>();
+
     private final long id;
 
     /** The segment that is being appended to; null if the next record begins a new segment. */

@@ -40,6 +40,7 @@ final class JournalRepair {
      * The {@linkplain #typicalHeader typical header} of the store, or else of its first copy; null if neither has one.
      */
     private final @Nullable FileHeader typical;
+
     private final long id;
 
     /** The highest position that a snapshot covers. Positions up to it must not be used again. */
@@ -47,6 +48,7 @@ final class JournalRepair {
 
     /** The ranges of records that were found nowhere, from the first position of each to its last. */
     private final NavigableMap<Long, Long> lost = new TreeMap<>();
+
     private final NavigableSet<Long> rewritten = new TreeSet<>();
     private boolean isEndKnown = true;
     /** The last position of the segment that was examined last. */

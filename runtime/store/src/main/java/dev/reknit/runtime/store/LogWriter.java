@@ -49,6 +49,7 @@ final class LogWriter implements Runnable {
     private @Nullable FutureTask<DataFile> prepared;
     /** The position of the last record that was written, which may not be durable yet. */
     private long written;
+
     private long forceNanos;
 
     /** Whether the next batch is to begin a new segment. */

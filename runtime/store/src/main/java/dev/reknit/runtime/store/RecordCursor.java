@@ -20,6 +20,7 @@ final class RecordCursor {
 
     /** The file offset at which the window begins. Its valid bytes end at the offset {@code loaded}. */
     private long start;
+
     private long loaded;
 
     private RecordCursor(String place, DataFile file, FileHeader header, StoreEncryption secrets) throws IOException {

@@ -17,6 +17,7 @@ final class Segments {
 
     /** Sorts after every name whose number fits into a long, and before those with larger numbers. */
     private static final String LARGEST = "0" + Long.MAX_VALUE + "~";
+
     private static final int CHUNK = 1 << 20;
 
     private Segments() {}

@@ -59,6 +59,7 @@ public final class StoreLayout {
             Set.of(LOCK, TICKET, REPOSITORY, WORKFLOWS, CopyId.FILE, FolderStore.STANDBY);
     /** The names of temporary files, without their suffix. */
     private static final Set<String> TEMPORARY = Set.of("segment", "next", "snapshot", "restore", "mended");
+
     private static final String TMP = ".tmp";
     private static final ByteBuffer MAGIC =
             StandardCharsets.US_ASCII.encode("RKNIT").asReadOnlyBuffer();

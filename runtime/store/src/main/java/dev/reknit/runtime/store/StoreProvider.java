@@ -7,7 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Opens stores of one type as they are configured. Found by {@link java.util.ServiceLoader}; has a public constructor
- * without parameters. @apiNote SPI, for authors of extensions.
+ * without parameters.
+ *
+ * @apiNote SPI, for authors of extensions.
  */
 public interface StoreProvider {
     /** Returns the value of {@code reknit.store.<name>.type} that selects this provider; {@code folder} is reserved. */

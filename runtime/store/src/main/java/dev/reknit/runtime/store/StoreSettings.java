@@ -31,7 +31,11 @@ public final class StoreSettings {
 
     /** Reads the properties under {@code reknit.store.<name>.<part>}. The part is empty, or ends with a dot. */
     StoreSettings(
-            String name, String part, Set<String> properties, @Nullable ClassLoader loader, Configuration configuration) {
+            String name,
+            String part,
+            Set<String> properties,
+            @Nullable ClassLoader loader,
+            Configuration configuration) {
         this.configuration = configuration;
         this.name = name;
         this.loader = loader;

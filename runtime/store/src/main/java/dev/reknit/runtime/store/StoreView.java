@@ -27,6 +27,7 @@ public final class StoreView implements Store {
     private final FolderAccess access;
     /** The last position before the first flaw. */
     private final long last;
+
     private final @Nullable Flaw flaw;
     /** Why the store could not be opened for writing; null if a view was requested. */
     private final @Nullable StoreException why;

@@ -49,9 +49,11 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     private final Map<String, Store> open = new LinkedHashMap<>();
     /** The results of {@link #shared(String, ClassLoader)}, by name; empty for a store that is not shared. */
     private final Map<String, Optional<SharedStore>> shared = new HashMap<>();
+
     private final Map<String, OnFailure> sharedOnFailure = new ConcurrentHashMap<>();
     /** The setting {@code joinTransactions} of each store. */
     private final Map<String, Boolean> joining = new ConcurrentHashMap<>();
+
     private final Map<String, Optional<ReplicatedStore>> replicated = new HashMap<>();
     private final List<Runnable> beforeClosing = new ArrayList<>();
     private final List<Runnable> atEnd = new ArrayList<>();
@@ -563,7 +565,9 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
 
     /** Returns a copy of the tasks, or none if no ordinary or shared store is open. */
     private synchronized List<Runnable> tasks(List<Runnable> registered) {
-        return open.isEmpty() && shared.values().stream().allMatch(Optional::isEmpty) ? List.of() : List.copyOf(registered);
+        return open.isEmpty() && shared.values().stream().allMatch(Optional::isEmpty)
+                ? List.of()
+                : List.copyOf(registered);
     }
 
     private synchronized Map<String, Store> removeOpen() {

@@ -33,7 +33,8 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
                 ? Reading.NOTHING
                 : new Reading(0, (position, type, data) -> {}, new StoreEncryption(keys));
         try {
-            long promised = reach(intactSnapshots(folder, SnapshotFile.Extent.HEADER, Reading.NOTHING, new ArrayList<>()));
+            long promised =
+                    reach(intactSnapshots(folder, SnapshotFile.Extent.HEADER, Reading.NOTHING, new ArrayList<>()));
             return of(promised, scans(folder, reading), folder, reading);
         } catch (IOException e) {
             throw new StoreException("Cannot read the store in " + folder + ": " + Advice.on(e) + ".", e);
@@ -121,8 +122,8 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
     }
 
     /** Returns the snapshots that have no flaw, and adds the flaws of the others to the list. */
-    private static List<Snapshot> intactSnapshots(Folder folder, SnapshotFile.Extent extent, Reading reading, List<Flaw> flaws)
-            throws IOException {
+    private static List<Snapshot> intactSnapshots(
+            Folder folder, SnapshotFile.Extent extent, Reading reading, List<Flaw> flaws) throws IOException {
         List<Snapshot> intact = new ArrayList<>();
         for (long number : Snapshots.numbers(folder)) {
             try {

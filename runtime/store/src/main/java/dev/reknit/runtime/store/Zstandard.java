@@ -85,7 +85,9 @@ final class Zstandard {
                 }
                 return Arrays.copyOf(
                         compressor.scratch,
-                        room + compressor.context.compressByteArray(compressor.scratch, room, maxLength, data, 0, data.length));
+                        room
+                                + compressor.context.compressByteArray(
+                                        compressor.scratch, room, maxLength, data, 0, data.length));
             } finally {
                 if (!IDLE.offer(compressor)) {
                     compressor.context.close();

@@ -92,6 +92,7 @@ class WholeCallTest {
 
     /** The time that each attempt had left when it began. */
     private final List<Duration> deadlines = new ArrayList<>();
+
     private VirtualTime time;
     private RecordedEvents events;
 

@@ -62,7 +62,8 @@ final class FallbackHandlers {
         TypeUse result = Signatures.sourceResult(method);
         // A FallbackHandler of Object is accepted for any method, because it is meant to serve methods with different
         // result types.
-        boolean isForAnyResult = given instanceof TypeUse.Named named && named.name().equals("java/lang/Object");
+        boolean isForAnyResult =
+                given instanceof TypeUse.Named named && named.name().equals("java/lang/Object");
         boolean fits = Signatures.hasNoResult(method) || isForAnyResult || fitsResult(types, method, given);
         if (!fits) {
             problems.error(

@@ -92,7 +92,8 @@ final class PoolAttributes {
     }
 
     /** Checks an attribute that names a callback on instances or results. */
-    private void checkMethod(String attribute, String parameterNames, int parameters, String resultName, Predicate<Type> isResult) {
+    private void checkMethod(
+            String attribute, String parameterNames, int parameters, String resultName, Predicate<Type> isResult) {
         String name = at.annotation().text(attribute);
         if (name.isEmpty()) {
             return;

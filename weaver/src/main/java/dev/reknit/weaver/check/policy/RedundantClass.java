@@ -98,11 +98,20 @@ final class RedundantClass {
         }
         if (votes && !redundant.constant("standby").equals("HOT")) {
             problems.error(
-                    at, "standby", redundant.value("standby"), "HOT", "executes no calls, so there is nothing to vote on");
+                    at,
+                    "standby",
+                    redundant.value("standby"),
+                    "HOT",
+                    "executes no calls, so there is nothing to vote on");
         }
         int minReplicas = votes ? 3 : 2;
         if (redundant.number("replicas") < minReplicas || redundant.number("replicas") > MAX_REPLICAS) {
-            problems.error(at, "replicas", redundant.value("replicas"), minReplicas + " to " + MAX_REPLICAS, "is out of range");
+            problems.error(
+                    at,
+                    "replicas",
+                    redundant.value("replicas"),
+                    minReplicas + " to " + MAX_REPLICAS,
+                    "is out of range");
         }
         new PoolAttributes(at, problems).check();
     }

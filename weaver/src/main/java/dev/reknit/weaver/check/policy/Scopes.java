@@ -70,12 +70,13 @@ final class Scopes {
         Type type = method.parameters()[method.keys().get(0)];
         Object scope = subject.annotation().value("scope");
         boolean array = type.getSort() == Type.ARRAY;
-        ClassModel keyClass = type.getSort() != Type.OBJECT || type.getClassName().startsWith("java.")
-                ? null
-                : subject.index()
-                        .find(type.getInternalName())
-                        .filter(each -> !each.isInterface())
-                        .orElse(null);
+        ClassModel keyClass =
+                type.getSort() != Type.OBJECT || type.getClassName().startsWith("java.")
+                        ? null
+                        : subject.index()
+                                .find(type.getInternalName())
+                                .filter(each -> !each.isInterface())
+                                .orElse(null);
         if (acrossProcesses
                 && (array
                         || (keyClass != null

@@ -38,7 +38,8 @@ final class StaticInputs {
             "Ljava/util/concurrent/atomic/AtomicLong;");
 
     /** Thread locals that exist only because their value, such as a formatter, is not thread-safe. */
-    private static final Pattern PER_THREAD_HELPERS = Pattern.compile(".*<Ljava/.*(Format|Builder|Buffer|Digest|SecureRandom);>;");
+    private static final Pattern PER_THREAD_HELPERS =
+            Pattern.compile(".*<Ljava/.*(Format|Builder|Buffer|Digest|SecureRandom);>;");
 
     private static final Set<String> PROPERTY_READERS = Set.of(
             "java/lang/System.getProperty",
@@ -148,6 +149,8 @@ final class StaticInputs {
 
     private static boolean changesThoughFinal(FieldModel field) {
         return (MUTABLE_HOLDERS.contains(field.descriptor()) || GENERATORS.contains(field.descriptor()))
-                && !PER_THREAD_HELPERS.matcher(String.valueOf(field.signature())).matches();
+                && !PER_THREAD_HELPERS
+                        .matcher(String.valueOf(field.signature()))
+                        .matches();
     }
 }

@@ -48,6 +48,7 @@ final class TransientFills {
 
     /** The durable class and its superclasses. */
     private final Set<String> owners = new HashSet<>();
+
     private final Set<String> transientFields = new HashSet<>();
     private final Set<String> filled = new TreeSet<>();
     private final Set<String> caches = new HashSet<>();

@@ -85,7 +85,8 @@ public final class AtomicCheck implements Check {
                             + " block on the objects that it holds; do that work in this thread, or when the call"
                             + " has returned");
         }
-        if (!databases.isEmpty() && subject.types().index().find(ATOMIC_DATA_SOURCE).isEmpty()) {
+        if (!databases.isEmpty()
+                && subject.types().index().find(ATOMIC_DATA_SOURCE).isEmpty()) {
             problems.warning(
                     WeaveCode.ATOMIC_DATABASE_EXCLUDED,
                     subject,

@@ -44,6 +44,7 @@ final class BoundFields extends MethodVisitor {
     private final Subject at;
     /** The names of the fields whose initial values a constructor retains. */
     private final Set<String> bound;
+
     private final List<Value> stack = new ArrayList<>();
 
     /** A stack value, with the name of the field whose object it refers to; the name is empty for other values. */

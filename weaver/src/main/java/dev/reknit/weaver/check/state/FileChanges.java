@@ -25,7 +25,8 @@ final class FileChanges {
     /** Classes that open a file if they are constructed with a file or its name. */
     private static final Set<String> PRINTERS = Set.of("java/io/PrintWriter", "java/io/PrintStream");
 
-    private static final Set<String> RANDOM_ACCESS_TYPES = Set.of("java/io/RandomAccessFile", "java/nio/channels/FileChannel");
+    private static final Set<String> RANDOM_ACCESS_TYPES =
+            Set.of("java/io/RandomAccessFile", "java/nio/channels/FileChannel");
 
     private FileChanges() {}
 

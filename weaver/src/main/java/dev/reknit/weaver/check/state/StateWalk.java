@@ -48,10 +48,12 @@ public final class StateWalk {
     private final boolean saved;
     /** Whether the roots are values that a workflow records. Implies {@link #saved}. */
     private final boolean recorded;
+
     private final Queue<Step> pending = new ArrayDeque<>();
     private final Set<TypeUse> seen = new HashSet<>();
     /** The uses that were inspected as internals of a library. They are inspected again if they also occur openly. */
     private final Set<TypeUse> seenHidden = new HashSet<>();
+
     private final Set<String> reported = new HashSet<>();
     private final List<Obstacle> obstacles = new ArrayList<>();
     private final Set<String> declared = new LinkedHashSet<>();

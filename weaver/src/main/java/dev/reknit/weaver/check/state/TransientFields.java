@@ -133,8 +133,8 @@ public final class TransientFields {
                 each -> each.isFinal() && each.descriptor().equals(descriptor);
         Stream<FieldModel> others = types.stream()
                 .flatMap(type -> type.fields().stream()
-                        .filter(each ->
-                                State.has(each) && !(type.name().equals(durable.name()) && isRestoredInPlace.test(each))));
+                        .filter(each -> State.has(each)
+                                && !(type.name().equals(durable.name()) && isRestoredInPlace.test(each))));
         return durable.fields().stream().noneMatch(isRestoredInPlace)
                 || others.anyMatch(each -> (each.descriptor() + each.signature()).contains(descriptor));
     }

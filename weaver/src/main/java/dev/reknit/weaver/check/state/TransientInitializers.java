@@ -47,6 +47,7 @@ public final class TransientInitializers {
     private final ClassIndex index;
     /** The initializers by field, for each constructor that does not call {@code this(…)}. */
     private final List<Map<String, Initializer>> constructors = new ArrayList<>();
+
     private final Set<String> excluded = new HashSet<>();
 
     /** The fields that at least one constructor assigns only once. */

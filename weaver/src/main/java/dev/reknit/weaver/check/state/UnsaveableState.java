@@ -91,7 +91,9 @@ public final class UnsaveableState extends MethodVisitor {
 
     @Override
     public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-        unsaveable &= name.equals("<init>") ? COMPARATOR_HOLDERS.matcher(owner).matches() : owner.equals("java/util/Comparator");
+        unsaveable &= name.equals("<init>")
+                ? COMPARATOR_HOLDERS.matcher(owner).matches()
+                : owner.equals("java/util/Comparator");
         isComparator |= owner.equals("java/util/Comparator");
     }
 

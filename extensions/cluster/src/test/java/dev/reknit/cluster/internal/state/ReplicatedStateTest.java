@@ -36,6 +36,7 @@ class ReplicatedStateTest {
 
     /** The number of each call that was reported to the listener, with its result or the class of its exception. */
     private final List<String> told = new ArrayList<>();
+
     private final ReplicatedState state = state();
 
     private ReplicatedState state() {

@@ -53,6 +53,7 @@ public final class Operation {
 
     /** The index of the {@link Key} parameter; -1 if there is none. */
     private final int keyIndex;
+
     private final MethodHandle handle;
     private final Map<Class<?>, Values> encodingsByType = new ConcurrentHashMap<>();
 

@@ -142,7 +142,8 @@ final class FailureWriter {
         message = Objects.toString(FailureReport.rawMessage(failure), "");
         Map<String, @Nullable Object> inherited = JdkFields.of(failure);
         // The JVM derives this message from the failed instruction.
-        Object ownMessage = type == NullPointerException.class ? failure.getMessage() : inherited.get(JdkFields.MESSAGE);
+        Object ownMessage =
+                type == NullPointerException.class ? failure.getMessage() : inherited.get(JdkFields.MESSAGE);
         inherited.remove(JdkFields.MESSAGE);
         Object text = ownMessage instanceof String given
                 ? node(FailureReport.cut(given, MAX_MESSAGE), String.class, Set.of())

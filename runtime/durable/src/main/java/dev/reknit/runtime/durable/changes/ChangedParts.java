@@ -24,6 +24,7 @@ public final class ChangedParts implements ChangedObjects {
 
     /** Stands for a part that has changed as a whole. Compared by identity, as is {@link #NO_MAP}. */
     private static final Set<@Nullable Object> ALL_KEYS = Set.of();
+
     private static final Map<Object, Set<@Nullable Object>> NO_MAP = Map.of();
 
     /** A list of up to this size is copied, so that its owner can reuse it. */

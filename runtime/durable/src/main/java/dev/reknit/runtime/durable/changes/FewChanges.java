@@ -24,6 +24,7 @@ final class FewChanges {
 
     /** A buffer that {@link #writeTo} reuses for the keys of one object. */
     private final List<@Nullable Object> keys = new ArrayList<>(0);
+
     private int end;
 
     boolean isEmpty() {

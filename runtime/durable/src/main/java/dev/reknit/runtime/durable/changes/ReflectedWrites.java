@@ -40,6 +40,7 @@ final class ReflectedWrites {
 
     /** The limit of one step of a background audit, on both its work and the bytes that it verifies first. */
     private static final long STEP = 1 << 17;
+
     private static final long FIRST_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long MAX_DELAY_NANOS = TimeUnit.HOURS.toNanos(1);
 

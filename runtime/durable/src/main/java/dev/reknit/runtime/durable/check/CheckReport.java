@@ -34,6 +34,7 @@ public final class CheckReport {
 
         /** The ordinal of the last object that was counted in {@link #objects}. */
         private long lastCounted = -1;
+
         private boolean hasFailing;
 
         private Item(Difference first, @Nullable Identity example, boolean isAccepted) {

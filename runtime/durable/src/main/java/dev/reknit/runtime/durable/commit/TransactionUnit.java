@@ -145,7 +145,9 @@ public final class TransactionUnit implements PendingUnit {
     /** Reads the clock, if a listener wants the duration. Does not throw, because only the commit releases the locks. */
     private static long startOfCommit(Environment environment) {
         try {
-            return environment.wants(AtomicEvent.Committed.class) ? environment.clock().nanoTime() : 0;
+            return environment.wants(AtomicEvent.Committed.class)
+                    ? environment.clock().nanoTime()
+                    : 0;
         } catch (VirtualMachineError exhausted) {
             return 0;
         }

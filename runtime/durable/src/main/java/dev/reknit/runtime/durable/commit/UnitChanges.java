@@ -167,7 +167,8 @@ public final class UnitChanges implements ChangedObjects {
             if (each.object().saves()
                     && (locked.size() == 1 || canCommitWithOthers(each))
                     && each.forCommit()
-                            .compareAfterCall(part -> addChanged(each, state -> state.pending().found(part)))) {
+                            .compareAfterCall(part ->
+                                    addChanged(each, state -> state.pending().found(part)))) {
                 addChanged(each, any -> {});
             }
         }

@@ -88,7 +88,11 @@ public record DirectoryItem(
         }
         List<Long> checkpoints = (flags & HAS_CHECKPOINTS) == 0 ? List.of() : longs(from);
         return new DirectoryItem(
-                identity, new CheckpointDirectory.Entry(number, formerNames, checkpoints), /* numbers= */ null, /* millis= */ 0, /* isErasure= */ false);
+                identity,
+                new CheckpointDirectory.Entry(number, formerNames, checkpoints),
+                /* numbers= */ null,
+                /* millis= */ 0,
+                /* isErasure= */ false);
     }
 
     static byte[] encodeEntry(Identity identity, CheckpointDirectory.Entry entry) {

@@ -25,6 +25,7 @@ public final class ObjectSource implements RecordSource {
 
     /** The position up to which the packs replace the journal. */
     private final long packedUpTo;
+
     private final DirectAccess.@Nullable LogRanges ranges;
     private final @Nullable LoggedObject logged;
     private final long number;

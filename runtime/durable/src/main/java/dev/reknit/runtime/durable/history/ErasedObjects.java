@@ -60,7 +60,10 @@ public final class ErasedObjects {
         }
         if (!erased.withRemains.isEmpty()) {
             StoreFiles.erase(
-                    folder, /* from= */ 0, keys, RecordErasure.ofObjects(erased.tombstonesByIdentity, erased.tombstonesByNumber));
+                    folder,
+                    /* from= */ 0,
+                    keys,
+                    RecordErasure.ofObjects(erased.tombstonesByIdentity, erased.tombstonesByNumber));
             try (FolderStore store =
                     FolderStore.open(ForwardingFolder.borrow(folder), StoreFiles.settings(folder, keys))) {
                 erased.eraseFiles(store);
@@ -93,7 +96,8 @@ public final class ErasedObjects {
         if (record instanceof JournalRecord.Declared declared && tombstonesByNumber.containsKey(declared.object())) {
             Declaration declaration = declared.declaration();
             noteIfErased(declared.object(), new Identity(declaration.name(), declaration.key()));
-        } else if (record instanceof JournalRecord.OfObject ofObject && tombstonesByNumber.containsKey(ofObject.object())) {
+        } else if (record instanceof JournalRecord.OfObject ofObject
+                && tombstonesByNumber.containsKey(ofObject.object())) {
             withRemains.add(ofObject.object());
         } else if (record instanceof JournalRecord.Commit redo) {
             redo.commit().sections().stream()

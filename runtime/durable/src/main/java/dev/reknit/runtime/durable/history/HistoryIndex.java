@@ -158,7 +158,11 @@ final class HistoryIndex {
             incomplete.put(
                     part.object(),
                     new ObjectHistory.Logged(
-                            position, /* last= */ 0, base, CheckpointStamp.of(record).isCopy(), /* counts= */ 0));
+                            position,
+                            /* last= */ 0,
+                            base,
+                            CheckpointStamp.of(record).isCopy(),
+                            /* counts= */ 0));
         }
         ObjectHistory.Logged first = part.isLast() ? incomplete.remove(part.object()) : null;
         if (first != null) {

@@ -40,7 +40,15 @@ public final class PastState {
         this.unread = new ArrayDeque<>(recipe.logged());
         PackedObject.Image image = recipe.base().image();
         if (image != null) {
-            header = new CheckpointHeader(recipe.object().identity(), /* number= */ 0, image.hash(), image.root(), /* base= */ 0, /* clean= */ false, /* failures= */ 0, /* runMillis= */ 0);
+            header = new CheckpointHeader(
+                    recipe.object().identity(),
+                    /* number= */ 0,
+                    image.hash(),
+                    image.root(),
+                    /* base= */ 0,
+                    /* clean= */ false,
+                    /* failures= */ 0,
+                    /* runMillis= */ 0);
             image.forEach(this::add);
         }
     }
@@ -103,7 +111,14 @@ public final class PastState {
                 && unread.size() == recipe.logged().size();
         unread.remove();
         header = new CheckpointHeader(
-                object().identity(), next.object(), next.hash(), next.root(), next.base(), /* clean= */ false, /* failures= */ 0, /* runMillis= */ 0);
+                object().identity(),
+                next.object(),
+                next.hash(),
+                next.root(),
+                next.base(),
+                /* clean= */ false,
+                /* failures= */ 0,
+                /* runMillis= */ 0);
         if (header.isFull() && (!mayBeChanges || next.isSelfContained())) {
             values.clear();
         }

@@ -66,7 +66,15 @@ public final class WholeObject {
         long last = number;
         CheckpointHeader old = state.header();
         if (old != null) {
-            CheckpointHeader header = new CheckpointHeader(identity, number, old.hash(), old.root(), /* base= */ 0, /* clean= */ false, /* failures= */ 0, /* runMillis= */ 0);
+            CheckpointHeader header = new CheckpointHeader(
+                    identity,
+                    number,
+                    old.hash(),
+                    old.root(),
+                    /* base= */ 0,
+                    /* clean= */ false,
+                    /* failures= */ 0,
+                    /* runMillis= */ 0);
             List<Integer> types = new ArrayList<>(List.of(CheckpointHeader.TYPE));
             List<byte[]> data = new ArrayList<>(
                     List.of(CheckpointStamp.now(/* isCopy= */ false).behind(header)));
@@ -83,7 +91,14 @@ public final class WholeObject {
     public void describe(Consumer<ByteBuffer> to) {
         CheckpointHeader old = state.header();
         to.accept(ByteBuffer.wrap(new CheckpointHeader(
-                        identity, /* number= */ 0, old == null ? 0 : old.hash(), old == null ? 0 : old.root(), /* base= */ 0, /* clean= */ false, /* failures= */ 0, /* runMillis= */ 0)
+                        identity,
+                        /* number= */ 0,
+                        old == null ? 0 : old.hash(),
+                        old == null ? 0 : old.root(),
+                        /* base= */ 0,
+                        /* clean= */ false,
+                        /* failures= */ 0,
+                        /* runMillis= */ 0)
                 .bytes()));
         records.forEach((type, bytes) -> to.accept(ByteBuffer.wrap(bytes)));
         Map<Long, ByteBuffer> calls = new LinkedHashMap<>();

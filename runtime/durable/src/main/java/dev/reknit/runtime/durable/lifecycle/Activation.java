@@ -31,6 +31,7 @@ public final class Activation {
 
     /** The object that had the identity first; null unless {@link #lostTo} was called. */
     private @Nullable Object winner;
+
     private @Nullable UndoLog callerLog;
 
     /**

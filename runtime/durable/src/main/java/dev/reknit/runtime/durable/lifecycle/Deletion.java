@@ -57,7 +57,8 @@ final class Deletion {
         }
         Map<Identity, Long> positions = new HashMap<>();
         known.forEach((identity, objectNumbers) -> positions.put(
-                identity, store.directory().giveUp(store.storage(), Map.of(identity, objectNumbers), /* erases= */ true)));
+                identity,
+                store.directory().giveUp(store.storage(), Map.of(identity, objectNumbers), /* erases= */ true)));
         store.storage().awaitDurable(Collections.max(positions.values()));
         positions.forEach((identity, position) -> resume(identity, known.getOrDefault(identity, Set.of()), position));
     }

@@ -40,6 +40,7 @@ final class LoggedLifetimes implements RecordReader {
 
     /** The newest journal record of each subject. */
     private final Map<String, Written> written = new HashMap<>();
+
     private volatile boolean isWriting;
 
     private record Written(Lifetimes totals, long position) {}
@@ -58,7 +59,8 @@ final class LoggedLifetimes implements RecordReader {
         long run = data.getLong();
         Lifeline.Tally seen = new Lifeline.Tally(
                 data.getLong(), data.getLong() * MILLISECOND, data.getLong(), data.getLong() * MILLISECOND);
-        Lifetimes totals = Lifetimes.of(StandardCharsets.UTF_8.decode(data).toString(), seen, /* members= */ 0, /* needed= */ 0);
+        Lifetimes totals =
+                Lifetimes.of(StandardCharsets.UTF_8.decode(data).toString(), seen, /* members= */ 0, /* needed= */ 0);
         written.put(totals.subject(), new Written(totals, position));
         if (run != history.run()) { // The totals of this run of the application are already in memory.
             history.take(totals);
@@ -112,7 +114,9 @@ final class LoggedLifetimes implements RecordReader {
 
     private boolean isDue(Lifetimes now, long minElapsedNanos) {
         Written last = written.get(now.subject());
-        Lifetimes then = last == null ? Lifetimes.of(now.subject(), Lifeline.Tally.NONE, /* members= */ 0, /* needed= */ 0) : last.totals;
+        Lifetimes then = last == null
+                ? Lifetimes.of(now.subject(), Lifeline.Tally.NONE, /* members= */ 0, /* needed= */ 0)
+                : last.totals;
         return now.failures() != then.failures()
                 || now.repairs() != then.repairs()
                 || now.upNanos() + now.downNanos() - then.upNanos() - then.downNanos() >= minElapsedNanos;

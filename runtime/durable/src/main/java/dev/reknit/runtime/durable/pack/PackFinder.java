@@ -30,6 +30,7 @@ public final class PackFinder {
 
     /** The file number of the pack that the journal announced last; 0 if it announced none. */
     private long announcedNumber;
+
     private long announcedPosition;
 
     /** A pack, and the file numbers of the older packs that it builds on. */

@@ -109,7 +109,8 @@ public record PackedObject(
     /** Joins this continuation with the entry that it continues; {@code older} is null if the object had no entry. */
     PackedObject after(@Nullable PackedObject older) {
         if (older == null) {
-            return new PackedObject(identity, number, 0, 0, last, millis, lastUnit, null, records, /* mayHaveMessages= */ true);
+            return new PackedObject(
+                    identity, number, 0, 0, last, millis, lastUnit, null, records, /* mayHaveMessages= */ true);
         }
         List<Carried> all = new ArrayList<>(older.records);
         all.addAll(records);

@@ -50,6 +50,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaSet implements ObjectExtension {
     /** The number of bytes of a copy of the state that each later call amortizes. */
     private static final long COPIED_BYTES_PER_CALL = 2 << 10;
+
     private static final long MAX_CHEAP_PARTS_AND_CALLS = 1_000;
     private static final String STANDBY =
             "this replica is a standby. Call the object that new has returned; do not hand out this, or lambdas that use it";

@@ -295,8 +295,10 @@ final class CommittedReads {
             if (known != null) {
                 return known;
             }
-            Image image =
-                    (version.isReadable() ? version : store.read(subject, /* known= */ null, SharedCall.running(store))).open();
+            Image image = (version.isReadable()
+                            ? version
+                            : store.read(subject, /* known= */ null, SharedCall.running(store)))
+                    .open();
             Object created = copy.instantiate(image);
             snapshot = new SoftReference<>(new Snapshot(created, image));
             return created;

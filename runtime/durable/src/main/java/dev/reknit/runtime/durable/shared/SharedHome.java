@@ -236,7 +236,12 @@ public final class SharedHome extends StoreHome implements Viewed {
         String storeName = name + "/" + identity;
         Store named = Stores.of(environment).movable(storeName, image.store());
         StoreContext context = new StoreContext(
-                storeName, named, environment, new CheckpointWriter(Runnable::run), monitoring, /* ofOneObject= */ true);
+                storeName,
+                named,
+                environment,
+                new CheckpointWriter(Runnable::run),
+                monitoring,
+                /* ofOneObject= */ true);
         DurableStore opened = DurableStore.openForOneObject(context, others);
         opened.resolveInDoubtInMemory(type.type().getClassLoader());
         return opened;
@@ -290,8 +295,9 @@ public final class SharedHome extends StoreHome implements Viewed {
                 }
             });
             return objectStore.admit(owned, object, durable -> {
-                Identity other =
-                        locked(identity, () -> admits(durable)) ? objectStore.claims().claim(durable) : identity;
+                Identity other = locked(identity, () -> admits(durable))
+                        ? objectStore.claims().claim(durable)
+                        : identity;
                 Owned current = ownedObjects.get(identity);
                 if (other == null && current != null) {
                     current.cleanups.add(COLLECTED.register(object.self(), releaseTask(identity)));

@@ -134,7 +134,8 @@ public final class EffectFingerprints {
                 hashedInFull.add(ByteBuffer.wrap(otherFingerprint).getLong(at));
             }
             long hash = hash(changes, salt, hashedInFull);
-            ByteBuffer to = ByteBuffer.allocate(Long.BYTES * (1 + hashedInFull.size())).putLong(hash);
+            ByteBuffer to =
+                    ByteBuffer.allocate(Long.BYTES * (1 + hashedInFull.size())).putLong(hash);
             hashedInFull.forEach(to::putLong);
             return to.array();
         } finally {

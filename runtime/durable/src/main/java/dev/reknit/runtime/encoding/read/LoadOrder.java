@@ -35,6 +35,7 @@ final class LoadOrder {
 
     /** The postponed slots that are not loaded yet. {@link #postponedInOrder} may still list loaded ones. */
     private final BitSet postponed = new BitSet();
+
     private final FillQueue postponedInOrder = new FillQueue();
 
     /** The slots that were visited as reachable from an eager object. */

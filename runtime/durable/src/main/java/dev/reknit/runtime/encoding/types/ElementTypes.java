@@ -149,6 +149,7 @@ public final class ElementTypes {
                             + type.getName() + " now. " + variable.remedy());
         }
         converted = true;
-        return Conversion.to(letter, value, new Shape.Field(variable.name(), type.descriptorString(), /* isFinal= */ false));
+        return Conversion.to(
+                letter, value, new Shape.Field(variable.name(), type.descriptorString(), /* isFinal= */ false));
     }
 }

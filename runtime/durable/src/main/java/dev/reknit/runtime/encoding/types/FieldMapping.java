@@ -28,8 +28,8 @@ public record FieldMapping(
 
     /** Returns the mapping from a stored descriptor to the current shapes; null if nothing has changed. */
     public static @Nullable FieldMapping between(Descriptor storedType, String owner, List<Shape> shapes) {
-        Descriptor now =
-                Descriptor.of(storedType.kind(), shapes.stream().map(Shape::bare).toList());
+        Descriptor now = Descriptor.of(
+                storedType.kind(), shapes.stream().map(Shape::bare).toList());
         if (storedType.fields().equals(now.fields())
                 && storedType.levels().size() == now.levels().size()) {
             return null;
@@ -59,7 +59,8 @@ public record FieldMapping(
                 unknown[count++] = i;
             }
         }
-        return new FieldMapping(sources, storedType.fields(), now.fields(), Arrays.copyOf(unknown, count), now.finals());
+        return new FieldMapping(
+                sources, storedType.fields(), now.fields(), Arrays.copyOf(unknown, count), now.finals());
     }
 
     /** Returns the positions of the current non-final fields that were not stored. */

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class FormOutput extends ObjectOutputStream {
     /** The name of the class whose data is recorded. */
     final String name;
+
     final Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     final List<@Nullable Object> objects = new ArrayList<>();
 

@@ -24,6 +24,7 @@ public final class ObjectQueue {
 
     /** The index of the next object to take; {@link #end} is the index after the last one. */
     private int first;
+
     private int end;
 
     /** Whether removed objects are retained for {@link #all}. */

@@ -20,6 +20,7 @@ public final class FieldSum extends StateWriter {
 
     /** Whether a sum is in progress, so that a nested {@link #ofAll} must use {@link #inner}. */
     private boolean busy;
+
     private long sum;
     private int depth;
 

@@ -57,7 +57,10 @@ public final class Done {
 
     /** Computes the digest as the first format of the journal did. */
     void digestAsFirstVersion(UndoLog log, int changesStart, long before, long outcome) {
-        set(Digest.mix(Digest.mix(before, log.digestSince(changesStart)), outcome), /* ofCollections= */ 0, WrittenHash.UNKNOWN);
+        set(
+                Digest.mix(Digest.mix(before, log.digestSince(changesStart)), outcome),
+                /* ofCollections= */ 0,
+                WrittenHash.UNKNOWN);
     }
 
     /** Notes that the call has changed an untracked collection, which recovery may restore as a tracked one. */

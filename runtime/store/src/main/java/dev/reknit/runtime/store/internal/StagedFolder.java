@@ -35,6 +35,7 @@ public final class StagedFolder implements Folder {
     private static final String ASIDE = ".damaged";
     /** The prefix of a discarded file that is deleted once the commit has finished. */
     private static final String REPLACED = StoreLayout.STAGED + "replaced-";
+
     private static final int CHUNK = 1 << 20;
 
     private final Folder store;

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class CopiedValuesTest {
     /** The seed of a crash that loses all data that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
+
     private static final ThreadLocal<Integer> STAMP = new ThreadLocal<>();
 
     private final SimulatedDisk disk = new SimulatedDisk();

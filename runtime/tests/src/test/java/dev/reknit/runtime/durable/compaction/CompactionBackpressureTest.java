@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CompactionBackpressureTest {
     /** The limit of changed objects that is set on the compactor. */
     private static final int LIMIT = 10;
+
     private static final int USERS = 10 * LIMIT;
 
     private final World world = new World(World.open(new SimulatedDisk().open()), VirtualTime.manual());

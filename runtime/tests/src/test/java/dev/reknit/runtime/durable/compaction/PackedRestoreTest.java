@@ -65,6 +65,7 @@ class PackedRestoreTest {
     private final SimulatedDisk disk = new SimulatedDisk();
     /** Each backup, with the states that the model had when it was made. */
     private final Map<Backup, Map<Integer, List<Integer>>> made = new LinkedHashMap<>();
+
     private PackedHistory history;
     private BackupRepository backups;
     /** The position from which the journal must be retained, because no backup has it yet. */

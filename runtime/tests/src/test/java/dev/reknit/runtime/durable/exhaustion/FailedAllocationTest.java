@@ -26,7 +26,8 @@ class FailedAllocationTest {
             Child.run(() -> {
                 ClassLoader loader = new FailingAllocations();
                 Thread.currentThread().setContextClassLoader(loader);
-                Class<? extends Runnable> sweep = loader.loadClass(Sweep.class.getName()).asSubclass(Runnable.class);
+                Class<? extends Runnable> sweep =
+                        loader.loadClass(Sweep.class.getName()).asSubclass(Runnable.class);
                 sweep.getConstructor().newInstance().run();
             });
         }

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 class DeletionTest {
     /** The seed of a crash that loses everything that was not fsynced. */
     private static final long NOTHING_UNSAFE_KEPT = 0;
+
     private static final String KEY = "ann@example.org";
     private static final String ITEM = "a confession";
 
@@ -132,6 +133,7 @@ class DeletionTest {
          * The acknowledged additions to the object that stays. {@link #bobBegun} includes one that may be unfinished.
          */
         private long bob;
+
         private long bobBegun;
         private boolean begun;
         private boolean deleted;

@@ -46,6 +46,7 @@ class StoresAndEndsTest {
     private static final class Slow extends PassedOn {
         /** Selects the record type. The task runs only for the first such record. */
         private final Predicate<Integer> which;
+
         private final Runnable meanwhile;
         private boolean done;
 

@@ -35,6 +35,7 @@ class ManyObjectsTest {
     private static final int THREADS = 4;
     /** The seed of a crash that loses everything that was not fsynced. */
     private static final int NOTHING_UNSAFE_KEPT = 0;
+
     private static final LogSettings LOG = LogSettings.DEFAULTS.withSegmentBytes(64 << 10);
 
     private final SimulatedDisk disk = new SimulatedDisk();

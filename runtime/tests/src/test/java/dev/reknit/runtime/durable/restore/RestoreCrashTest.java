@@ -44,6 +44,7 @@ class RestoreCrashTest {
     private final Moment moment;
     /** The state at {@link #moment}, which a restore must produce. {@link #now} is the state before the restore. */
     private final String then;
+
     private final String now;
 
     RestoreCrashTest() {

@@ -16,6 +16,7 @@ final class FaultPlanTest {
     private static final int MIRRORS = 3;
     /** The number of requests that fail for the blacked-out file, on whichever mirror. */
     private static final int BLACKOUT = 9;
+
     private static final String OTHER = "not blacked out";
     private static final List<Entry> FILES = IntStream.range(0, 20)
             .mapToObj(each -> new Entry("file-" + each, each, ""))
