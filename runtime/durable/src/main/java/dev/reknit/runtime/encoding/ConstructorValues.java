@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>Its constructor calls {@link #assigned}, which remembers weakly that the lambda is the first comparator in
  *       {@code Shop.orders}. A value that is assigned to several fields has an {@link Origin} for each.
- *   <li>When the set is saved, the writer tries {@link #putWhole(Object, StateWriter)} first. Without a whole name, a
+ *   <li>When the set is saved, the writer tries {@link #putWhole} first. Without a whole name, a
  *       value that has no serializer arrives in {@link #put}, and one whose class is excluded in {@link #putExcluded}.
  *       These methods write nothing if they return false.
  *   <li>After a restart, the constructor of the durable object runs again. {@link #of} collects its new lambdas before
@@ -60,22 +60,23 @@ import org.jspecify.annotations.Nullable;
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class ConstructorValues {
-    private static final String FIELDS =
+    /** The stored fields of a {@link Name}, in the text form of a {@link Shape}. */
+    private static final String NAME_LAYOUT =
             Descriptor.CONSTRUCTOR_VALUE + "\n=owner Ljava/lang/String;\n=field Ljava/lang/String;\n=index I";
 
     /** Stores one name without a whole index. It is the simplest of the three stored layouts. */
     @Internal
-    public static final Serializer SERIALIZER = new Named(Shape.parse(FIELDS));
+    public static final Serializer SERIALIZER = new Named(Shape.parse(NAME_LAYOUT));
 
     /** Adds the index of the whole comparator. Earlier releases ignore that field, so they can share the store. */
-    static final Serializer WHOLE = new Named(Shape.parse(FIELDS + "\n=whole I"));
+    static final Serializer WHOLE = new Named(Shape.parse(NAME_LAYOUT + "\n=whole I"));
 
     /**
      * Has two names: that of a constant, and the whole name of a field, which applies if the constant is gone. The
      * added values are strings, since earlier releases scan them as elements of the collection if its field was
      * removed.
      */
-    static final Serializer WITH_FALLBACK = new Named(Shape.parse(FIELDS
+    static final Serializer WITH_FALLBACK = new Named(Shape.parse(NAME_LAYOUT
             + "\n=secondOwner Ljava/lang/String;\n=secondField Ljava/lang/String;\n=secondIndex Ljava/lang/String;"));
 
     private static final ClassValue<Field[]> DECLARED_FIELDS = new ClassValue<>() {
@@ -127,6 +128,7 @@ public final class ConstructorValues {
         }
     }
 
+    /** Holds the origins of each named value, weakly and by identity. The cache is created on first use. */
     private static final class Origins {
         static final Map<Object, List<Origin>> BY_VALUE = Caffeine.newBuilder()
                 .weakKeys()
@@ -136,6 +138,8 @@ public final class ConstructorValues {
     }
 
     private ConstructorValues() {}
+
+    // ---- constructors, and the collections in their fields
 
     /** Returns a lock object that can be saved. */
     public static Object monitor() {
@@ -153,6 +157,7 @@ public final class ConstructorValues {
                 Name name = new Name(owner.getName(), field, index);
                 addOrigin(each, new Origin(name, FieldInitializers.hasFinal(owner, field)));
             }
+            // Below AMONG_ALL, the index counts only the unsaveable values; see Name.
             if (isUnsaveable || index >= NamedValueLookup.AMONG_ALL) {
                 index++;
             }
@@ -182,6 +187,7 @@ public final class ConstructorValues {
         objects.forEach(each -> noteCollections(each, searches));
         List<Descriptor> used =
                 stored.classes().stream().map(each -> each.descriptor).toList();
+        // Check only a store that has whole names, and none of them with a constant as its fallback.
         if (!used.contains(WHOLE.descriptor()) || used.contains(WITH_FALLBACK.descriptor())) {
             return false;
         }
@@ -241,6 +247,8 @@ public final class ConstructorValues {
         }
     }
 
+    // ---- writing and reading names
+
     /** Returns whether a comparator is, or wraps, one that may be saved by name, and has no mutable data. */
     @Internal
     public static boolean needsName(Object order) {
@@ -264,18 +272,19 @@ public final class ConstructorValues {
                 name == null || types == null ? null : WholeComparators.constantInstead(order, name, to.sorted, types);
         // The comparator is used outside the collection of its field, and a constant holds it too.
         if (name != null && constant != null) {
-            putBoth(constant, name, to);
+            writeWithFallback(constant, name, to);
             return true;
         }
         // Unless a constant names it, a reversing wrapper is left to its serializer, which calls putReversed.
         if (name == null || (ComparatorConstants.isReversing(order) && !ComparatorConstants.isConstant(name))) {
             return false;
         }
-        putWhole(order, name, to);
+        writeWholeName(order, name, to);
         return true;
     }
 
-    private static void putBoth(Name constant, Name field, StateWriter to) {
+    /** Writes both the name of a constant and the whole name of a field, in the layout {@link #WITH_FALLBACK}. */
+    private static void writeWithFallback(Name constant, Name field, StateWriter to) {
         // Earlier releases read only the first name. Those that may share a store do not all know whole names.
         boolean isFieldFirst = to.owners().isExclusive();
         Name second = isFieldFirst ? constant : field;
@@ -303,7 +312,7 @@ public final class ConstructorValues {
         if (name == null || ComparatorConstants.isConstant(name)) {
             to.putReference(reversing.reversed());
         } else {
-            putWhole(reversing.reversed(), new Name(name.owner, name.field, name.index + 1), to);
+            writeWholeName(reversing.reversed(), new Name(name.owner, name.field, name.index + 1), to);
         }
     }
 
@@ -311,7 +320,7 @@ public final class ConstructorValues {
      * Writes a whole name. Earlier releases ignore the whole index, so it is preceded by the ordinary name that the
      * same field has given to the comparator, if there is one.
      */
-    private static void putWhole(Object order, Name name, StateWriter to) {
+    private static void writeWholeName(Object order, Name name, StateWriter to) {
         boolean isConstant = ComparatorConstants.isConstant(name);
         Name inner = name;
         for (Origin each : origins(order)) {
@@ -381,7 +390,7 @@ public final class ConstructorValues {
      */
     @Internal
     public static boolean putWrapper(Object wrapper, Object wrapped, StateWriter to) {
-        Name inner = to.collectsUnsaveable() ? null : name(wrapped, to);
+        Name inner = to.collectsUnsaveable() ? null : resolvableName(wrapped, to);
         return !to.collectsUnsaveable()
                 && (inner == null || ComparatorConstants.isConstant(inner))
                 && putNamed(wrapper, to);
@@ -392,8 +401,9 @@ public final class ConstructorValues {
         return (isNamed(value) || ComparatorSearch.hasNothingToSave(value)) && putNamed(value, to);
     }
 
+    /** Writes a value by a name that it has, or else by that of a constant. Returns false if there is neither. */
     private static boolean putNamed(Object value, StateWriter to) {
-        if (name(value, to) == null) {
+        if (resolvableName(value, to) == null) {
             Name constant = value instanceof Comparator ? ComparatorConstants.find(value, to.types()) : null;
             if (constant == null) {
                 return false;
@@ -404,7 +414,7 @@ public final class ConstructorValues {
         return true;
     }
 
-    private static @Nullable Name name(Object value, StateWriter to) {
+    private static @Nullable Name resolvableName(Object value, StateWriter to) {
         for (Origin each : origins(value)) {
             if (each.isResolvable(to)) {
                 return each.name;
@@ -416,6 +426,8 @@ public final class ConstructorValues {
     private static List<Origin> origins(Object value) {
         return hasNamedValues ? Origins.BY_VALUE.getOrDefault(value, List.of()) : List.of();
     }
+
+    // ---- finding the values during recovery
 
     /** Returns the named values in the fields of a durable object, before recovery overwrites those fields. */
     @Internal
@@ -440,6 +452,7 @@ public final class ConstructorValues {
         return values;
     }
 
+    /** Enters a value under a name and the former names of its field, provided that the name is of that field. */
     private static void putIfOfField(Name name, Object value, Field field, Map<Name, Object> values) {
         if (name.field.equals(field.getName())
                 && name.owner.equals(field.getDeclaringClass().getName())) {
@@ -462,7 +475,7 @@ public final class ConstructorValues {
 
         @Override
         public void write(Object object, StateWriter to) {
-            ConstructorValues.write(Objects.requireNonNull(name(object, to)), to);
+            ConstructorValues.write(Objects.requireNonNull(resolvableName(object, to)), to);
         }
 
         @Override

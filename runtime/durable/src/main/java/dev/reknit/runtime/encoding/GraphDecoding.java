@@ -39,6 +39,7 @@ public final class GraphDecoding {
     /** The objects that a reload may keep; null if there are none. */
     private @Nullable LiveParts reused;
 
+    /** The object that was passed to {@link #fill}; null if there was none. */
     private @Nullable Object filledRoot;
 
     /** Creates a decoding that may instantiate the given types. */
@@ -160,7 +161,8 @@ public final class GraphDecoding {
         }
         for (int i = 0; i < slots.count(); i++) {
             Object made = slots.objects[i];
-            // isOwner is true of durable objects. Of those, only the root belongs to this graph.
+            // After a change of classes, only a shared object keeps its numbers. It leaves out other durable objects
+            // (isOwner), which do not belong to this graph.
             if (made != null
                     && (isUnchanged || (keepsNumbers && (made == filledRoot || !SaveableSerializer.isOwner(made))))) {
                 table.put(made, slots.number(i));

@@ -87,7 +87,7 @@ public final class GraphEncoding {
     public GraphEncoding(ObjectTable table, RecordSink sink, boolean whole) {
         this.table = table;
         if (whole) {
-            table.beginAnew();
+            table.beginAnew(); // Marks all objects as unsaved.
         } else {
             table.histories().forgetPrevious();
         }
@@ -220,17 +220,17 @@ public final class GraphEncoding {
         if (savedNumber == 0) {
             return;
         }
-        boolean done;
+        boolean isWritten;
         try {
             // Only some elements of an array are read here, so its fingerprint is invalidated rather than renewed.
-            done = collection.getClass().isArray()
+            isWritten = collection.getClass().isArray()
                     ? edits != null && table.outdate(collection) && edits.writeElements(collection, savedNumber, keys)
                     : writeKeys(collection, savedNumber, keys);
         } catch (Refusal e) {
-            throw refused(collection, collection, e);
+            throw captureFailure(collection, collection, e);
         }
         writeQueued(collection, /* isSaved= */ false);
-        if (done) {
+        if (isWritten) {
             table.shareUnmarkedIn(collection);
         } else {
             changed(collection);
@@ -258,6 +258,7 @@ public final class GraphEncoding {
     /** Appends a {@link Numbering}, which keeps other processes from reusing the numbers assigned so far. */
     @Internal
     public void reserveNumbers(long uniqueSince) {
+        // Reserves one further number, which no object gets.
         table.numberBehind(table.last() + 1);
         new Numbering(table.last(), uniqueSince).write(output);
     }
@@ -292,7 +293,10 @@ public final class GraphEncoding {
         return to.queue().all();
     }
 
-    /** Writes the queued objects, and the new ones that they lead to. {@code isSaved} applies to {@code from}. */
+    /**
+     * Writes the queued objects, and the new ones that they lead to. {@code from} is the object that has led to them,
+     * and {@code isSaved} says whether it is queued itself as an object that was saved before.
+     */
     private void writeQueued(Object from, boolean isSaved) {
         ObjectQueue queue = to.queue();
         Object object = from;
@@ -311,11 +315,12 @@ public final class GraphEncoding {
                 table.shareUnmarkedIn(object);
             }
         } catch (Refusal e) {
-            throw refused(from, object, e);
+            throw captureFailure(from, object, e);
         }
     }
 
-    private StateCaptureException refused(Object from, Object failed, Refusal refusal) {
+    /** Records {@code from} for {@link #refused}, and creates an exception with the path to the unsaveable value. */
+    private StateCaptureException captureFailure(Object from, Object failed, Refusal refusal) {
         refused = from;
         Object root = firstRoot == null ? null : firstRoot.get();
         ReferencePath path = root == null ? null : ReferencePath.find(root, failed);

@@ -56,7 +56,10 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>The table keeps no list of changes. Its caller collects them from the undo log, the {@link Listener} and {@link
- * #compare}, and passes them to a {@link GraphEncoding}.
+ * #compare}, and passes them to a {@link GraphEncoding}. That numbers the new objects, and {@linkplain #watch(Object,
+ * long) watches} the written ones again, since a marked object reports only its first write. If the bytes are not
+ * committed, the caller takes the encoding back: by {@link GraphEncoding#discard}, or by {@link #forget(List, long)}
+ * and {@link #forgetEdits(List)}.
  *
  * @hidden Internal; not part of the API.
  */
@@ -64,6 +67,7 @@ public final class ObjectTable extends Numbers {
     private final TableKeeper keeper;
     private final ComparedObjects compared = new ComparedObjects();
     private final ClassTable classes = new ClassTable();
+    /** Encodes one object into a scratch buffer; {@code trial.print()} is then its fingerprint. */
     private final TrialEncoding trial = new TrialEncoding(this);
     /** What is stored of each large object, so that only its changes, the <i>edits</i>, need to be written. */
     private final EditHistories histories = new EditHistories(this);
@@ -90,12 +94,13 @@ public final class ObjectTable extends Numbers {
     private boolean comparesMarkedObjects;
 
     /** The newly numbered objects that other graphs may still contain. */
-    private List<Marked> foreign = new ArrayList<>(0);
+    private List<Marked> sharedWithOthers = new ArrayList<>(0);
 
     /** Caches the last class for which {@link #reportsWrites} returned true. */
     private @Nullable Class<?> lastReportingClass;
 
-    private long next = 1;
+    /** The lowest number that is neither assigned nor reserved. */
+    private long nextNumber = 1;
 
     /** The hash of the values that journaled calls write; null until the first journaled call. */
     private @Nullable WrittenHash writtenHash;
@@ -167,7 +172,7 @@ public final class ObjectTable extends Numbers {
         keeper = new TableKeeper(listener);
     }
 
-    /** Creates an empty table that does not mark objects, to read a graph that another table owns. */
+    /** Creates a read-only table, which changes no marks, for a graph that another table owns. */
     public static ObjectTable lookingOn() {
         ObjectTable table = new ObjectTable();
         table.isReadOnly = true;
@@ -193,22 +198,24 @@ public final class ObjectTable extends Numbers {
         return keeper instanceof TableKeeper own ? own.listener : null;
     }
 
+    // ---- objects that several graphs share
+
     /**
      * Returns the objects that were numbered since the last call of this method, and that other graphs may still
      * contain.
      */
     public List<Marked> takeForeign() {
-        if (foreign.isEmpty()) {
+        if (sharedWithOthers.isEmpty()) {
             return List.of();
         }
-        List<Marked> taken = foreign;
-        foreign = new ArrayList<>(0);
+        List<Marked> taken = sharedWithOthers;
+        sharedWithOthers = new ArrayList<>(0);
         return taken;
     }
 
     /** Returns whether {@link #takeForeign} would return any objects. */
     public boolean hasForeign() {
-        return !foreign.isEmpty();
+        return !sharedWithOthers.isEmpty();
     }
 
     /**
@@ -244,6 +251,7 @@ public final class ObjectTable extends Numbers {
             }
             boolean unused = walk.read();
         }
+        // An unreadable object may refer to any of the remaining parts, so all of them count as reachable.
         if (walk.isIncomplete()) {
             parts.forEach(reached);
             parts.clear();
@@ -276,6 +284,8 @@ public final class ObjectTable extends Numbers {
             });
         }
     }
+
+    // ---- numbering and watching
 
     /** Returns the keeper that this table's marks refer to. */
     public Keeper keeper() {
@@ -314,12 +324,13 @@ public final class ObjectTable extends Numbers {
     @Override
     @Internal
     public long add(Object object) {
-        return add(object, number(object));
+        return markSaved(object, number(object));
     }
 
-    private long add(Object object, long known) {
+    /** Marks an object as saved, and returns its number: {@code known}, or a new one if that is 0. */
+    private long markSaved(Object object, long known) {
         if (known == 0) {
-            long number = next;
+            long number = nextNumber;
             put(object, number);
             return number;
         }
@@ -340,7 +351,7 @@ public final class ObjectTable extends Numbers {
     public long findOrAdd(Object object) {
         long number = number(object);
         if (number == 0 || !saved.has(number)) {
-            return -add(object, number);
+            return -markSaved(object, number);
         }
         if (gathersReferred) {
             referred.add(number);
@@ -350,7 +361,7 @@ public final class ObjectTable extends Numbers {
 
     /** Returns the last number that was assigned. */
     public long last() {
-        return next - 1;
+        return nextNumber - 1;
     }
 
     /** Marks the given objects as unsaved if their number is above {@code last}. They are still watched. */
@@ -371,6 +382,7 @@ public final class ObjectTable extends Numbers {
      */
     public boolean watch(Object object) {
         return object instanceof Marked marked
+                // A negative mark is watched already; otherwise keep sets that flag.
                 && ((marked.reknit$mark() < 0 && keeper.keeps(marked)) || keeper.keep(marked, keeper.number(marked)));
     }
 
@@ -390,7 +402,7 @@ public final class ObjectTable extends Numbers {
             }
         }
         saved.add(number);
-        next = Math.max(next, number + 1);
+        nextNumber = Math.max(nextNumber, number + 1);
     }
 
     /**
@@ -401,7 +413,7 @@ public final class ObjectTable extends Numbers {
         boolean owns = keeper.takeOver(object, number);
         // Either a former owner remains as a sharer, or this table has to become one.
         if (owns ? Keeper.isShared(object) : keeper.share(object)) {
-            foreign.add(object);
+            sharedWithOthers.add(object);
         }
         return owns;
     }
@@ -420,7 +432,8 @@ public final class ObjectTable extends Numbers {
     /** Re-arms write reporting for a numbered object. */
     @Internal
     public void watch(Object object, long number) {
-        // The sign bit of a mark is its watched flag, which keep sets.
+        // The sign bit of a mark is its watched flag, which keep sets. First case: this table owns the object, and it
+        // is not watched. Second case: the object is shared, so its mark may belong to another table.
         if (object instanceof Marked marked && marked.reknit$mark() >= 0 && keeper.number(marked) == number) {
             boolean unused = keeper.keep(marked, number);
         } else if (!isReadOnly && object instanceof Marked marked && Keeper.isShared(marked)) {
@@ -428,11 +441,13 @@ public final class ObjectTable extends Numbers {
         }
     }
 
-    /** Reserves all numbers up to the given one. */
+    /** Reserves all numbers up to {@code last}, so that new objects get higher ones. */
     @Internal
     public void numberBehind(long last) {
-        next = Math.max(next, last + 1);
+        nextNumber = Math.max(nextNumber, last + 1);
     }
+
+    // ---- what later encodings may rely on
 
     /** Marks all objects as unsaved, for a full checkpoint. They keep their numbers. */
     public void beginAnew() {
@@ -502,7 +517,9 @@ public final class ObjectTable extends Numbers {
         referred = new NumberSet();
     }
 
-    /** Replaces all strong references with weak ones, so that unused objects can be collected. */
+    // ---- finding changes by comparison
+
+    /** Weakens all references to compared objects, so that unused ones can be garbage collected. */
     public void letGo() {
         while (letGo(Integer.MAX_VALUE)) {}
     }
@@ -600,6 +617,7 @@ public final class ObjectTable extends Numbers {
         }
         Serializer serializer = Serializers.of(object);
         Descriptor type = serializer.descriptor();
+        // An inline value never changes. A fixed type changes only if it is a view that shows another object.
         boolean changes = !type.kind().inline && (!type.isFixed() || serializer.shown(object) != null);
         return changes && !reportsWrites(object) && !isOtherDurableObject(object);
     }
@@ -623,6 +641,8 @@ public final class ObjectTable extends Numbers {
     public boolean isKnown(Object object) {
         return number(object) != 0;
     }
+
+    // ---- reloads from a shared store
 
     /** Returns whether a load from a shared store has created an instance of an unwoven class under a number. */
     @Internal
@@ -656,6 +676,8 @@ public final class ObjectTable extends Numbers {
             reloaded().inheritReplaced(former.reloaded);
         }
     }
+
+    // ---- queries, partial comparisons and fingerprints
 
     /** Returns whether an object is saved, or is being saved. */
     public boolean isSaved(Object object) {
@@ -693,8 +715,8 @@ public final class ObjectTable extends Numbers {
     }
 
     /**
-     * Records an object's current contents as its saved contents. For a woven object, an {@link Audit} later compares
-     * the object with those contents.
+     * Stores the current fingerprint of a woven object, with which an {@link Audit} later compares it. Does nothing for
+     * other objects.
      */
     public void expect(Object object) {
         long number = wovenNumber(object);
@@ -717,7 +739,7 @@ public final class ObjectTable extends Numbers {
             }
             return;
         }
-        int place = compared.place(object);
+        int place = compared.place(object); // Its index among the compared objects; negative if it is not one.
         if (place >= 0) {
             compared.fingerprint(place, trial.print());
         }

@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
  * Describes, for tools, how further records change the existing objects of a {@link StateTree}. Takes time proportional
  * to those records. New objects appear as references in these changes.
  *
+ * <p>This class observes the tree while it receives the records. Changes by key are reported from {@link #entry}, and
+ * edits from {@link #splice}. For an object that is written again, or whose fields change, the earlier node is kept
+ * and compared with the final one.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class StateChanges implements StoredGraph.Observer {
@@ -133,6 +137,7 @@ public final class StateChanges implements StoredGraph.Observer {
         }
     }
 
+    /** Returns whether the current object is new, or will be compared as a whole at the end. */
     private boolean isSkipped() {
         return slot >= oldObjectCount || replaced.containsKey(number());
     }

@@ -55,8 +55,9 @@ public record StateHash(long value, Map<String, Integer> classes) {
         private long[] hashes = new long[0];
 
         /** The fields to ignore, as {@code Class.field}. */
-        private final Set<String> notes;
+        private final Set<String> ignoredFields;
 
+        /** The hashes of the names under which comparators were saved. */
         private final Set<Long> comparatorNames = new HashSet<>();
 
         /**
@@ -67,7 +68,7 @@ public record StateHash(long value, Map<String, Integer> classes) {
 
         /** Creates an empty builder. It ignores the fields that the writer only preserves for other versions. */
         public Builder(FieldNotes notes) {
-            this.notes = notes.lines();
+            this.ignoredFields = notes.lines();
         }
 
         /** As {@link StateTree#record}. */
@@ -87,7 +88,7 @@ public record StateHash(long value, Map<String, Integer> classes) {
                     if (Form.of(stored.typeOf(slot).descriptor) != null) {
                         next[slot] = ofSerializedForm(
                                 ((StateNode.Elements) tree.node(stored.slots().number(slot))).elements());
-                    } else if (stored.typeOf(slot).descriptor.contents().size == 0) {
+                    } else if (stored.typeOf(slot).descriptor.contents().size == 0) { // No primitive elements.
                         next[slot] = hash(tree.node(stored.slots().number(slot)));
                     } else if (round == 0) {
                         // Primitive elements refer to no object, so one round is enough.
@@ -158,14 +159,15 @@ public record StateHash(long value, Map<String, Integer> classes) {
             }
         }
 
+        /** Hashes a node, using the previous round for its references. Also enters its class in {@link #classes}. */
         private long hash(StateNode node) {
             if (node instanceof StateNode.Reference reference) {
                 return hashes[stored.slot(reference.number())];
             } else if (node instanceof StateNode.Fields object) {
-                if (!notes.isEmpty()) {
-                    object.fields().keySet().removeIf(each -> notes.contains(object.type() + '.' + each));
+                if (!ignoredFields.isEmpty()) {
+                    object.fields().keySet().removeIf(each -> ignoredFields.contains(object.type() + '.' + each));
                 }
-                if (object.type().equals(Descriptor.CONSTRUCTOR_VALUE) && comparatorNames.add(hash(object.fields()))) {
+                if (object.type().equals(Descriptor.CONSTRUCTOR_VALUE) && comparatorNames.add(hashFields(object.fields()))) {
                     // Processes may know one comparator by different names. Their hashes are then not comparable.
                     classes.put(object.type(), comparatorNames.hashCode());
                 }
@@ -174,24 +176,25 @@ public record StateHash(long value, Map<String, Integer> classes) {
                 }
                 classes.computeIfAbsent(
                         object.type(), any -> object.fields().keySet().hashCode());
-                return Digest.mix(object.type().hashCode(), hash(object.fields()));
+                return Digest.mix(object.type().hashCode(), hashFields(object.fields()));
             } else if (node instanceof StateNode.Elements many) {
+                // Sets and priority queues are hashed regardless of order, unless they are linked.
                 boolean ordered = isLinked(many.type())
                         || !(many.type().contains("Set") || many.type().contains("Priority"));
-                return fold(hash(many.fields()), many.elements().stream().mapToLong(this::hash), ordered);
+                return fold(hashFields(many.fields()), many.elements().stream().mapToLong(this::hash), ordered);
             } else if (node instanceof StateNode.Entries map) {
                 LongStream entries = map.entries().entrySet().stream()
                         .mapToLong(each -> pair(hash(each.getKey()), hash(each.getValue())));
-                return fold(hash(map.fields()), entries, isLinked(map.type()));
+                return fold(hashFields(map.fields()), entries, isLinked(map.type()));
             }
             StateNode.Value plain = (StateNode.Value) node;
-            boolean isConstant = !plain.type().equals("String")
+            boolean hasIdentityText = !plain.type().equals("String")
                     && plain.value() instanceof String text
                     && BY_IDENTITY.matcher(text).matches();
-            return isConstant ? 1 : Digest.mix(1, Digest.of(plain.value()));
+            return hasIdentityText ? 1 : Digest.mix(1, Digest.of(plain.value()));
         }
 
-        private long hash(Map<String, StateNode> fields) {
+        private long hashFields(Map<String, StateNode> fields) {
             return fields.entrySet().stream()
                     .mapToLong(each -> pair(each.getKey().hashCode(), hash(each.getValue())))
                     .sum();

@@ -48,6 +48,9 @@ import org.jspecify.annotations.Nullable;
  * {@link #mustWait} before each key, and stops if that returns true. The context learns this from {@link #takeWaiting},
  * and continues at the same position once the other objects are loaded.
  *
+ * <p>The inherited {@code one}, {@code two}, {@code four} and {@code eight} read that many bytes. {@code at} is the
+ * position in {@code bytes}, and {@code end} the limit.
+ *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class StateReader extends ByteInput {
@@ -89,6 +92,8 @@ public final class StateReader extends ByteInput {
         this.graph = graph;
     }
 
+    // ---- moving between objects
+
     /** A saved position, to return to after reading another object. */
     @Internal
     public record Place(
@@ -99,6 +104,7 @@ public final class StateReader extends ByteInput {
             @Nullable ChangedFields changed,
             int slot) {}
 
+    /** Returns the current position for a later {@link #goBack}, without moving. */
     @Internal
     public Place leave() {
         return new Place(bytes, at, end, stored, changed, slot);
@@ -212,6 +218,8 @@ public final class StateReader extends ByteInput {
         graph.constructing(slot, object);
     }
 
+    // ---- reading values
+
     public boolean takeBoolean() {
         return changed == null ? bool() : changed.take(this) instanceof Boolean value && value;
     }
@@ -259,6 +267,7 @@ public final class StateReader extends ByteInput {
         if (order == null) {
             return Collections.reverseOrder();
         }
+        // If the argument is the previous result, return the previous argument instead of a new wrapper.
         lastReversal = List.of(
                 order,
                 !lastReversal.isEmpty() && lastReversal.get(1) == order
@@ -310,6 +319,7 @@ public final class StateReader extends ByteInput {
      * @param existing the value of the field
      */
     public void refill(@Nullable Object existing) {
+        // A final field that was not stored keeps its value.
         if (changed != null && !changed.goToNext(this)) {
             return;
         }
@@ -353,6 +363,7 @@ public final class StateReader extends ByteInput {
         return UnwovenParts.unreadable(refused);
     }
 
+    /** Forgets the current object, the nesting depth and any deferral. */
     @Internal
     public void reset() {
         depth = 0;
@@ -379,10 +390,10 @@ public final class StateReader extends ByteInput {
 
     /** Reads the values of all current fields. A field that was not stored gets its default value. */
     @Internal
-    public @Nullable Object[] takeAll(List<Shape.Field> today) {
-        @Nullable Object[] values = new @Nullable Object[today.size()];
+    public @Nullable Object[] takeAll(List<Shape.Field> currentFields) {
+        @Nullable Object[] values = new @Nullable Object[currentFields.size()];
         for (int i = 0; i < values.length; i++) {
-            values[i] = switch (today.get(i).letter()) {
+            values[i] = switch (currentFields.get(i).letter()) {
                 case 'Z' -> takeBoolean();
                 case 'B' -> takeByte();
                 case 'S' -> takeShort();
@@ -397,6 +408,7 @@ public final class StateReader extends ByteInput {
         return values;
     }
 
+    /** Reads a tag and the value that follows it, regardless of any changed fields. */
     private @Nullable Object reference() {
         byte tag = one();
         return switch (tag) {
@@ -413,12 +425,13 @@ public final class StateReader extends ByteInput {
             case Tag.LONG -> signedNumber();
             case Tag.FLOAT -> Float.intBitsToFloat(four());
             case Tag.DOUBLE -> Double.longBitsToDouble(eight());
-            case Tag.VALUE -> value();
+            case Tag.VALUE -> inlineValue();
             default -> throw damaged("tag " + tag);
         };
     }
 
-    private Object value() {
+    /** Reads a value that is stored in place: the index of its class, and then its fields or enum constant. */
+    private Object inlineValue() {
         StoredClass type = graph.stored().stored(count());
         if (!type.descriptor.kind().inline || depth > MAX_DEPTH + ReadContext.MAX_DEPTH) {
             throw damaged("values nested too deep, or an object where a value should be");
@@ -434,9 +447,9 @@ public final class StateReader extends ByteInput {
         begin(type);
         Object made = serializer.make(this);
         // Removed fields may hold objects of classes that no longer exist.
-        boolean lenient = graph.lenient(true);
+        boolean wasLenient = graph.lenient(true);
         keepUnknown(made);
-        graph.lenient(lenient);
+        graph.lenient(wasLenient);
         passFields();
         depth--;
         stored = outer;
@@ -513,6 +526,8 @@ public final class StateReader extends ByteInput {
         }
         return length;
     }
+
+    // ---- deferring contents
 
     /**
      * Returns whether filling must be deferred, because the next element or key is an object that may be incomplete.

@@ -26,6 +26,7 @@ import java.util.Set;
  * @hidden Internal; not part of the API.
  */
 public final class StateTree {
+    /** Holds the records, and creates only JDK values, since it allows no other class. */
     private final ObjectLoader jdkLoader = new ObjectLoader(StateTypes.of(null, List.of()));
     private final StoredGraph stored = jdkLoader.stored();
 
@@ -99,6 +100,7 @@ public final class StateTree {
             }
             return new StateNode.Entries(number, type.name(), fields, entries);
         }
+        // A piece either continues the elements, or changes a set by key. The first such change creates this set.
         Set<StateNode> changed = null;
         List<StateNode> elements = new ArrayList<>();
         elements(type, in, elements);
@@ -191,7 +193,7 @@ public final class StateTree {
 
     void elements(Descriptor type, ByteInput in, List<StateNode> to) {
         while (!in.atEnd()) {
-            if (type.contents().size == 0) {
+            if (type.contents().size == 0) { // The elements are references.
                 to.add(value('L', in));
             } else {
                 to.add(arrayElement(type.contents(), in));
@@ -243,12 +245,13 @@ public final class StateTree {
         return switch (in.one()) {
             case Tag.NULL -> new StateNode.Value("null", null);
             case Tag.OBJECT -> new StateNode.Reference(in.number());
-            case Tag.VALUE -> value(stored.stored(in.count()).descriptor, at, in);
+            case Tag.VALUE -> inlineValue(stored.stored(in.count()).descriptor, at, in);
             default -> jdkValue(at, in);
         };
     }
 
-    private StateNode value(Descriptor type, int at, ByteInput in) {
+    /** Reads a value that is stored in place, and whose tag is at the offset {@code at}. Its node has no number. */
+    private StateNode inlineValue(Descriptor type, int at, ByteInput in) {
         return switch (type.kind()) {
             case ENUM -> {
                 int index = in.count();

@@ -151,6 +151,8 @@ public final class StateTypes {
         return new StateTypes(types.loader, types.owners, types.declared, types.byName, root, types.renamed);
     }
 
+    // ---- the durable class, and the comparators of its constructor
+
     /** Notes the comparators of the one durable object that uses this instance, before its recovery. */
     @Internal
     public void constructed(Object durable) {
@@ -195,6 +197,8 @@ public final class StateTypes {
                 .toList();
     }
 
+    // ---- finding and admitting classes
+
     /** Allows a class under its current, stored and former names. */
     private void add(Class<?> type) {
         byName.put(type.getName(), type);
@@ -207,6 +211,7 @@ public final class StateTypes {
         }
         Serializer serializer = Serializers.of(type);
         if (!(serializer instanceof RefusedSerializer) && !serializer.shapes().isEmpty()) {
+            // The last shape is that of the class itself; those before it are its superclasses.
             Shape shape = serializer.shapes().get(serializer.shapes().size() - 1);
             byName.put(shape.name(), type);
             shape.formerNames().forEach(former -> byName.putIfAbsent(former, type));
@@ -463,8 +468,8 @@ public final class StateTypes {
         Descriptor now = serializer.descriptor();
         boolean same = now.kind() == stored.kind()
                 || serializer instanceof RefusedSerializer
-                || (isRecord(now.kind()) && isRecord(stored.kind()))
-                || (serializer.type().isRecord() && isRecord(now.kind()) && stored.kind() == Kind.OBJECT);
+                || (isRecordKind(now.kind()) && isRecordKind(stored.kind()))
+                || (serializer.type().isRecord() && isRecordKind(now.kind()) && stored.kind() == Kind.OBJECT);
         if (!same || now.contents() != stored.contents()) {
             throw new StateReadException("The saved state has " + stored.name() + " as " + stored.kind() + " with "
                     + stored.contents() + "; the class is " + now.kind() + " with " + now.contents()
@@ -473,7 +478,8 @@ public final class StateTypes {
         return serializer;
     }
 
-    private static boolean isRecord(Kind kind) {
+    /** Returns whether a kind can be that of a record, which is either numbered or an inline value. */
+    private static boolean isRecordKind(Kind kind) {
         return kind == Kind.RECORD || kind == Kind.VALUE;
     }
 
@@ -505,6 +511,7 @@ public final class StateTypes {
             Class<?> inner = arrayClass(component);
             return inner == null ? null : inner.arrayType();
         }
+        // Each primitive type has a kind of contents, so this loop tries all of them.
         for (Contents each : Contents.ALL) {
             Class<?> primitive = Serializers.primitive(each.letter);
             if (primitive != null && primitive.getName().equals(component)) {

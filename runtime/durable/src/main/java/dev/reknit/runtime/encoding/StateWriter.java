@@ -161,6 +161,7 @@ public class StateWriter extends ByteOutput {
         return classes.owners();
     }
 
+    /** Returns whether the current fields are ones that a constructor sets; see {@link #given}. */
     @Internal
     public boolean isGiven() {
         return setByConstructor;
@@ -180,6 +181,7 @@ public class StateWriter extends ByteOutput {
         putTagged(Tag.OBJECT, number);
     }
 
+    /** Writes the number of a class. */
     @Internal
     public void putClass(Serializer serializer) {
         putCount(classOf(serializer));
@@ -228,6 +230,7 @@ public class StateWriter extends ByteOutput {
         trace = to;
     }
 
+    /** Sets the method whose arguments are written, for error messages. */
     void call(Object method) {
         if (call != method) {
             call = method;

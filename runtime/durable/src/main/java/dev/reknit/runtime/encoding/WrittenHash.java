@@ -50,6 +50,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #value} returns the result. If the call has failed, {@link #end} is called instead.
  * </ol>
  *
+ * <p>{@code Digest.tells} is true of a value that is hashed directly, such as a string or a number. A <i>plain</i>
+ * collection is an ordinary JDK collection that is neither thread-safe nor tracked.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class WrittenHash implements WrittenValues {
@@ -116,7 +119,7 @@ public final class WrittenHash implements WrittenValues {
     private long sum;
 
     /** The sum of the weights of the writes. It shows whether two processes have observed the call in the same way. */
-    private int writes;
+    private int writeCount;
 
     /** The remaining budget of values; negative if the hash is unknown. */
     private int budget;
@@ -124,9 +127,12 @@ public final class WrittenHash implements WrittenValues {
     /** Whether this call is a replay, and the hash has omitted none of its writes so far. */
     private boolean coversAllWrites;
 
+    /** Set by {@link #metUnsteadyOrder}, and cleared by {@link #takeUnsteadyOrder}. */
     private boolean unsteadyOrder;
+    /** Whether {@link #COPIED_FIELDS_WEIGHT} was added for this call. */
     private boolean anyCopiedFields;
 
+    /** Caches the last result of {@link #classOf}. */
     private @Nullable HashedClass lastClass;
 
     WrittenHash(ObjectTable table) {
@@ -158,7 +164,7 @@ public final class WrittenHash implements WrittenValues {
         end();
         coversAllWrites = isReplay;
         sum = 0;
-        writes = 0;
+        writeCount = 0;
         anyCopiedFields = false;
         budget = MAX_VALUES;
     }
@@ -179,7 +185,7 @@ public final class WrittenHash implements WrittenValues {
         // One bit is always set, so that no hash equals UNKNOWN.
         return budget < 0
                 ? UNKNOWN
-                : (Digest.mix(1, sum) >>> (Long.SIZE - BITS + COUNT_BITS) | 1) << COUNT_BITS | (writes & COUNT_MASK);
+                : (Digest.mix(1, sum) >>> (Long.SIZE - BITS + COUNT_BITS) | 1) << COUNT_BITS | (writeCount & COUNT_MASK);
     }
 
     /**
@@ -223,6 +229,8 @@ public final class WrittenHash implements WrittenValues {
             coversAllWrites = false;
         }
     }
+
+    // ---- the writes that collections and the undo log report
 
     /** Hashes an element, key or value that the call adds to a collection. */
     @Override
@@ -285,7 +293,7 @@ public final class WrittenHash implements WrittenValues {
         if (budget < 0 || !classOf(holder).isWoven) {
             return false;
         }
-        writes += anyCopiedFields ? 0 : COPIED_FIELDS_WEIGHT;
+        writeCount += anyCopiedFields ? 0 : COPIED_FIELDS_WEIGHT;
         anyCopiedFields = true;
         return true;
     }
@@ -300,7 +308,7 @@ public final class WrittenHash implements WrittenValues {
             long before = old != null && keepsIdentity(old) ? ofOld(old) : ofField(old);
             long difference = spread(ofField(now)) - spread(before);
             sum += difference;
-            writes += difference == 0 || table.isSaved(holder) ? 0 : UNSAVED_FIELD_WEIGHT;
+            writeCount += difference == 0 || table.isSaved(holder) ? 0 : UNSAVED_FIELD_WEIGHT;
         }
     }
 
@@ -327,10 +335,13 @@ public final class WrittenHash implements WrittenValues {
                 || ATOMICS.contains(value.getClass());
     }
 
+    /** Hashes a write to an array element, whose value is a reference or the bits of a primitive. */
     @Override
     public void element(int index, @Nullable Object reference, long bits) {
         add(Digest.mix(Digest.mix(1, index), bits + of(reference, MAX_DEPTH)), ARRAY_WEIGHT);
     }
+
+    // ---- hashing values
 
     private HashedClass classOf(Object object) {
         HashedClass type = lastClass;
@@ -341,8 +352,8 @@ public final class WrittenHash implements WrittenValues {
         return type;
     }
 
-    private void add(long hash, int count) {
-        writes += count;
+    private void add(long hash, int weight) {
+        writeCount += weight;
         sum += spread(hash + 1);
     }
 
@@ -352,11 +363,11 @@ public final class WrittenHash implements WrittenValues {
         if (--budget < 0 || value == null) {
             return 0;
         }
-        long plain = Digest.of(value);
-        if (plain == OPAQUE && depth <= 0) {
+        long shallow = Digest.of(value);
+        if (shallow == OPAQUE && depth <= 0) {
             skipContents(value);
         }
-        return plain != OPAQUE || depth <= 0 ? plain : ofObject(value, depth);
+        return shallow != OPAQUE || depth <= 0 ? shallow : ofObject(value, depth);
     }
 
     /** Returns the hash of the value that a field had before the call. */
@@ -381,17 +392,17 @@ public final class WrittenHash implements WrittenValues {
                             ? fields.ofAll((Saveable) value, depth - WOVEN_DEPTH_COST)
                             : 0);
         }
-        return OPAQUE + (depth == MAX_DEPTH ? ofWritten(value) : ofContents(value, depth - 1));
+        return OPAQUE + (depth == MAX_DEPTH ? ofUntracked(value) : ofImmutableContainer(value, depth - 1));
     }
 
     /**
      * Hashes an untracked mutable object. This is valid only if the call itself stored the object, since other
      * untracked objects may have changed unnoticed.
      */
-    private long ofWritten(Object value) {
+    private long ofUntracked(Object value) {
         if (Additions.isPlainCollection(value) || (ATOMICS.contains(value.getClass()) && !table.isKnown(value))) {
-            writes += COPIED_WEIGHT; // Another process may have a tracked collection in its place.
-            return ofPlain(value);
+            writeCount += COPIED_WEIGHT; // Another process may have a tracked collection in its place.
+            return ofPlainContainer(value);
         }
         if (value instanceof byte[] bytes && bytes.length <= MAX_VALUES) {
             return Arrays.hashCode(bytes);
@@ -402,10 +413,10 @@ public final class WrittenHash implements WrittenValues {
         } else if (value instanceof double[] numbers && numbers.length <= MAX_VALUES) {
             return Arrays.hashCode(numbers);
         }
-        return value.getClass() == Date.class ? value.hashCode() : ofContents(value, MAX_DEPTH - 1);
+        return value.getClass() == Date.class ? value.hashCode() : ofImmutableContainer(value, MAX_DEPTH - 1);
     }
 
-    private long ofPlain(Object value) {
+    private long ofPlainContainer(Object value) {
         if (value instanceof AtomicReference<?> reference) {
             return of(reference.get(), MAX_DEPTH - 1);
         }
@@ -424,7 +435,7 @@ public final class WrittenHash implements WrittenValues {
      * Hashes the contents of an immutable JDK container. Other containers are not read, since reading them may run
      * application code, or make the call copy their elements.
      */
-    private long ofContents(Object value, int depth) {
+    private long ofImmutableContainer(Object value, int depth) {
         if (value instanceof Optional<?> optional) {
             return of(optional.orElse(null), depth);
         }
@@ -488,6 +499,7 @@ public final class WrittenHash implements WrittenValues {
      * different values, so this method marks the hash as unknown.
      */
     private boolean checkOwned(Object woven, HashedClass type) {
+        // A mark of 0 means that no state has the object yet.
         if (type.isMarked
                 && (((Marked) woven).reknit$mark() == 0 || table.keeper().keeps((Marked) woven))) {
             return true;

@@ -33,8 +33,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SharedDelivery<T> {
     /** Bounds the threads that the search for due messages starts. */
-    private static final int MAX_RESUMED = 1_000;
+    private static final int MAX_WORKERS_FOR_RESUME = 1_000;
 
+    /** The number of worker threads of all outboxes. */
     private static final AtomicInteger RUNNING = new AtomicInteger();
 
     private final Messages<T> outbox;
@@ -112,7 +113,7 @@ public final class SharedDelivery<T> {
      * object again later.
      */
     public synchronized void resume() {
-        if (worker == null && RUNNING.get() < MAX_RESUMED) {
+        if (worker == null && RUNNING.get() < MAX_WORKERS_FOR_RESUME) {
             isListed = true;
             begin();
         }
@@ -147,7 +148,7 @@ public final class SharedDelivery<T> {
         try (Environment.Binding here = environment.bind()) {
             while (!hasEnded) {
                 deliverDue();
-                hasEnded = endUnlessDue();
+                hasEnded = endUnlessScanRequested();
             }
         } catch (FaultToleranceException | IllegalStateException unavailable) {
             // The store will list the outbox as due again, so this process or another one retries the delivery.
@@ -158,7 +159,7 @@ public final class SharedDelivery<T> {
         }
     }
 
-    private synchronized boolean endUnlessDue() {
+    private synchronized boolean endUnlessScanRequested() {
         if (!scanRequested) {
             end();
         }
@@ -216,16 +217,17 @@ public final class SharedDelivery<T> {
             outbox.deliver(message);
             return () -> claim.attempted(/* failures= */ 0, /* delayNanos= */ 0, outbox::recordDelivery);
         } catch (Throwable failure) {
-            return () -> owner.locked(() -> failed(claim, failure)).run();
+            return () -> owner.locked(() -> recordFailedAttempt(claim, failure)).run();
         }
     }
 
     /** Records a failed attempt with the row locked, and returns the task that follows the commit. */
-    private Runnable failed(SharedOutboxes.Turn claim, Throwable failure) {
+    private Runnable recordFailedAttempt(SharedOutboxes.Turn claim, Throwable failure) {
 
         int attempts = Math.max(claim.failures(), outbox.failedAttempts()) + 1;
         if (attempts >= outbox.maxAttempts()) {
             String id = UUID.randomUUID().toString();
+            // attempted returns false if the claim is out of date; nothing is then recorded or reported.
             return !claim.attempted(/* failures= */ 0, /* delayNanos= */ 0, () -> outbox.recordDeadLetter(id, failure))
                     ? () -> {}
                     : () -> environment.publish(

@@ -69,6 +69,7 @@ public final class Pack {
     }
 
     private ByteBuffer readIndex() {
+        // Find a record boundary near the end, and read on to the trailer.
         for (long at = access.findRecord(snapshot, snapshot.bytes() - TRAILER_BYTES);
                 at >= 0 && at < snapshot.bytes(); ) {
             Item item = read(at);
@@ -117,6 +118,7 @@ public final class Pack {
         int[] lastType = {PART};
         long next = offset;
         while (lastType[0] == PART) {
+            // Ends the loop if no record is read.
             lastType[0] = 0;
             next = access.readSnapshot(snapshot, next, (number, type, data) -> {
                 lastType[0] = type;

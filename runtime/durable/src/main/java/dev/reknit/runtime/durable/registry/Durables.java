@@ -35,14 +35,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * The durable objects of an environment. Assembles each new object, and passes it to the
  * {@linkplain dev.reknit.runtime.durable home} of its store. Thread-safe.
+ *
+ * <p>A construction ends in one of the {@code constructed} methods, which checks the class and asks the home to admit
+ * the object. A home that keeps a journal calls back to {@link #assemble} for the {@link DurableObject}. Lookups by key
+ * go through {@link #keyed}.
  */
 public final class Durables {
     private final Environment environment;
+    /** Checks classes for code that may behave differently in a replay. */
     private final ReplayHazards hazards;
     private final Homes homes;
     private final Map<Class<?>, KeyedObjects> keyed = new ConcurrentHashMap<>();
+    /** The cache of each store, by the name of the store. */
     private final Map<String, ObjectCache> caches = new ConcurrentHashMap<>();
 
+    /** Whether {@link #stores} has registered the callbacks for closing. */
     @GuardedBy("this")
     private boolean closesWithStores;
 
@@ -135,6 +142,7 @@ public final class Durables {
             hazards.check(type.type(), /* replicated= */ true);
             checkReplicable(type);
         }
+        // admit returns the conflicting identity, so null means that the object is now durable.
         if (identity != null
                 && homes.of(type)
                                 .admit(new NewObject(

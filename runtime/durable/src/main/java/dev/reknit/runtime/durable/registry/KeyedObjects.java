@@ -48,6 +48,7 @@ public final class KeyedObjects {
     private final boolean replicated;
 
     private final Class<?> keyType;
+    /** The constructor that takes the key, or no argument if the class has no key; null if there is none. */
     private final @Nullable Constructor<?> constructor;
 
     /**
@@ -56,10 +57,11 @@ public final class KeyedObjects {
     private final Map<Object, ObjectCache.Entry> cached = new ConcurrentHashMap<>();
 
     private final Map<Identity, Activation> loading = new ConcurrentHashMap<>();
+    /** The search for unloaded objects with undelivered messages; null until it is started. */
     private final AtomicReference<@Nullable OutboxSweep> sweep = new AtomicReference<>();
 
     /** The factory for callers that pass none; null unless one was registered. */
-    private volatile @Nullable Function<Object, ?> registered;
+    private volatile @Nullable Function<Object, ?> registeredFactory;
 
     /** Created by the first removal that joins a transaction. A race only creates a second one. */
     private volatile @Nullable CheckpointGate removalGate;
@@ -76,7 +78,7 @@ public final class KeyedObjects {
 
     /** Sets the factory for callers that pass none. */
     public void register(Function<Object, ?> factory) {
-        registered = factory;
+        registeredFactory = factory;
         startOutboxSweep(factory);
     }
 
@@ -85,7 +87,7 @@ public final class KeyedObjects {
     }
 
     boolean hasFactory() {
-        return registered != null;
+        return registeredFactory != null;
     }
 
     /**
@@ -109,7 +111,7 @@ public final class KeyedObjects {
             }
             Identity identity = identity(key);
             Activation activation = new Activation(
-                    identity, /* replacesProvisional= */ factory != null || registered != null, /* movable= */ true);
+                    identity, /* replacesProvisional= */ factory != null || registeredFactory != null, /* movable= */ true);
             Activation other = loading.putIfAbsent(identity, activation);
             if (other == null) {
                 try {
@@ -141,6 +143,7 @@ public final class KeyedObjects {
         if (creates) {
             object.obtained();
         } else if ((!entry.isStored() || object.isRemovableElsewhere()) && !object.isBeingSaved()) {
+            // Nothing here proves that the object exists, so ask the store.
             if (!durables.home(type).exists(type, identity(key))) {
                 return null;
             }
@@ -181,10 +184,11 @@ public final class KeyedObjects {
 
     /** Returns the identity for a key or its text. */
     public Identity identity(Object key) {
-        return new Identity(type.name(), hasKey() ? type.text(typed(key)) : null);
+        return new Identity(type.name(), hasKey() ? type.text(toKeyType(key)) : null);
     }
 
-    private Object typed(Object key) {
+    /** Converts a key, which may be given as text or as another kind of number, to the type of the key field. */
+    private Object toKeyType(Object key) {
         if (keyType.isInstance(key)) {
             return key;
         }
@@ -215,6 +219,10 @@ public final class KeyedObjects {
         return object;
     }
 
+    /**
+     * Reuses or constructs an object, and caches it. Unless {@code creates}, returns null if it is neither alive nor
+     * stored.
+     */
     private ObjectCache.@Nullable Entry load(
             Activation activation,
             Identity identity,
@@ -232,10 +240,10 @@ public final class KeyedObjects {
         }
 
         if (object == null) {
-            object = activation.run(() -> factory != null ? factory.apply(key) : construct(typed(key)));
+            object = activation.run(() -> factory != null ? factory.apply(key) : construct(toKeyType(key)));
         }
         CachedObject adopted =
-                home.adopt(object, identity, key, factory != null ? factory : any -> construct(typed(any)));
+                home.adopt(object, identity, key, factory != null ? factory : any -> construct(toKeyType(any)));
         if (adopted == null) {
             throw new IllegalStateException(identity + " was requested, but the factory or constructor returned "
                     + Objects.toString(JournalOwner.of(object), "an object that is not durable")
@@ -259,7 +267,7 @@ public final class KeyedObjects {
                 durables.home(type),
                 durables.environment(),
                 type,
-                key -> get(typed(key), registered != null ? null : factory, /* creates= */ false));
+                key -> get(toKeyType(key), registeredFactory != null ? null : factory, /* creates= */ false));
         if (sweep.compareAndSet(null, created)) {
             created.start();
         }
@@ -274,7 +282,7 @@ public final class KeyedObjects {
 
     /** Constructs an object with the registered factory, or else with the constructor that takes the key. */
     Object construct(Object key) {
-        Function<Object, ?> factory = registered;
+        Function<Object, ?> factory = registeredFactory;
         if (factory != null) {
             return factory.apply(key);
         }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ObjectCache {
     private static final Duration DEFAULT_IDLE = Duration.ofMinutes(10);
-    private static final long EXPIRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long CLEANUP_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
     /** The estimated heap space for the bookkeeping of one object. */
     private static final int OBJECT_BYTES = 8 << 10;
 
@@ -44,10 +44,14 @@ final class ObjectCache {
     private static final int PINNED_SHARE = 4;
 
     private final Cache<Entry, Entry> entries;
+    /** The highest weight of one entry. A weight is an estimate of heap space in bytes. */
     private final long maxWeight;
     private final PinnedObjects pinned;
+    /** The entries that {@link #maintain} has to weigh again; each has {@code awaitsReweighing} set. */
     private final Queue<Entry> grown = new ConcurrentLinkedQueue<>();
+    /** Kept in a field, so that deferring the maintenance creates no lambda. */
     private final Runnable maintain = this::maintain;
+    /** Set when an entry has grown or the pinned objects need trimming, and cleared by {@link #maintain}. */
     private volatile boolean maintenanceDue;
 
     /** An object under one key in the map of its class. */
@@ -210,7 +214,7 @@ final class ObjectCache {
      * environment gets no timer, because the test would find the timer pending.
      */
     private static void expireLater(WeakReference<Cache<Entry, Entry>> reference, Environment environment) {
-        var unused = Daemons.scheduleUpkeep(environment.scheduler(), EXPIRY_NANOS, () -> {
+        var unused = Daemons.scheduleUpkeep(environment.scheduler(), CLEANUP_INTERVAL_NANOS, () -> {
             Cache<Entry, Entry> cache = reference.get();
             if (cache != null) {
                 IoThread.executor().execute(cache::cleanUp);

@@ -43,7 +43,7 @@ final class PinnedObjects {
     private long estimatedGrowthBytes;
 
     @GuardedBy("this")
-    private int untilSample;
+    private int changesUntilSample;
 
     /** The object that the next {@link #trim} saves without unpinning it, to update the estimated growth. */
     @GuardedBy("this")
@@ -57,6 +57,7 @@ final class PinnedObjects {
          */
         private volatile @Nullable Thread user;
 
+        /** The bytes that the object counts for; 0 while it is not in the queue. */
         private volatile long bytes;
         private volatile boolean isUnsaved;
 
@@ -107,8 +108,9 @@ final class PinnedObjects {
             return false;
         }
         synchronized (this) {
-            if (isUnsaved && !pin.isUnsaved && previous != null && previous.isUnsaved && --untilSample <= 0) {
-                untilSample = SAMPLE_INTERVAL;
+            // The thread has moved on from one changed object to another, which is a chance to take a sample.
+            if (isUnsaved && !pin.isUnsaved && previous != null && previous.isUnsaved && --changesUntilSample <= 0) {
+                changesUntilSample = SAMPLE_INTERVAL;
                 sample = previous; // The thread has finished with that object, unlike the current one.
             }
             remove(pin);
@@ -166,14 +168,14 @@ final class PinnedObjects {
             long before = ObjectCache.heapBytes(object);
             object.save(unpins);
             if (wasUnsaved) {
-                measured(ObjectCache.heapBytes(object) - before);
+                updateGrowthEstimate(ObjectCache.heapBytes(object) - before);
             }
         }
         reweigh.accept(entry);
     }
 
     /** Raises the estimate at once, but lowers it only gradually. */
-    private synchronized void measured(long growth) {
+    private synchronized void updateGrowthEstimate(long growth) {
         estimatedGrowthBytes = Math.max(growth, estimatedGrowthBytes / 2);
     }
 

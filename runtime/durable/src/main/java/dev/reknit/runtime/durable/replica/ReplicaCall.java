@@ -47,6 +47,9 @@ import org.jspecify.annotations.Nullable;
  * <p>{@code durable} always stands for the current primary, since a promotion exchanges the instance within it. Its
  * {@code drift()} tracks whether it has changes that the standbys lack. Any change counts as such a divergence, unless
  * it is found while the primary executes this call ({@code leads}), or its commit was announced as {@code repeated}.
+ *
+ * <p>A replica's {@code place()} is its {@code DurableObject}, and its {@code apart} runs a task under its lock,
+ * outside of the caller's scope. The pool <i>ejects</i> replicas that keep failing; the others are <i>fit</i>.
  */
 final class ReplicaCall {
     private static final Undo REPEATED = new RepeatedUndo();
@@ -59,8 +62,11 @@ final class ReplicaCall {
     /** The end of the undo log when the call began. While {@code log.mark()} equals it, nothing has changed. */
     private final int undoStart;
 
+    /** Gives the standbys the time and randomness that the primary has seen. */
     private final SameInputs inputs;
+    /** Brings standbys up to the state of the primary. */
     private final ReplicaAlignment alignment;
+    /** The arguments. When a vote replaces the primary, parts of its state among them become those of the new one. */
     private @Nullable Object[] arguments;
     private Round round; // Collects the replicas' outcomes and votes for the pool, which ejects unfit ones.
 
@@ -79,6 +85,7 @@ final class ReplicaCall {
         this.round = newRound();
     }
 
+    /** Starts a round in which two exceptions agree if they have the same class, and two results if they are alike. */
     private Round newRound() {
         return replicas.pool()
                 .round(
@@ -110,8 +117,10 @@ final class ReplicaCall {
         reentered = true;
     }
 
+    /** Executes the call with hot standbys, and returns the attempt whose outcome the caller gets. */
     private Attempt runOnAll() throws Throwable {
         ReplicaArguments copies = new ReplicaArguments(replicas, arguments);
+        // An argument that is a part of the state exists only in the primary. Only a vote copies the state with it.
         if (!copies.canBeCopied() || (copies.hasParts() && !replicas.votes())) {
             replicas.findStrays(); // Marks the standbys that may differ from the primary as behind.
             return finishUnreplicated(
@@ -126,16 +135,17 @@ final class ReplicaCall {
         List<Replica> followers = alignment.synchronizeStandbys(round, /* ejectedToo= */ false);
         Attempt answer = failOver(runOnPrimary());
         if (answer.hasOutsideEffects) {
-            return finishUnreplicated(answer);
+            return finishWithOutsideEffects(answer);
         }
         if (answer.keepsChanges()) {
             followers.removeIf(each -> each == replicas.primary() || !each.isInSync());
             followers.forEach(each -> each.apart(() -> repeat(each, copies.copy(), answer)));
-            repeatedBy(followers);
+            recordRepetition(followers);
         }
         return answer;
     }
 
+    /** Runs the call on a standby, which falls behind unless it ends as the primary's {@code answer} did. */
     private void repeat(Replica standby, @Nullable Object[] given, Attempt answer) {
         Attempt attempt = runOnStandby(standby, given);
         attempt.end();
@@ -149,7 +159,7 @@ final class ReplicaCall {
         }
     }
 
-    private Attempt finishUnreplicated(Attempt answer) {
+    private Attempt finishWithOutsideEffects(Attempt answer) {
         return finishUnreplicated(answer, "calls the proxy, or changes another durable object");
     }
 
@@ -175,7 +185,7 @@ final class ReplicaCall {
      * Marks the standbys that have missed the call as behind. If the call is rolled back later, the standbys that
      * executed it are ahead of the primary.
      */
-    private void repeatedBy(List<Replica> followers) {
+    private void recordRepetition(List<Replica> followers) {
         if (log.mark() == undoStart && !inputs.isJournaled()) {
             return;
         }
@@ -187,6 +197,7 @@ final class ReplicaCall {
         // Announce the commit as repeated only if it has nothing but this call. That of a transaction or an enclosing
         // call on the object may include other changes.
         durable.unsaved().drift().repeated(log.unit() == null && durable.lock().getHoldCount() == 1);
+        // Add an undo entry, so that a later rollback marks the primary as diverged.
         log.begin(1, 0);
         log.put(durable);
         log.end(REPEATED);
@@ -269,7 +280,7 @@ final class ReplicaCall {
                 attempt.end();
                 stays = !attempt.isFault();
                 if (stays) {
-                    promoted(former, why, source, took);
+                    finishPromotion(former, why, source, took);
                 }
                 return attempt;
             } finally {
@@ -303,7 +314,8 @@ final class ReplicaCall {
         }
     }
 
-    private void promoted(Replica former, String why, Source source, long tookNanos) {
+    /** Marks the former primary as behind, and reports the failover. */
+    private void finishPromotion(Replica former, String why, Source source, long tookNanos) {
         former.fallBehind();
         round.failedOver(tookNanos);
         replicas.environment()
@@ -362,7 +374,7 @@ final class ReplicaCall {
             Poll poll = new Poll(copies, ejectedToo);
             Attempt ofPrimary = runOnPrimary();
             if (ofPrimary.hasOutsideEffects) {
-                return finishUnreplicated(failOver(ofPrimary));
+                return finishWithOutsideEffects(failOver(ofPrimary));
             }
             if (ofPrimary.failure != null && round.stops(ofPrimary.failure)) { // The thread was interrupted.
                 ofPrimary.end();
@@ -372,16 +384,17 @@ final class ReplicaCall {
             if (majority.get(ofPrimary.replica.number())) {
                 poll.judge();
                 if (ofPrimary.keepsChanges()) {
-                    repeatedBy(poll.voters);
+                    recordRepetition(poll.voters);
                 }
                 return ofPrimary;
             }
+            // Give up if no repetition is left, or if there is no majority and no further replica to ask.
             if (left == 0 || (majority.isEmpty() && (ejectedToo || poll.voters.size() == replicas.size() - 1))) {
                 throw round.noMajority();
             }
             ejectedToo = majority.isEmpty(); // Without a majority, the ejected replicas vote next time too.
             if (!majority.isEmpty()) {
-                depose(ofPrimary, poll, copies);
+                replaceOutvotedPrimary(ofPrimary, poll, copies);
             }
             round = newRound();
             copies = new ReplicaArguments(replicas, arguments);
@@ -389,7 +402,7 @@ final class ReplicaCall {
     }
 
     /** Replaces an outvoted primary by a member of the majority. */
-    private void depose(Attempt outvoted, Poll poll, ReplicaArguments copies) {
+    private void replaceOutvotedPrimary(Attempt outvoted, Poll poll, ReplicaArguments copies) {
         if (alignment.primaryMayRollBack()) {
             throw new ResultRejectedException(
                     method.guarded().site() + ": the primary of " + durable
@@ -408,7 +421,7 @@ final class ReplicaCall {
         durable.unsaved().pending().replaced();
         durable.unsaved().markInSync();
         durable.checkpointer().changedOutside();
-        promoted(
+        finishPromotion(
                 outvoted.replica,
                 outvoted.failure == null ? "outvoted" : Fields.describe(outvoted.failure),
                 Source.OWN,
@@ -418,12 +431,13 @@ final class ReplicaCall {
     /** One vote. All attempts stay open until the last has answered, so that they can be rolled back. */
     private final class Poll {
         private final List<Replica> voters;
+        /** The arguments for each voter, at its index in {@link #voters}. */
         private final List<@Nullable Object[]> given = new ArrayList<>();
         private final List<Attempt> attempts = new ArrayList<>();
         private BitSet majority = new BitSet();
 
         /** The failure that prevented counting the votes. */
-        private @Nullable Throwable broken;
+        private @Nullable Throwable countingFailure;
 
         Poll(ReplicaArguments copies, boolean ejectedToo) {
             voters = alignment.synchronizeStandbys(round, ejectedToo);
@@ -436,28 +450,29 @@ final class ReplicaCall {
          * Runs the call on the standbys, and ends all attempts. Returns the numbers of the replicas in the majority.
          */
         BitSet take(Attempt ofPrimary) throws Throwable {
-            askAfter(ofPrimary);
-            if (broken != null) {
-                throw broken;
+            runRemainingVoters(ofPrimary);
+            if (countingFailure != null) {
+                throw countingFailure;
             }
             return majority;
         }
 
         /** Runs the next voter recursively, so that all scopes are still open when the votes are counted. */
-        private void askAfter(Attempt attempt) {
+        private void runRemainingVoters(Attempt attempt) {
             int next = attempts.size();
             attempts.add(attempt);
             try {
                 if (next < voters.size()) {
-                    voters.get(next).apart(() -> askAfter(runOnStandby(voters.get(next), given.get(next))));
+                    voters.get(next).apart(() -> runRemainingVoters(runOnStandby(voters.get(next), given.get(next))));
                 } else {
                     count();
                 }
             } catch (Throwable failure) {
-                broken = failure;
+                countingFailure = failure;
                 voters.forEach(Replica::fallBehind);
             }
-            if (broken == null && majority.get(replicas.primary().number())) {
+            // Each attempt ends normally only if the primary is in the majority; otherwise all are rolled back.
+            if (countingFailure == null && majority.get(replicas.primary().number())) {
                 attempt.end();
             } else {
                 attempt.scope.failed(new ResultRejectedException(
@@ -535,6 +550,9 @@ final class ReplicaCall {
             }
         }
 
+        /**
+         * Returns whether the attempt commits: it has succeeded, or has thrown an exception that causes no rollback.
+         */
         boolean keepsChanges() {
             return failure == null || !(rejected || method.restoring().matches(failure));
         }
@@ -544,6 +562,7 @@ final class ReplicaCall {
             return failure != null && !keepsChanges() && (rejected || round.leadsOn(failure));
         }
 
+        /** Commits or rolls back the attempt. */
         void end() {
             if (failure != null && !keepsChanges()) {
                 scope.failed(failure);

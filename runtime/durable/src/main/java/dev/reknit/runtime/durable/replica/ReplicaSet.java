@@ -51,15 +51,18 @@ public final class ReplicaSet implements ObjectExtension {
     /** The number of bytes of a copy of the state that each later call amortizes. */
     private static final long COPIED_BYTES_PER_CALL = 2 << 10;
 
+    /** The limit of {@link #isLarge}, for the sum of numbered parts, journaled calls and changes. */
     private static final long MAX_CHEAP_PARTS_AND_CALLS = 1_000;
     private static final String STANDBY =
             "this replica is a standby. Call the object that new has returned; do not hand out this, or lambdas that use it";
 
     private final Object front;
     private final List<Replica> all;
+    /** Whether the standbys are hot, warm or cold. */
     private final Standby standby;
     private final boolean votes;
     private final ReplicaPool pool;
+    /** The lock of the proxy, which is also that of the primary's place. */
     private final InstanceLock lock;
     private volatile Replica primary;
 
@@ -104,7 +107,7 @@ public final class ReplicaSet implements ObjectExtension {
         initialState = image(primary);
         for (Replica each : standbys()) {
             each.place(standbyOf(durable, each.self()));
-            each.apart(() -> separate(each));
+            each.apart(() -> ensureOwnState(each));
         }
     }
 
@@ -126,7 +129,7 @@ public final class ReplicaSet implements ObjectExtension {
     }
 
     /** Gives a standby its own copy of the initial state, unless it has an equal one that shares no mutable object. */
-    private void separate(Replica replica) {
+    private void ensureOwnState(Replica replica) {
         StateTypes types = durable().context().types();
         if (image(replica).isSame(initialState()) && StateImage.shared(primary.self(), replica.self(), types) == null) {
             return;
@@ -150,13 +153,14 @@ public final class ReplicaSet implements ObjectExtension {
     public void recovered(boolean wasLoaded) {
         ship();
         if (isHot()) {
+            // The standbys still have the initial state, so they need a copy only if the primary has another.
             StateImage image = wasLoaded || durable().unsaved().hasDiverged() ? image(primary) : null;
             durable().unsaved().markInSync();
             for (Replica each : standbys()) {
                 if (image == null) {
                     each.beginInSync();
                 } else {
-                    prepare(each, () -> each.load(image));
+                    loadOrReport(each, () -> each.load(image));
                 }
             }
         }
@@ -175,10 +179,11 @@ public final class ReplicaSet implements ObjectExtension {
         for (int i = 0; standby == Standby.WARM && i < all.size(); i++) {
             Replica replica = all.get(i);
             DurableObject place = replica.place();
+            // Skip the primary, and any standby that is busy.
             if (place.lock() != lock && place.lock().tryLock()) {
                 try {
                     if (replica.place() == place) { // No failover has swapped the places meanwhile.
-                        prepare(replica, () -> replica.apart(() -> replica.loadCheckpoint(initialState())));
+                        loadOrReport(replica, () -> replica.apart(() -> replica.loadCheckpoint(initialState())));
                     }
                 } finally {
                     place.lock().unlock();
@@ -191,7 +196,7 @@ public final class ReplicaSet implements ObjectExtension {
      * Runs a task that loads state into a standby, and reports a failure. Loading is then retried when the standby is
      * needed.
      */
-    private void prepare(Replica replica, Runnable loading) {
+    private void loadOrReport(Replica replica, Runnable loading) {
         try {
             loading.run();
         } catch (RuntimeException failure) {
@@ -233,6 +238,7 @@ public final class ReplicaSet implements ObjectExtension {
         if (log == null || durable().context().state() != ObjectState.READY) {
             return invoke(primary, method, arguments);
         }
+        // A replica has called the proxy. Only the primary may, and its nested call is not replicated separately.
         if (running != null) {
             running.reentered();
             return invoke(primary, method, arguments);
@@ -272,11 +278,11 @@ public final class ReplicaSet implements ObjectExtension {
 
     // ---- state
 
-    /** Marks the hot standbys that may no longer have the state of the primary as behind. */
+    /** Marks hot standbys as behind if they or the primary have changed outside of the repeated calls. */
     void findStrays() {
-        boolean allOfThem = durable().unsaved().hasDiverged();
+        boolean primaryDiverged = durable().unsaved().hasDiverged();
         for (Replica each : all) {
-            if (each != primary && each.isInSync() && (allOfThem || hasDiverged(each.place()))) {
+            if (each != primary && each.isInSync() && (primaryDiverged || hasDiverged(each.place()))) {
                 each.fallBehind();
             }
         }

@@ -51,20 +51,25 @@ import org.jspecify.annotations.Nullable;
  *       their effects before they commit. It transfers whole states by {@link #save} and {@link #load}.
  * </ul>
  *
- * <p>The lock normally rejects changes ({@code lock.refuse(REFUSED)}). Only {@code make}, {@code tentatively} and
- * {@code load} lift that, while they hold the lock. The cluster's log has every change, so the local {@code journal}
- * has no store, and the callbacks that would write to it do nothing.
+ * <p>The lock normally rejects changes: {@code lock.refuse} sets the reason, and null allows them. Only {@code make},
+ * {@code tentatively} and {@code load} allow them, while they hold the lock. The cluster's log has every change, so
+ * the local {@code journal} has no store, and the callbacks that would write to it do nothing.
+ *
+ * <p>The object is in use from {@link #construct} until {@link #release}, {@link #close} or {@link #removed} sets
+ * {@code whyClosed}. It is <i>spoiled</i> if its state may differ from that of the other members, and then needs a
+ * {@code load}. A {@link StandIn} is a temporary instance that joins no store; here it provides an initial state.
  */
 public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Replica {
     /** These methods read the local copy without asking other members. */
     private static final Set<String> LOCAL_METHODS = Set.of("toString()", "hashCode()", "equals(Object)");
 
-    private static final String REFUSED = "the object is replicated, and only journaled calls reach other members;"
+    private static final String UNJOURNALED_CHANGE = "the object is replicated, and only journaled calls reach other members;"
             + " annotate the method with @Journaled";
-    private static final String CLOSED =
+    private static final String CALL_HOLDS_MONITOR =
             "it is replicated, and a call must not hold its monitor while it waits for the cluster; remove"
                     + " synchronized from the method. If there is none, weave the class with this version of Reknit";
 
+    /** The application's object. */
     private final Object self;
     private final InstanceLock lock;
     private final Identity identity;
@@ -72,25 +77,28 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     private final Environment environment;
     private final Journal journal;
     private final StateTypes types;
+    /** Encodes journaled calls for the cluster, and runs those that arrive from its log. */
     private final OrderedCalls calls;
     private final DurableClass type;
     private final Member member;
+    /** Tracks the objects of the state. Each {@link #load} replaces it. */
     private volatile ReplicaParts parts;
 
     /** Whether a journaled call is running. Guarded by the object's lock. */
     private boolean isExecuting;
 
     /** Whether the running call is that of another process. Guarded by the object's lock. */
-    private boolean forAnother;
+    private boolean isRemoteCall;
 
+    /** Opens the scope of {@link #tentatively}; created on first use. */
     private @Nullable CheckpointGate trialGate;
 
     /** The reason why the object rejects calls; null while it is in use. */
     private volatile @Nullable String whyClosed;
 
     /**
-     * Whether a container has constructed the object, and the object is still unused. It may be a proxy for another
-     * instance.
+     * Whether a container has constructed the object, which may be a proxy for another instance. Cleared by the first
+     * use or lookup.
      */
     private volatile boolean provisional;
 
@@ -119,7 +127,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         this.type = type;
         this.member = identity.member();
         this.parts = new ReplicaParts(self, identity, types);
-        journal.close(CLOSED); // Calls go to the cluster; one that reaches this journal directly is rejected.
+        journal.close(CALL_HOLDS_MONITOR); // Calls go to the cluster; one that reaches this journal directly is rejected.
     }
 
     /**
@@ -138,7 +146,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         replica.lock.lock();
         try {
             replica.lock.listener(replica);
-            replica.lock.refuse(REFUSED);
+            replica.lock.refuse(UNJOURNALED_CHANGE);
         } finally {
             replica.lock.unlock();
         }
@@ -222,7 +230,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
 
     /** Detaches the instance from its store, so that another can be constructed. */
     public void release() {
-        lock.refuse(REFUSED); // Waits for readers, and detects a deadlock with a reader.
+        lock.refuse(UNJOURNALED_CHANGE); // Waits for readers, and detects a deadlock with a reader.
         store.leave(this);
         ClosedParts.mark(self, parts.keeper()); // Later writes to these parts are reported as lost.
         close("was released; construct another object, which gets the current state");
@@ -234,8 +242,9 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         parts.keeper().retire();
     }
 
+    /** Checks that this thread may wait for the cluster, and records that the object has been used. */
     private void beginUse(String method) {
-        refuseWithinAnother(method);
+        rejectNestedCall(method);
         StandIn.usesAnotherObject(); // Disqualifies a stand-in that this thread may be constructing.
         if (provisional) {
             provisional = false;
@@ -246,7 +255,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
      * Rejects a call that is nested in a call on another replicated object. The log may first need to apply a call to
      * that other object, whose lock this thread holds, which would deadlock.
      */
-    private void refuseWithinAnother(String method) {
+    private void rejectNestedCall(String method) {
         UndoLog log = UndoLog.current();
         if (log != null && log.isWithin(ReplicatedObject.class)) {
             throw new IllegalStateException(
@@ -262,7 +271,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         }
     }
 
-    // ---- for calls
+    // ---- for the application's calls
 
     @Override
     public OrderedCalls ordered() {
@@ -291,11 +300,12 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
 
     @Override
     public boolean reportsRollback() {
-        return !forAnother;
+        return !isRemoteCall;
     }
 
+    /** Sets whether the running call came from another process, in which case its rollback is not reported here. */
     void forAnother(boolean value) {
-        forAnother = value;
+        isRemoteCall = value;
     }
 
     @Override
@@ -370,14 +380,15 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     @Override
     public Outcome make(byte[] call, long millis) {
         return locked(() -> {
-            lock.refuse(null);
+            lock.refuse(/* why= */ null);
             isExecuting = true;
+            // The fingerprints, by which members compare effects, follow only tentative calls.
             parts.fingerprints().changedOtherwise();
             try {
                 return calls.run(self, call, millis, parts::watch);
             } finally {
                 isExecuting = false;
-                lock.refuse(REFUSED);
+                lock.refuse(UNJOURNALED_CHANGE);
             }
         });
     }
@@ -388,19 +399,19 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         return locked(() -> {
             long hash = journal.hash();
             parts.fingerprints().begin();
-            lock.refuse(null);
+            lock.refuse(/* why= */ null);
             isExecuting = true;
             try {
-                return inScope(task);
+                return runTrial(task);
             } finally {
                 isExecuting = false;
-                lock.refuse(REFUSED);
-                journal.hash(hash);
+                lock.refuse(UNJOURNALED_CHANGE);
+                journal.hash(hash); // Restores the replay hash.
             }
         });
     }
 
-    private boolean inScope(Predicate<ReplicatedStore.Trial> task) {
+    private boolean runTrial(Predicate<ReplicatedStore.Trial> task) {
         if (trialGate == null) {
             trialGate = type.methods().enclosingGate();
         }
@@ -422,7 +433,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
 
     private void rollBack(Scope scope, ReplicaTrial trial) {
         if (!scope.rollBack()) {
-            parts.spoil();
+            parts.spoil(); // The rollback was incomplete, so the state must be reloaded.
         } else if (trial.hasSaved()) {
             parts.watchAll();
         }
@@ -466,6 +477,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         return factory != null;
     }
 
+    /** Returns the initial state, which it saves from a temporary instance that the factory constructs. */
     @Override
     public byte @Nullable [] newState() {
         Function<Object, ?> by = Objects.requireNonNull(factory);
@@ -500,17 +512,18 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     @Override
     public void load(byte[] state) {
         exclusively(() -> {
+            // Check and parse the new state before the object is changed.
             ReplicaImage image = ReplicaImage.read(state);
             image.check(types);
             GraphDecoding decoding = new GraphDecoding(types);
             image.records().forEach(decoding::record);
             ClosedParts.mark(self, parts.keeper()); // Later writes to these parts are reported as lost.
-            lock.refuse(null); // Methods with @AfterRecovery may write.
+            lock.refuse(/* why= */ null); // Methods with @AfterRecovery may write.
             try {
                 decoding.fill(self, image.root());
                 Settling.recovered(self);
             } finally {
-                lock.refuse(REFUSED);
+                lock.refuse(UNJOURNALED_CHANGE);
             }
             checkFinalFields(decoding.differingFinalFields());
             for (String field : decoding.replacedFinalFields()) {
@@ -522,11 +535,11 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
             parts = new ReplicaParts(self, identity, types);
             parts.watchAll();
             parts.fingerprints().loadLabels(image.labels(), decoding);
-            calls.goOnFrom(image.hash());
+            calls.goOnFrom(image.hash()); // Continues with the replay hash of the loaded state.
         });
     }
 
-    /** The final fields that were reported in an environment. */
+    /** The lists of final fields that were reported in an environment, so that each is reported once. */
     private record Reported(Set<List<String>> fields) {}
 
     private void checkFinalFields(List<String> differing) {

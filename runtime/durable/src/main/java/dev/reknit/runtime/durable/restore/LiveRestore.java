@@ -50,7 +50,10 @@ public final class LiveRestore {
     /** The target, and the partners that have been found so far. */
     private final Map<Identity, Alive> known = new LinkedHashMap<>();
 
-    /** Holds strong references to an object, so that it is not garbage collected during the restore. */
+    /**
+     * Holds an object strongly, so that it is not garbage collected during the restore. {@code front} is the instance
+     * that the application uses: the object itself, or the proxy of its replicas.
+     */
     private record Alive(DurableObject durable, Object front) {}
 
     public LiveRestore(DurableObject target, Moment moment) {
@@ -77,6 +80,7 @@ public final class LiveRestore {
                     store.storage().awaitDurable(each.log().last());
                 }
                 List<PastState> states = find();
+                // If find has added partners, they are not locked yet, so start over.
                 if (known.size() == locked.size()) {
                     return apply(states);
                 }
@@ -136,6 +140,7 @@ public final class LiveRestore {
         if (schedule == null || hasAll(ofStore)) {
             return load(ofStore, ofStore.withPartners(identity));
         }
+        // The store lacks a state. Extend its timeline by the backups, if they have an archive for the moment.
         return schedule.using(backups -> {
             try (Archive archive = new ArchiveSearch(
                             backups,

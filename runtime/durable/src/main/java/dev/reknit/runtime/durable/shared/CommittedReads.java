@@ -47,6 +47,7 @@ final class CommittedReads {
     /** How long a getter of a part waits for a read-only call that keeps the object from catching up. */
     private static final long READER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** How often a getter is repeated after a concurrent change, before it reads a snapshot. */
     private static final int MAX_REPEATS = 3;
 
     /** The instance on which this thread is running a getter. */
@@ -60,7 +61,7 @@ final class CommittedReads {
     private final InstanceLock lock;
 
     /** Held while a snapshot is created, so that concurrent getters share it. */
-    private final ReentrantLock creating = new ReentrantLock();
+    private final ReentrantLock snapshotLock = new ReentrantLock();
 
     private volatile @Nullable SoftReference<Snapshot> snapshot;
 
@@ -77,7 +78,7 @@ final class CommittedReads {
      * query fetches only the bytes that this image lacks, so the version cannot update a copy that was reloaded since.
      * {@code requests} is its count of lookups by key, which the query confirms.
      */
-    private record Seen(Version version, Image known, long requests) {}
+    private record FetchedVersion(Version version, Image known, long requests) {}
 
     CommittedReads(VersionedStore store, Subject subject, MovableObject owner, Object self, ObjectCopy copy) {
         this.store = store;
@@ -109,13 +110,13 @@ final class CommittedReads {
         if (lock.isHeldByCurrentThread()) {
             return runLive(getter);
         }
-        Seen seen = null;
+        FetchedVersion fetched = null;
         int repeats = 0;
         while (!copy.hasEnded()) {
-            seen = seen == null ? readVersion() : seen;
+            fetched = fetched == null ? readVersion() : fetched;
             long changes = copy.changes();
-            if (!ObjectCopy.isOpen(changes) && seen.version.isIn(copy.image()) && repeats <= MAX_REPEATS) {
-                copy.confirmed(seen.requests); // The copy was current after these lookups by key.
+            if (!ObjectCopy.isOpen(changes) && fetched.version.isIn(copy.image()) && repeats <= MAX_REPEATS) {
+                copy.confirmed(fetched.requests); // The copy was current after these lookups by key.
                 try {
                     Object result = runLive(getter);
                     if (isUnchanged(changes)) {
@@ -127,25 +128,25 @@ final class CommittedReads {
                     }
                 }
                 repeats++;
-            } else if (repeats > MAX_REPEATS || !awaitLock(seen.version)) {
-                Object committed = snapshot(seen.version);
+            } else if (repeats > MAX_REPEATS || !awaitLock(fetched.version)) {
+                Object committed = snapshot(fetched.version);
                 Object result = run(getter, committed);
-                return ResultKinds.isValue(result, committed) ? result : readPart(getter, seen);
-            } else if (updateOrUnlock(seen)) {
+                return ResultKinds.isValue(result, committed) ? result : readPart(getter, fetched);
+            } else if (updateOrUnlock(fetched)) {
                 lock.unlock();
             } else {
-                seen = null;
+                fetched = null; // Read the version again.
             }
         }
         return run(getter, self);
     }
 
     /** Runs a getter on the live object, even during a call, but not while the object catches up or is reloaded. */
-    private @Nullable Object readPart(Getter getter, Seen first) throws Throwable {
+    private @Nullable Object readPart(Getter getter, FetchedVersion first) throws Throwable {
         long began = System.nanoTime();
-        for (Seen seen = first; !copy.hasEnded(); ) {
+        for (FetchedVersion fetched = first; !copy.hasEnded(); ) {
             long updates = copy.updates();
-            if (!ObjectCopy.isOpen(updates) && isAsCurrentAsPossible(seen.version, began)) {
+            if (!ObjectCopy.isOpen(updates) && isAsCurrentAsPossible(fetched.version, began)) {
                 try {
                     Object result = runLive(getter);
                     if (isNotUpdated(updates)) {
@@ -157,13 +158,13 @@ final class CommittedReads {
                     }
                 }
             } else if (tryLock(lock, WAIT_NANOS)) {
-                if (updateOrUnlock(seen)) {
+                if (updateOrUnlock(fetched)) {
                     lock.unlock();
                 } else {
-                    seen = readVersion();
+                    fetched = readVersion();
                 }
             } else if (System.nanoTime() - began > store.timeoutNanos() + READER_WAIT_NANOS) {
-                throw tooLong();
+                throw timeout();
             }
         }
         return run(getter, self);
@@ -179,6 +180,7 @@ final class CommittedReads {
         if (ObjectCopy.isOpen(changes) || version.isIn(copy.image())) {
             return true;
         }
+        // Keep waiting if the caller can take the lock and update the copy, or if the copy is invalid.
         if (!lock.isLocked() || copy.image().isDiscarded()) {
             return false;
         }
@@ -222,38 +224,38 @@ final class CommittedReads {
      */
     void enter(Runnable takeLock) {
         while (!copy.hasEnded()) {
-            Seen seen = readVersion();
+            FetchedVersion fetched = readVersion();
             takeLock.run();
-            if (updateOrUnlock(seen)) {
+            if (updateOrUnlock(fetched)) {
                 return;
             }
         }
         takeLock.run();
     }
 
-    private Seen readVersion() {
+    private FetchedVersion readVersion() {
         long requests = copy.requests();
         Image known = copy.image();
-        return new Seen(store.read(subject, known, SharedCall.running(store)), known, requests);
+        return new FetchedVersion(store.read(subject, known, SharedCall.running(store)), known, requests);
     }
 
     /**
      * Brings the object to a version, or a later one. The caller holds the lock. Unless this method returns true, it
      * has released the lock, and the version must be read again.
      */
-    private boolean updateOrUnlock(Seen seen) {
-        boolean isReplaced = copy.image() != seen.known;
+    private boolean updateOrUnlock(FetchedVersion fetched) {
+        boolean isReplaced = copy.image() != fetched.known;
         boolean isCurrent = false;
         try {
             isCurrent =
-                    copy.hasEnded() || seen.version.isIn(copy.image()) || (!isReplaced && copy.update(seen.version));
+                    copy.hasEnded() || fetched.version.isIn(copy.image()) || (!isReplaced && copy.update(fetched.version));
         } finally {
             if (!isCurrent) {
                 lock.unlock();
             }
         }
         if (isCurrent) {
-            copy.confirmed(seen.requests); // The copy was current after these lookups by key.
+            copy.confirmed(fetched.requests); // The copy was current after these lookups by key.
         } else if (!isReplaced) {
             // Update under the row lock: files that do not fit into memory must not change while they are read.
             owner.locked(() -> true);
@@ -270,15 +272,15 @@ final class CommittedReads {
             return true;
         }
         // A call may need the monitor, which a synchronized getter holds.
-        boolean isFutile = cachedSnapshot(version) != null || Thread.holdsLock(self);
+        boolean stopsWaiting = cachedSnapshot(version) != null || Thread.holdsLock(self);
         long began = System.nanoTime();
-        while (!isFutile || copy.isUpdating()) {
+        while (!stopsWaiting || copy.isUpdating()) {
             if (tryLock(lock, WAIT_NANOS)) {
                 return true;
             }
-            isFutile = true;
+            stopsWaiting = true;
             if (System.nanoTime() - began > store.timeoutNanos()) {
-                throw tooLong();
+                throw timeout();
             }
         }
         return false;
@@ -287,8 +289,8 @@ final class CommittedReads {
     // ---- snapshots
 
     private Object snapshot(Version version) {
-        if (!tryLock(creating, store.timeoutNanos())) {
-            throw tooLong();
+        if (!tryLock(snapshotLock, store.timeoutNanos())) {
+            throw timeout();
         }
         try {
             Object known = cachedSnapshot(version);
@@ -303,7 +305,7 @@ final class CommittedReads {
             snapshot = new SoftReference<>(new Snapshot(created, image));
             return created;
         } finally {
-            creating.unlock();
+            snapshotLock.unlock();
         }
     }
 
@@ -320,7 +322,7 @@ final class CommittedReads {
         }
     }
 
-    private LockTimeoutException tooLong() {
+    private LockTimeoutException timeout() {
         return new LockTimeoutException("A getter has waited " + Nanos.text(store.timeoutNanos()) + " for "
                 + copy.durable() + ", which another thread is loading. Try again, or raise"
                 + " reknit.store.<name>.timeout");

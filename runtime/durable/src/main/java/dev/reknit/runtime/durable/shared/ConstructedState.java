@@ -71,6 +71,7 @@ final class ConstructedState {
     private static final class Slot {
         private final Field field;
         private final Object holder;
+        /** The value that {@link #reset} assigns: the one at the creation of this slot, or a later injected one. */
         private @Nullable Object initial;
 
         /** The value immediately after the first recovery, until the factory has returned. */
@@ -179,20 +180,22 @@ final class ConstructedState {
     void resetAfterRollback(UnsavedState state, Consumer<String> notReset) {
         // The classes of the parts that are saved field by field. The helper for the records of other processes
         // ("foreign") lists them; the argument is only needed to create that helper.
-        List<Class<?>> saved = state.foreign(UnsavedFields.INDEPENDENT).classes();
+        List<Class<?>> savedClasses = state.foreign(UnsavedFields.INDEPENDENT).classes();
         Predicate<Object> isPart = state.table()::isKnown;
         Set<Field> stale = new LinkedHashSet<>();
         Consumer<Field> toStale = stale::add;
         UnsavedFields.of(self.getClass()).reportMutable(self, isPart, toStale);
-        if (saved.stream()
+        // Visit the parts only if a class other than that of the object has a transient field.
+        if (savedClasses.stream()
                 .anyMatch(
                         each -> !each.isInstance(self) && UnsavedFields.of(each).mayHaveCache())) {
-            boolean isRebuilt = isRebuilt(self.getClass()) || saved.stream().anyMatch(ConstructedState::isRebuilt);
+            boolean hasAfterRecovery = hasAfterRecovery(self.getClass()) || savedClasses.stream().anyMatch(ConstructedState::hasAfterRecovery);
+            // The parts whose fields the task of captureCaches restores.
             Set<Object> restored = Collections.newSetFromMap(new IdentityHashMap<>());
             captured.forEach(each -> restored.add(each.holder));
             Consumer<Object> reset = part -> {
                 UnsavedFields fields = UnsavedFields.of(part.getClass());
-                if (isRebuilt && !restored.contains(part)) {
+                if (hasAfterRecovery && !restored.contains(part)) {
                     fields.reportAll(toStale); // Only a recovery would set them again.
                 } else if (!restored.contains(part)) {
                     fields.dropCollectionBesideFlag(part, types, isPart);
@@ -220,7 +223,7 @@ final class ConstructedState {
 
     /** Names the fields of a new object and its parts that keep a mutable object. */
     static void reportNeverReset(Object constructed, Consumer<String> to) {
-        if (!isRebuilt(constructed.getClass())) {
+        if (!hasAfterRecovery(constructed.getClass())) {
             report(allParts(constructed), to);
         }
     }
@@ -228,14 +231,14 @@ final class ConstructedState {
     private static void report(Set<Object> parts, Consumer<String> to) {
         for (Object each : parts) {
             UnsavedFields fields = UnsavedFields.of(each.getClass());
-            if (fields.mayHaveCache() && !isRebuilt(each.getClass())) {
+            if (fields.mayHaveCache() && !hasAfterRecovery(each.getClass())) {
                 fields.reportMutable(each, parts::contains, field -> to.accept(UnsavedFields.name(field)));
             }
         }
     }
 
     /** Returns whether a class has {@code @AfterRecovery} methods, which may rebuild its caches. */
-    private static boolean isRebuilt(Class<?> type) {
+    private static boolean hasAfterRecovery(Class<?> type) {
         return Settling.of(type).hasCallbacks();
     }
 
@@ -244,7 +247,7 @@ final class ConstructedState {
         Set<Object> kept = Collections.newSetFromMap(new IdentityHashMap<>());
         Deque<Object> toVisit = new ArrayDeque<>();
         for (Object next = self; next != null; next = toVisit.poll()) {
-            if (!isOwn(next, self) || !kept.add(next)) {
+            if (!isPartOf(next, self) || !kept.add(next)) {
                 continue;
             }
             if (Serializers.of(next) instanceof Views view) {
@@ -258,12 +261,13 @@ final class ConstructedState {
         return kept;
     }
 
+    /** Returns an object and all parts that are reachable from it. */
     private static Set<Object> allParts(Object root) {
         Set<Object> parts = Collections.newSetFromMap(new IdentityHashMap<>());
         TrialEncoding encoding = new TrialEncoding(ObjectTable.lookingOn());
         Deque<Object> toVisit = new ArrayDeque<>();
         for (Object next = root; next != null; next = toVisit.poll()) {
-            if (isOwn(next, root) && parts.add(next)) {
+            if (isPartOf(next, root) && parts.add(next)) {
                 // Encoding an object lists its references. But until the root has become durable, a lock or bean in one
                 // of its final fields can end that encoding early, so those fields are also read directly.
                 encoding.forEachHeld(next, toVisit::add);
@@ -274,7 +278,7 @@ final class ConstructedState {
     }
 
     /** Returns false for values, other durable objects, and a container's beans. */
-    private static boolean isOwn(Object object, Object root) {
+    private static boolean isPartOf(Object object, Object root) {
         return object == root
                 || !(InstanceLock.isDurable(object)
                         || SaveableSerializer.isSupplied(object)

@@ -58,7 +58,9 @@ final class ObjectCopy {
 
     private final SharedHome home;
     private final Object self;
+    /** The {@link SharedObject}, which is attached to each successive {@link DurableObject}. */
     private final ObjectExtension extension;
+    /** What the constructor has left in the object, which a reload restores before it recovers the state. */
     private final ConstructedState constructed;
 
     /**
@@ -86,7 +88,7 @@ final class ObjectCopy {
     private boolean hasRolledBack;
 
     /** The state that the running reload replaces; null if its parts cannot be kept. */
-    private @Nullable Former reloaded;
+    private @Nullable Former replacedState;
 
     private record Former(ForeignChanges numbering, LiveParts parts) {}
 
@@ -96,8 +98,10 @@ final class ObjectCopy {
     /** The image that is being loaded. Not null from the beginning of a reload until a reload has succeeded. */
     private volatile @Nullable Image loading;
 
+    /** The key and factory of the lookup; null until {@link #constructedBy} is called. */
     private volatile @Nullable Object key;
     private volatile @Nullable Function<Object, ?> factory;
+    /** Whether the object is closed permanently, by {@link #end}, {@link #close} or {@link #givesWay}. */
     private volatile boolean ended;
 
     /** Whether the state in memory is still that of the constructor. */
@@ -135,7 +139,7 @@ final class ObjectCopy {
 
     // ---- changes
 
-    /** Returns a counter that rises whenever the state is opened to changes, and again when those are committed. */
+    /** Returns a counter that rises when a call or update begins to change the state, and again when it has ended. */
     long changes() {
         return changes.get();
     }
@@ -196,16 +200,17 @@ final class ObjectCopy {
 
     /** Applies the journal records up to a version in place. Returns false if the state has to be replaced. */
     private boolean catchUp(Version version) {
+        // Records can be applied only to an intact, recovered state that already has a position in the journal.
         if (image.isDiscarded()
                 || !durable.context().isReady()
                 || durable.log().last() == 0
                 || !foreignChanges().canApply()) {
             return false;
         }
-        boolean isIntact = false;
+        boolean keepsImage = false;
         try {
             if (!version.advance(image, JournalRecord.reader(this::apply))) {
-                isIntact = true;
+                keepsImage = true;
                 return false;
             }
             pristine = false;
@@ -217,20 +222,24 @@ final class ObjectCopy {
             foreignChanges().finish(returned);
             constructed.resetUnsavedFields();
             extension.recovered(/* foundAny= */ true);
-            isIntact = true;
+            keepsImage = true;
         } catch (RuntimeException declined) {
             // Recovery reads the same records, and reports the failure if they are at fault.
             pristine = false;
             wasSaved = true;
             return false;
         } finally {
-            if (!isIntact) {
+            if (!keepsImage) {
                 image.discard();
             }
         }
         return true;
     }
 
+    /**
+     * Applies a redo record of this object alone, or accepts its declaration. Any other record throws, which forces a
+     * reload.
+     */
     private void apply(JournalRecord record) {
         long number = durable.log().number();
         if (record instanceof JournalRecord.Commit redo
@@ -305,15 +314,18 @@ final class ObjectCopy {
                 return;
             }
 
+            // Keep the live parts, unless the new image does not continue the history of the old one.
             if (next.follows(image)) {
-                reloaded = new Former(foreignChanges(), foreignChanges().takeParts(constructed.keptParts(), returned));
+                replacedState = new Former(foreignChanges(), foreignChanges().takeParts(constructed.keptParts(), returned));
             }
+            // Put the successor in the place of the former DurableObject.
             successor.context().extend(extension);
             successor.origin().succeed(former.origin());
             store.claims().claim(successor);
             durable = successor;
             pristine = false;
             successor.listen(formerNames);
+            // Reset the Java object to its constructed state, and recover it.
             ClosedParts.mark(self, former.unsaved().table().keeper());
             former.unsaved().table().keeper().retireAndRefill(() -> {
                 constructed.restore();
@@ -331,14 +343,14 @@ final class ObjectCopy {
             successor.end("it could not be reloaded");
             throw failure;
         } finally {
-            reloaded = null;
+            replacedState = null;
         }
     }
 
     /** Lets a reload reuse the live parts, provided that the stored state still gives them the same numbers. */
     void recovering(GraphDecoding state, long base, long position) {
         foreignChanges().recovering(state.stored(), base, position);
-        Former former = reloaded;
+        Former former = replacedState;
         if (former != null && foreignChanges().continuesNumbersOf(former.numbering)) {
             state.share(former.parts);
         } else {
@@ -347,6 +359,7 @@ final class ObjectCopy {
         }
     }
 
+    /** Closes the {@code DurableObject} that a reload replaces, and reports unsaved changes that are lost with it. */
     private void closeFormer(DurableObject former, Image next) {
         boolean isIntact = !image.isDiscarded();
         boolean hasUnlogged = former.unsaved().pending().hasUnlogged();
@@ -466,6 +479,7 @@ final class ObjectCopy {
         }
     }
 
+    /** Notes the result of a call. A collection in it matters only if it is a part, now or after the commit. */
     void returnedByCall(Object result) {
         if (!hasExposedCollection && ResultKinds.exposesCollection(result, any -> true)) {
             noteIfPart(result);
@@ -534,6 +548,7 @@ final class ObjectCopy {
         factory = requestedFactory;
     }
 
+    /** Counts a lookup by key. */
     void requested() {
         requests.incrementAndGet();
     }
@@ -542,6 +557,7 @@ final class ObjectCopy {
         return requests.get();
     }
 
+    /** Notes that the database was consulted after the given number of lookups. */
     void confirmed(long earlierRequests) {
         if (earlierRequests > confirmedRequests.get()) {
             confirmedRequests.accumulateAndGet(earlierRequests, Math::max);

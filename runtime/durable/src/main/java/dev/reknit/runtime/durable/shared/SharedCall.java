@@ -45,8 +45,10 @@ final class SharedCall implements Residence.Completion {
     /** The number of instances open on this thread. Running a factory, or saving a referenced object, nests one. */
     private static final ThreadLocal<int[]> OPEN = ThreadLocal.withInitial(() -> new int[1]);
 
+    /** The transaction of the outermost call; null if that call is not atomic. */
     private final @Nullable AtomicUnit unit;
     private final List<Rows> stores = new ArrayList<>(1);
+    /** Whether any locked object has ever been updated from the database. Only then can a part be out of date. */
     private boolean hasUpdatedObject;
 
     /**
@@ -91,6 +93,7 @@ final class SharedCall implements Residence.Completion {
         return null;
     }
 
+    /** Returns the rows of a store, and begins its transaction on first use. */
     Rows in(VersionedStore store) {
         Rows known = find(store);
         if (known == null) {
@@ -109,6 +112,7 @@ final class SharedCall implements Residence.Completion {
         List<Object> written = WrittenObjects.since(log, from);
         boolean checksReplaced = written.stream().anyMatch(this::wasReplaced) && !hasRemovedSuccessors(log, from);
         for (Object part : written) {
+            // A removed or replaced part may be written if one of the locked objects has it.
             if ((Keeper.isOrphan(part) || (checksReplaced && wasReplaced(part)))
                     && objects()
                             .noneMatch(each -> each.copy().durable().unsaved().has(part))) {

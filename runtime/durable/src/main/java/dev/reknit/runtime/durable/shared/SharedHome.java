@@ -112,6 +112,7 @@ public final class SharedHome extends StoreHome implements Viewed {
     /** The classes whose construction with {@code new} has been logged. */
     private final Set<String> reportedAsOwned = ConcurrentHashMap.newKeySet();
 
+    /** The names of the classes that were checked for transient fields that are never reset. */
     private final Set<String> checkedForCaches = ConcurrentHashMap.newKeySet();
 
     private volatile boolean closed;
@@ -121,6 +122,7 @@ public final class SharedHome extends StoreHome implements Viewed {
         final DurableStore store;
         final Ownership ownership;
         final DurableClass type;
+        /** The registrations that release the object once an instance is garbage collected. */
         final Queue<Cleaner.Cleanable> cleanups = new ConcurrentLinkedQueue<>();
 
         /** The object; null until its recovery has succeeded, and for an object with replicas. */
@@ -171,6 +173,7 @@ public final class SharedHome extends StoreHome implements Viewed {
             return null;
         }
         releaseIfUnused(identity);
+        // A copy needs a movable object without replicas that this process does not own, and a store with versions.
         return object.replicas() == null
                         && Activation.isMovable(identity)
                         && !ownedObjects.containsKey(identity)
@@ -205,6 +208,7 @@ public final class SharedHome extends StoreHome implements Viewed {
         }
     }
 
+    /** Recovers a copy from an image, and registers it. Returns its identity if that is taken, otherwise null. */
     private @Nullable Identity recoverCopy(NewObject object, VersionedStore versioned, Subject subject, Image image) {
         Identity identity = object.identity();
         DurableStore objectStore = open(object.type(), identity, image);
@@ -213,7 +217,7 @@ public final class SharedHome extends StoreHome implements Viewed {
                 object,
                 durable -> locked(identity, () -> {
                             checkOpen(identity);
-                            if (!admits(durable) || ownedObjects.containsKey(identity)) {
+                            if (!makeWayFor(durable) || ownedObjects.containsKey(identity)) {
                                 return Optional.of(identity);
                             }
                             objectStore.claims().claim(durable);
@@ -277,11 +281,13 @@ public final class SharedHome extends StoreHome implements Viewed {
 
     // ---- objects that this process owns
 
+    /** Acquires an object unless this process owns it already, and recovers it. Returns as {@link #admit} does. */
     private @Nullable Identity admitOwned(NewObject object) {
         Identity identity = object.identity();
         if (object.replicas() == null && !Activation.isMovable(identity) && reportedAsOwned.add(identity.name())) {
             environment.publish(StoreCode.SHARED_OBJECT_OWNED.at(store, identity));
         }
+        // Between enter() and leave() the store counts as used, so it is not released during the construction.
         DurableStore objectStore = locked(identity, () -> {
             Owned known = ownedObjects.get(identity);
             return (known != null ? known : acquire(object.type(), identity)).store.enter();
@@ -295,7 +301,7 @@ public final class SharedHome extends StoreHome implements Viewed {
                 }
             });
             return objectStore.admit(owned, object, durable -> {
-                Identity other = locked(identity, () -> admits(durable))
+                Identity other = locked(identity, () -> makeWayFor(durable))
                         ? objectStore.claims().claim(durable)
                         : identity;
                 Owned current = ownedObjects.get(identity);
@@ -352,8 +358,8 @@ public final class SharedHome extends StoreHome implements Viewed {
      * Returns whether no copy is in the way of a new object. An unused copy that a container or a recovery has
      * constructed may be closed to make way. Any other is passed to the running activation, which returns it instead.
      */
-    private boolean admits(DurableObject durable) {
-        SharedObject other = copy(durable.identity());
+    private boolean makeWayFor(DurableObject durable) {
+        SharedObject other = liveCopy(durable.identity());
         if (other == null) {
             return true;
         }
@@ -417,6 +423,8 @@ public final class SharedHome extends StoreHome implements Viewed {
         releaseIfUnused(identity);
     }
 
+    // ---- removal
+
     @Override
     public boolean remove(DurableClass type, Identity identity) {
         boolean existed = exists(type, identity);
@@ -453,7 +461,7 @@ public final class SharedHome extends StoreHome implements Viewed {
     /** Closes the object in this process, waits for the calls of other processes, and deletes the object's rows. */
     private void delete(Identity identity) {
         do {
-            SharedObject shared = copy(identity);
+            SharedObject shared = liveCopy(identity);
             if (shared != null) {
                 shared.copy().end(ObjectCopy.removed(identity));
             }
@@ -474,6 +482,8 @@ public final class SharedHome extends StoreHome implements Viewed {
         return true;
     }
 
+    // ---- lookups, monitoring and closing
+
     private <T> T locked(Identity identity, Supplier<T> task) {
         ReentrantLock lock = locks.get(identity, any -> new ReentrantLock());
         lock.lock();
@@ -484,12 +494,12 @@ public final class SharedHome extends StoreHome implements Viewed {
         }
     }
 
-    private @Nullable SharedObject copy(Identity identity) {
+    private @Nullable SharedObject liveCopy(Identity identity) {
         SharedObject shared = copies.getIfPresent(identity);
         return shared == null || shared.isClosed() ? null : shared;
     }
 
-    private Stream<SharedObject> copies() {
+    private Stream<SharedObject> liveCopies() {
         return copies.asMap().values().stream().filter(each -> !each.isClosed());
     }
 
@@ -497,7 +507,7 @@ public final class SharedHome extends StoreHome implements Viewed {
     public @Nullable DurableObject find(Identity identity) {
         Owned known = ownedObjects.get(identity);
         DurableObject alive = known == null ? null : known.store.claims().alive(identity);
-        SharedObject shared = alive == null ? copy(identity) : null;
+        SharedObject shared = alive == null ? liveCopy(identity) : null;
         return shared == null ? alive : shared.copy().durable();
     }
 
@@ -529,7 +539,7 @@ public final class SharedHome extends StoreHome implements Viewed {
                 hasFailed(),
                 Stream.concat(
                                 ownedObjects.keySet().stream(),
-                                copies().map(each -> each.copy().durable().identity()))
+                                liveCopies().map(each -> each.copy().durable().identity()))
                         .map(Identity::toString)
                         .sorted()
                         .toList(),
@@ -560,7 +570,7 @@ public final class SharedHome extends StoreHome implements Viewed {
     public Stream<DurableStore> stores() {
         return Stream.concat(
                 ownedObjects.values().stream().map(each -> each.store),
-                copies().map(each -> each.copy().durable().store()));
+                liveCopies().map(each -> each.copy().durable().store()));
     }
 
     Environment environment() {
@@ -579,7 +589,7 @@ public final class SharedHome extends StoreHome implements Viewed {
     /** Saves and releases all objects, before the store is closed. */
     @Override
     public void close() {
-        List<SharedObject> open = copies().toList();
+        List<SharedObject> open = liveCopies().toList();
         open.stream()
                 .map(each -> each.request(CheckpointReason.SHUTDOWN, /* evenIfUnchanged= */ false)
                         .handle((done, reported) -> true))

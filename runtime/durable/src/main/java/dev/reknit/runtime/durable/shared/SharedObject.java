@@ -70,6 +70,7 @@ import org.jspecify.annotations.Nullable;
 final class SharedObject implements MovableObject, ObjectExtension, CachedObject, CheckpointRequests, SharedOutboxes {
     private static final Executor BACKGROUND = IoThread.pool("reknit-shared-checkpoints", 4);
 
+    /** How long {@link #trySaveConstructed} waits for the row. */
     private static final long REFERENCE_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final SharedHome home;
@@ -85,15 +86,16 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     private final Semaphore queue = new Semaphore(1, true);
 
     /** Whether a checkpoint for the journal's size is queued or running, so that further calls request none. */
-    private final AtomicBoolean fileRequested = new AtomicBoolean();
+    private final AtomicBoolean sizeCheckpointRequested = new AtomicBoolean();
 
-    /** The thread whose call has the row and the lock, and that call's transaction. */
+    /** The thread whose call has the row and the lock; null between calls. */
     private volatile @Nullable Thread holder;
 
+    /** That call's transaction and objects in this store; null between calls. */
     private SharedCall.@Nullable Rows rows;
 
     /** The last recovery whose values for added fields are known to be committed. */
-    private volatile @Nullable DurableObject initialized;
+    private volatile @Nullable DurableObject committedRecovery;
 
     /** The thread whose call has {@linkplain #reserve reserved} the row, and may not have the lock yet. */
     private final AtomicReference<@Nullable Thread> reserver = new AtomicReference<>();
@@ -118,12 +120,13 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         if (copy.hasEnded()) {
             takeLock.run(); // The call may read, and is rejected if it writes.
         } else {
-            enter(SharedCall.ofThread(), limitNanos < 0 ? store.timeoutNanos() : limitNanos, takeLock);
+            lockAndUpdate(SharedCall.ofThread(), limitNanos < 0 ? store.timeoutNanos() : limitNanos, takeLock);
             Residence.captureInOpenCall(this);
         }
     }
 
-    private void enter(SharedCall call, long limitNanos, Runnable takeLock) {
+    private void lockAndUpdate(SharedCall call, long limitNanos, Runnable takeLock) {
+        // Read before the SQL statement, which can confirm only the lookups that precede it.
         long requests = copy.requests();
         Version version = awaitRows(
                 call,
@@ -136,7 +139,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
             assert isUpdated : "a locked version is readable";
         }
         copy.confirmed(requests);
-        if (!copy.hasEnded()) {
+        if (!copy.hasEnded()) { // The update may have found that the object was removed.
             SharedCall.Rows callRows = call.in(store);
             callRows.add(this, version, copy.image());
             rows = callRows;
@@ -259,10 +262,10 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
 
     @Override
     public <T> T locked(Supplier<T> task) {
-        return locked(store.timeoutNanos(), task);
+        return lockedWithin(store.timeoutNanos(), task);
     }
 
-    private <T> T locked(long limitNanos, Supplier<T> task) {
+    private <T> T lockedWithin(long limitNanos, Supplier<T> task) {
         if (lock.isHeldByCurrentThread() || copy.hasEnded()) {
             return task.get();
         }
@@ -270,11 +273,12 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
             SharedCall call = new SharedCall(/* unit= */ null);
             boolean isRolledBack = true;
             try {
-                enter(call, limitNanos, this::awaitLock);
+                lockAndUpdate(call, limitNanos, this::awaitLock);
                 T result = task.get();
                 isRolledBack = false;
                 return result;
             } finally {
+                // Completing the call unlocks only a retained object, so unlock one that has ended or failed to update.
                 if (!isRetained() && lock.isHeldByCurrentThread()) {
                     lock.unlock();
                 }
@@ -315,6 +319,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         }
         commitInitializers();
         try {
+            // Read again, since the values of another process may have replaced the local ones.
             return reads.read(getter);
         } finally {
             lock.unlock();
@@ -327,7 +332,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
      */
     private boolean hasUncommittedInitializers() {
         DurableObject current = copy.durable();
-        return current.hasInitializedFields() && current != initialized && !copy.hasEnded();
+        return current.hasInitializedFields() && current != committedRecovery && !copy.hasEnded();
     }
 
     /**
@@ -336,7 +341,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
      */
     private void commitInitializers() {
         try {
-            initialized = locked(() -> {
+            committedRecovery = locked(() -> {
                 lock.lock();
                 return copy.durable();
             });
@@ -406,20 +411,20 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
             return CompletableFuture.completedFuture(null);
         }
         if (reason == CheckpointReason.LOG_SIZE
-                && ((lock.isHeldByCurrentThread() && copy.postponesCheckpoint()) || fileRequested.getAndSet(true))) {
+                && ((lock.isHeldByCurrentThread() && copy.postponesCheckpoint()) || sizeCheckpointRequested.getAndSet(true))) {
             return CompletableFuture.completedFuture(null);
         }
         try {
             return CheckpointWriter.runAsync(() -> checkpointOrReport(reason, evenIfUnchanged), BACKGROUND);
         } catch (Error notStarted) {
-            fileRequested.set(false);
+            sizeCheckpointRequested.set(false);
             throw notStarted;
         }
     }
 
     @Override
     public boolean isRequested() {
-        return fileRequested.get();
+        return sizeCheckpointRequested.get();
     }
 
     private void checkpointOrReport(CheckpointReason reason, boolean evenIfUnchanged) {
@@ -433,7 +438,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
             throw failure;
         } finally {
             if (reason == CheckpointReason.LOG_SIZE) {
-                fileRequested.set(false);
+                sizeCheckpointRequested.set(false);
             }
         }
     }
@@ -459,6 +464,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
 
     private boolean writeFile(CheckpointReason reason, boolean evenIfUnchanged) {
         DurableObject durable = copy.durable();
+        // A request that is due to the journal's size may have become obsolete while it waited for the row.
         boolean isDue =
                 reason != CheckpointReason.LOG_SIZE || (durable.calls().needsFile() && !copy.postponesCheckpoint());
         if (evenIfUnchanged || (isDue && !copy.hasEnded())) {
@@ -468,6 +474,10 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         return isDue;
     }
 
+    /**
+     * Saves the changes made outside of calls. Searches under the Java lock first, to lock the row only if there are
+     * any.
+     */
     private void saveOutsideChanges() {
         if (BetweenCalls.run(lock, () -> !copy.image().isDiscarded() && copy.findChanges(/* isThorough= */ true))) {
             locked(() -> {
@@ -484,7 +494,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     public boolean trySaveConstructed() {
         try {
             return !lock.isHeldByCurrentThread()
-                    && locked(REFERENCE_WAIT_NANOS, () -> {
+                    && lockedWithin(REFERENCE_WAIT_NANOS, () -> {
                         if (copy.durable().calls().isOnlyConstructed()) {
                             copy.durable().calls().commitWholeState();
                         }
@@ -534,6 +544,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         return claim == null ? null : new Claimed(claim);
     }
 
+    /** The right to deliver one message. Its result is recorded only if the claim is still current. */
     private final class Claimed implements Turn {
         private final Claim claim;
 
@@ -626,6 +637,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         return copy.durable().unsaved().volume().estimatedStateBytes();
     }
 
+    /** Records the key and factory of a lookup, and commits the initial values of added fields. */
     @Override
     public void requested(Object key, Function<Object, ?> factory) {
         copy.constructedBy(key, factory);

@@ -66,6 +66,7 @@ final class UnsavedFields {
         }
     }
 
+    /** Sorts a field into the lists. An unsaved field counts only if the application alone maintains it. */
     private void add(Field field) {
         boolean isFinal = Modifier.isFinal(field.getModifiers());
         FieldRole role = CapturableTypes.role(field, GeneratedClasses.bean(type));
@@ -137,18 +138,19 @@ final class UnsavedFields {
         if (possibleCaches.size() != 2) {
             return;
         }
-        int flag = possibleCaches.get(0).getType() == boolean.class ? 0 : 1;
-        Field other = possibleCaches.get(1 - flag);
-        if (Instances.get(other, part) instanceof Collection<?> elements
-                && Instances.get(possibleCaches.get(flag), part) instanceof Boolean value
-                && !value.equals(initialValues(types)[flag])
-                && initialValues(types)[1 - flag] == null
+        int flagIndex = possibleCaches.get(0).getType() == boolean.class ? 0 : 1;
+        Field collectionField = possibleCaches.get(1 - flagIndex);
+        if (Instances.get(collectionField, part) instanceof Collection<?> elements
+                && Instances.get(possibleCaches.get(flagIndex), part) instanceof Boolean value
+                && !value.equals(initialValues(types)[flagIndex])
+                && initialValues(types)[1 - flagIndex] == null
                 && resettable.containsAll(possibleCaches)
                 && elements.stream().allMatch(each -> isData(each, part, isPart))) {
-            Instances.set(other, part, null);
+            Instances.set(collectionField, part, null);
         }
     }
 
+    /** Returns whether an element is null, a value or a part, as opposed to a lambda or a durable object. */
     private static boolean isData(@Nullable Object element, Object part, Predicate<Object> isPart) {
         return element == null
                 || (!InstanceLock.isDurable(element)
@@ -169,6 +171,7 @@ final class UnsavedFields {
         }
     }
 
+    /** Returns whether a field is primitive, or holds an immutable value other than null. */
     static boolean holdsValue(Field field, Object part) {
         if (field.getType().isPrimitive()) {
             return true;

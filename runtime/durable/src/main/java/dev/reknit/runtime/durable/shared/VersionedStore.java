@@ -16,6 +16,23 @@ import org.jspecify.annotations.Nullable;
  * an {@link Image} of it, a call locks the object's row, and a read compares the row's version with that of the image.
  * Either fetches only the bytes that the image lacks.
  *
+ * <p>An <i>image</i> here is an in-memory copy of the object's files. A read calls {@link #read}. A call that may write
+ * calls {@link #begin}, and then these methods of the {@link Transaction}:
+ *
+ * <ol>
+ *   <li>{@code lock} returns each object's {@link Version}. Unless the image has it, the caller advances the image, or
+ *       opens a new one.
+ *   <li>{@code add} registers the image, to which the call then writes.
+ *   <li>If the transaction is the store's own, {@code commit} stores the writes. If the rows are locked in the
+ *       application's ({@code outer}) transaction, {@code willWrite} announces the writes, {@code write} sends them,
+ *       and {@code committed} reports that the outer transaction has committed. If that commit gets no answer,
+ *       {@code hasCommitted} asks for its outcome.
+ *   <li>{@code close} ends the transaction in either case.
+ * </ol>
+ *
+ * <p>To deliver an outbox message, a process reserves it by {@link #claim}, and records the result by
+ * {@link Transaction#attempted}. Such a {@link Claim} is unrelated to the claim of an identity.
+ *
  * <p>All methods throw a {@link StoreException} if the database stays unavailable, or if another process has
  * constructed the object with {@code new} and still owns it. Thread-safe, except for {@link Transaction}.
  */

@@ -148,6 +148,7 @@ public final class EffectFingerprints {
      * adds the labels of objects that cannot be hashed in any other way.
      */
     private long hash(Changes changes, long salt, Set<Long> hashedInFull) {
+        // Collect the changed fields, elements or entries of each old object.
         Map<Object, List<Part>> written = new IdentityHashMap<>(4);
         ObjectLabels.Walk walk = labels.new Walk(salt, /* entersOld= */ false);
         changes.keys.forEach((object, keys) -> {
@@ -155,22 +156,23 @@ public final class EffectFingerprints {
             written.put(object, parts);
             walk.add(object, parts);
         });
+        // Label the new objects that those refer to, and then sum the hashes of both kinds.
         covered.addAll(written.keySet());
         List<Object> added = walk.run();
         covered.addAll(added);
 
         long sum = 0;
         for (Map.Entry<Object, List<Part>> each : written.entrySet()) {
-            sum += term(each.getKey(), each.getValue());
+            sum += hashObject(each.getKey(), each.getValue());
         }
         for (Object each : added) {
-            // A small object is covered by the term of the object that holds it.
-            sum += labels.isSmall(each) ? 0 : term(each, labels.parts(each, /* withFinalFields= */ true));
+            // A small object is covered by the hash of the object that holds it.
+            sum += labels.isSmall(each) ? 0 : hashObject(each, labels.parts(each, /* withFinalFields= */ true));
         }
         return sum;
     }
 
-    private long term(Object object, List<Part> parts) {
+    private long hashObject(Object object, List<Part> parts) {
         return Digest.mix(Digest.mix(labels.label(object), ObjectLabels.ofType(object)), labels.hash(parts));
     }
 
@@ -188,6 +190,7 @@ public final class EffectFingerprints {
         return labels.parts(object, /* withFinalFields= */ false);
     }
 
+    /** Returns for each splice its index and the number of removed elements, followed by the inserted ones. */
     private static List<Part> splices(Object collection, SpliceRecorder recorder) {
         List<Part> parts = new ArrayList<>();
         int width = collection instanceof Map ? 2 : 1;
@@ -210,13 +213,14 @@ public final class EffectFingerprints {
                 int index = (Integer) Objects.requireNonNull(key);
                 parts.add(new Part(index, null, Array.get(collection, index)));
             } else {
-                parts.add(new Part(PartReader.UNORDERED, key, find(collection, key)));
+                parts.add(new Part(PartReader.UNORDERED, key, valueOrAbsent(collection, key)));
             }
         }
         return parts;
     }
 
-    private static @Nullable Object find(Object collection, @Nullable Object key) {
+    /** Returns the value of a key, null for an element of a set, or {@link #ABSENT}. */
+    private static @Nullable Object valueOrAbsent(Object collection, @Nullable Object key) {
         try {
             if (collection instanceof Map<?, ?> map) {
                 return map.containsKey(key) ? map.get(key) : ABSENT;

@@ -110,6 +110,7 @@ final class ObjectLabels {
         private final Queue<Candidate> candidates = new PriorityQueue<>(Comparator.comparingLong(Candidate::label));
         private final Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>(4));
         private final long salt;
+        /** Whether the walk also visits objects that have a committed label. */
         private final boolean entersOld;
 
         /** Creates a walk. {@code salt} distinguishes the new objects from earlier objects at the same positions. */
@@ -127,6 +128,7 @@ final class ObjectLabels {
                 if (key == null && value == null) {
                     continue;
                 }
+                // A position is identified by its slot, or by the contents of its key if the holder has no order.
                 long name = each.slot() == PartReader.UNORDERED ? ofContents(each.key()) : each.slot();
                 long position = Digest.mix(base, name);
                 if (key != null) {
@@ -182,6 +184,7 @@ final class ObjectLabels {
         return Digest.mix(Digest.mix(Digest.mix(1, part.slot()), key), value);
     }
 
+    /** Hashes a small value by its contents, and any other by its label. */
     private long ofReference(@Nullable Object value) {
         long contents = ofContents(value);
         return budget >= 0 || value == null ? contents : label(value);
@@ -199,6 +202,7 @@ final class ObjectLabels {
         return budget >= 0 ? hash : 0;
     }
 
+    /** Hashes a value recursively, and charges the {@link #budget} for what it reads. */
     private long ofValue(@Nullable Object value) {
         if (value == null || budget < 0) {
             return 0;

@@ -74,6 +74,10 @@ final class Values {
         };
     }
 
+    /**
+     * Creates the serializer of a value that is stored as fields. Each case gives their layout, a writer and a reader.
+     * A line of the layout is {@code =name descriptor}, where {@code =} marks a final field.
+     */
     private static @Nullable Serializer withFields(String name) {
         return switch (name) {
             case "java.math.BigInteger" ->

@@ -59,6 +59,7 @@ final class ConstructedObjects {
     private final StoredGraph stored;
     private final Slots slots;
     private final StateReader reader;
+    /** Restores the mutable objects inside immutable (<i>fixed</i>) ones. */
     private final FixedParts fixed;
     private final AssignedFinals assigned;
 
@@ -112,6 +113,7 @@ final class ConstructedObjects {
             }
             return;
         }
+        // Such a serializer creates its objects complete, and cannot fill an existing one.
         if (!serializer.fillsLater()) {
             refillImmutable(slot, existing, serializer);
             return;
@@ -135,6 +137,7 @@ final class ConstructedObjects {
             assignFinals(slot, existing, serializer);
             return;
         }
+        // Empty the object, pair or assign its final fields, and leave its other data for the loader.
         serializer.clear(existing);
         StateReader.Place place = loader.enter(slot, slot);
         reader.begin(type);
@@ -203,6 +206,7 @@ final class ConstructedObjects {
             throw new StateReadException("A final field leads to a record, and the saved state has a mutable " + name
                     + " for it. Make the field not final" + FinalFields.OR_RECOVER);
         } else if (type.descriptor.isFixed() && fixed.reachesMutable(slots.number(slot))) {
+            // Immutable collections match if they have the same kind of contents; other objects need the same class.
             boolean isAlike = current instanceof ImmutableCollectionSerializers
                     ? current.descriptor().contents() == type.descriptor.contents()
                     : current == ResolvedClass.of(type).serializer(loader.types());

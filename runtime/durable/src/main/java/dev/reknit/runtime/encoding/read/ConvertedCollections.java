@@ -51,7 +51,7 @@ final class ConvertedCollections {
     /** True while a saved set is created to be copied. A {@link ReadRehearsal} then substitutes no comparator. */
     boolean isCreatingSet;
 
-    /** @param copy updates the value after its slot has been filled */
+    /** The converted value of a field. {@code copy} updates it after its slot has been filled. */
     private record Converted(String field, Collection<?> value, Runnable copy) {}
 
     ConvertedCollections(ObjectLoader loader) {
@@ -101,12 +101,13 @@ final class ConvertedCollections {
             return null; // Another holder already has the saved collection.
         }
         Collection<?> value;
+        // A collection without contents of its own is a view, whose last reference is the collection behind it.
         if (saved.descriptor().contents() != Contents.NONE) {
-            value = toSet ? set(number, saved) : list(number, slot, field);
+            value = toSet ? convertToSet(number, saved) : convertToList(number, slot, field);
         } else {
             value = neededToCreate.isEmpty()
                     ? null
-                    : view(number, neededToCreate.get(neededToCreate.size() - 1), field, toSet);
+                    : convertView(number, neededToCreate.get(neededToCreate.size() - 1), field, toSet);
         }
         if (value != null) {
             bySlot.putIfAbsent(slot, new Converted(field, value, () -> {}));
@@ -136,7 +137,7 @@ final class ConvertedCollections {
         return Collections.unmodifiableSet(set);
     }
 
-    private Set<?> set(long number, Serializer saved) {
+    private Set<?> convertToSet(long number, Serializer saved) {
         Set<?> set = isConcurrent(saved) ? new TrackedCopyOnWriteArraySet<>() : linkedSet();
         loader.refill(number, set);
         return isImmutable(saved)
@@ -145,7 +146,7 @@ final class ConvertedCollections {
     }
 
     /** @param contents the slot of the set itself, or of the map that backs it */
-    private List<?> list(long number, int contents, String field) {
+    private List<?> convertToList(long number, int contents, String field) {
         Collection<?> saved;
         isCreatingSet = true;
         try {
@@ -165,11 +166,11 @@ final class ConvertedCollections {
     }
 
     /** Converts the collection behind a view, and wraps it again. A set that is backed by a map becomes a list. */
-    private @Nullable Collection<?> view(long number, long backing, String field, boolean toSet) {
+    private @Nullable Collection<?> convertView(long number, long backing, String field, boolean toSet) {
         int slot = stored.slot(number);
         int contents = stored.slot(backing);
         if (stored.typeOf(contents).descriptor.contents() == Contents.ENTRIES) {
-            return stored.slots().objects[contents] == null ? list(number, contents, field) : null;
+            return stored.slots().objects[contents] == null ? convertToList(number, contents, field) : null;
         }
         Collection<?> value = convert(backing, field, toSet);
         boolean isSynchronized = stored.typeOf(slot).descriptor.name().startsWith("java.util.Collections.synchronized");

@@ -61,6 +61,7 @@ final class DeferredContents {
     /** Where filling was suspended: the chunk (-1 for the first record), the offset, and the elements added so far. */
     private record Waiting(int slot, int piece, int at, int count) {}
 
+    /** Defers a collection at the position where its filling has stopped; see {@link Waiting}. */
     void add(int slot, int piece, int at, int count) {
         Waiting added = new Waiting(slot, piece, at, count);
         waiting.put(slot, added);
@@ -120,50 +121,50 @@ final class DeferredContents {
     void fillIfWaiting(int slot, IntPredicate later) {
         Waiting next = waiting.get(slot);
         if (next != null) {
-            fill(begin(next), later);
+            fill(loadKeys(next), later);
         }
     }
 
     /** A collection whose keys were instantiated, and the reachable objects that are still to be visited. */
-    private record Begun(Waiting waiting, List<Integer> open) {}
+    private record PendingFill(Waiting waiting, List<Integer> toVisit) {}
 
     /**
      * Fills a collection after all deferred collections that its keys refer to. Avoids recursion, since sets of
      * neighbours can chain through a whole graph.
      */
-    private void fill(Begun first, IntPredicate later) {
-        Deque<Begun> begun = new ArrayDeque<>(List.of(first));
-        for (Begun last = begun.peek(); last != null; last = begun.peek()) {
-            if (last.open.isEmpty()) {
-                end(begun.pop().waiting);
+    private void fill(PendingFill first, IntPredicate later) {
+        Deque<PendingFill> stack = new ArrayDeque<>(List.of(first));
+        for (PendingFill last = stack.peek(); last != null; last = stack.peek()) {
+            if (last.toVisit.isEmpty()) {
+                addContents(stack.pop().waiting);
                 continue;
             }
-            int slot = last.open.remove(last.open.size() - 1);
+            int slot = last.toVisit.remove(last.toVisit.size() - 1);
             if (!seen.get(slot)) {
                 seen.set(slot);
-                references(slot, last.open);
+                collectReferences(slot, last.toVisit);
                 Waiting inner = waiting.get(slot);
                 if (inner != null && !later.test(slot)) {
-                    begun.push(begin(inner));
+                    stack.push(loadKeys(inner));
                 }
             }
         }
     }
 
     /** Takes a collection off the waiting list, and creates and loads its remaining keys without adding them. */
-    private Begun begin(Waiting next) {
+    private PendingFill loadKeys(Waiting next) {
         waiting.remove(next.slot);
         List<Integer> toVisit = new ArrayList<>();
-        keysOf(next, toVisit);
+        collectRemainingKeys(next, toVisit);
         for (int each : toVisit) {
             loader.object(stored.slots().number(each));
         }
         loader.drain();
-        return new Begun(next, toVisit);
+        return new PendingFill(next, toVisit);
     }
 
     /** Adds the remaining contents of a collection, and loads the objects that this has created. */
-    private void end(Waiting next) {
+    private void addContents(Waiting next) {
         filled.set(next.slot);
         boolean before = setFilling(true);
         if (!loader.tryToFill(next.slot, next.piece, next.at, next.count)) {
@@ -235,6 +236,7 @@ final class DeferredContents {
                 .toArray();
     }
 
+    /** Returns whether a map or set finds each key that it iterates over; true for any other object. */
     boolean findsItsKeys(int slot) {
         Object made = stored.slots().objects[slot];
         return !((made instanceof Map<?, ?> map ? map.keySet() : made) instanceof Set<?> keys)
@@ -260,7 +262,7 @@ final class DeferredContents {
         fillAll();
     }
 
-    private void keysOf(Waiting next, List<Integer> to) {
+    private void collectRemainingKeys(Waiting next, List<Integer> to) {
         Descriptor type = stored.typeOf(next.slot).descriptor;
         List<Piece> pieces = stored.pieces(next.slot);
         for (int i = next.piece; i < pieces.size(); i++) {
@@ -278,7 +280,7 @@ final class DeferredContents {
     }
 
     /** Collects the slots of all objects that an object refers to. */
-    private void references(int slot, List<Integer> to) {
+    private void collectReferences(int slot, List<Integer> to) {
         stored.scan().object(stored, slot, number -> to.add(stored.slot(number)));
     }
 }

@@ -72,27 +72,28 @@ final class FinalFields {
     /**
      * Instantiates an object and the objects that its final fields lead to, dependencies first, without recursion.
      *
-     * @param todo tests whether an object is still to be instantiated
+     * @param isPending tests whether an object is still to be instantiated
      * @param make instantiates one
      */
     static void deepestFirst(
-            StoredGraph stored, int start, java.util.function.IntPredicate todo, java.util.function.IntConsumer make) {
-        Deque<Integer> open = new ArrayDeque<>();
+            StoredGraph stored, int start, java.util.function.IntPredicate isPending, java.util.function.IntConsumer make) {
+        Deque<Integer> stack = new ArrayDeque<>();
         Set<Integer> seen = new HashSet<>();
-        open.push(start);
-        while (!open.isEmpty()) {
-            int slot = open.element();
-            if (!todo.test(slot)) {
-                open.pop();
+        stack.push(start);
+        while (!stack.isEmpty()) {
+            int slot = stack.element();
+            if (!isPending.test(slot)) {
+                stack.pop();
             } else if (seen.contains(slot)) {
                 make.accept(slot);
-                open.pop();
+                stack.pop();
             } else {
+                // First visit: push the objects that are needed to create this one. The second visit creates it.
                 seen.add(slot);
                 stored.scan().made(stored.typeOf(slot), stored.input(slot), number -> {
                     int to = stored.slot(number);
-                    if (todo.test(to) && !seen.contains(to)) {
-                        open.push(to);
+                    if (isPending.test(to) && !seen.contains(to)) {
+                        stack.push(to);
                     }
                 });
             }
@@ -176,20 +177,20 @@ final class FinalFields {
      * Throws if the object in a final field cannot be filled with the saved state.
      *
      * @param made the object that already represents the saved one, or null
-     * @param serializer the serializer of the saved object's class, if that is woven
+     * @param savedWoven the serializer of the saved object's class, if that is woven
      */
     static void check(
             Object existing,
             @Nullable Object made,
             Descriptor asSaved,
-            @Nullable Serializer serializer,
+            @Nullable Serializer savedWoven,
             Serializer current) {
         if (made != null) {
             throw new StateReadException("Two final fields refer to two objects of " + asSaved.name()
                     + ", and the saved state has one object for both. Let the constructor set both to the same"
                     + OR_RECOVER);
         }
-        if (!fits(current, asSaved, serializer)) {
+        if (!fits(current, asSaved, savedWoven)) {
             throw new StateReadException("A final field refers to a "
                     + existing.getClass().getName() + ", and the saved state has a " + asSaved.name()
                     + " for it. Create that type in the constructor" + OR_RECOVER);
@@ -210,8 +211,8 @@ final class FinalFields {
     }
 
     /** As {@link #check}, for the durable object itself. */
-    static void checkRoot(Object existing, Descriptor asSaved, @Nullable Serializer serializer) {
-        if (!fits(GeneratedSubclassSerializer.ofThere(existing), asSaved, serializer)) {
+    static void checkRoot(Object existing, Descriptor asSaved, @Nullable Serializer savedWoven) {
+        if (!fits(GeneratedSubclassSerializer.ofThere(existing), asSaved, savedWoven)) {
             String now = existing.getClass().getName();
             throw new StateReadException("it was saved as " + asSaved.name() + ", and is constructed as " + now
                     + " now. Construct the former, or give " + now + " a @Checkpointed(name = \"...\") of its own");
@@ -219,15 +220,15 @@ final class FinalFields {
     }
 
     /** Returns whether an object can take the saved data. The parameters are those of {@link #check}. */
-    static boolean fits(Serializer current, Descriptor asSaved, @Nullable Serializer serializer) {
+    static boolean fits(Serializer current, Descriptor asSaved, @Nullable Serializer savedWoven) {
         Descriptor now = current.descriptor();
         if (current instanceof FormSerializer || current instanceof FieldsSerializer || Form.of(asSaved) != null) {
             return current.shapes().get(current.shapes().size() - 1).isNamed(asSaved.name())
                     && now.kind() == asSaved.kind();
         }
-        return serializer == null
+        return savedWoven == null
                 ? now.kind() == asSaved.kind() && now.contents() == asSaved.contents()
-                : serializer == current;
+                : savedWoven == current;
     }
 
     /**
@@ -242,6 +243,7 @@ final class FinalFields {
                 || existing.getClass().isArray()) {
             return true;
         }
+        // The final fields of a JDK collection are its parameters, unless the last of them is only its size.
         boolean hasParameters =
                 now.finals() > 0 && !now.fields().get(now.finals() - 1).name().equals("size");
         return now.name().equals(loader.stored().typeOf(slot).descriptor.name())
@@ -262,6 +264,7 @@ final class FinalFields {
             int from = in.at;
             loader.stored().scan().skip(each.letter(), in, /* numbers= */ null);
             int to = in.at;
+            // Only primitives and inline values are compared, not references to numbered objects.
             Field field = each.letter() == 'L' && saved.bytes[from] == Tag.OBJECT
                     ? null
                     : BY_NAME.get(existing.getClass()).get(each.name());
