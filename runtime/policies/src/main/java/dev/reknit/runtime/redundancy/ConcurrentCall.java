@@ -37,13 +37,19 @@ import org.jspecify.annotations.Nullable;
  * of arrival: a thread that arrives while another is deciding leaves its step in a queue. So decisions need no lock,
  * and may call application code, such as a result predicate. Starting new attempts and completing the caller's future
  * happen outside decisions, since those may take any time.
+ *
+ * <p>{@link #begun} or {@link #await} starts the call. Each {@link Attempt} is <i>settled</i> once: by {@link #ended}
+ * if the instance answers, by {@link #hung} if its time is up, by {@link #notStarted} if it gets no thread, or by being
+ * <i>left</i>, which means cancelled. The first three lead to {@link #judge}.
  */
 final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
     private final Failover failover;
     private final Run run;
     private final FieldPlan plan;
     private final Environment environment;
+    /** The caller's context, in which decisions and attempts run. */
     private final CapturedContext carried;
+    /** Counts the votes; null unless the strategy is {@code VOTE}. */
     private final @Nullable Election election;
 
     private final Queue<Step> steps = new ConcurrentLinkedQueue<>();
@@ -52,20 +58,18 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
     private final AtomicInteger pendingSteps = new AtomicInteger();
 
     /** The attempts that a decision has scheduled, and that start after it. */
-    private final Queue<Attempt> waiting = new ConcurrentLinkedQueue<>();
+    private final Queue<Attempt> scheduledAttempts = new ConcurrentLinkedQueue<>();
 
     /** Completes the caller's future after the decision that has set it. */
     private final AtomicReference<@Nullable Runnable> completion = new AtomicReference<>();
 
-    /** The threads that are in {@link #beginWaiting}. */
+    /** The threads that are in {@link #startScheduled}. */
     private final Queue<Thread> startingThreads = new ConcurrentLinkedQueue<>();
 
-    /**
-     * The running attempts. This field and {@code over}, which is set once the call has its outcome, are accessed only
-     * within decisions.
-     */
+    /** The attempts that are not settled. Accessed only within decisions. */
     private final List<Attempt> running = new ArrayList<>();
 
+    /** Whether the call has its outcome. Accessed only within decisions. */
     private boolean over;
 
     /** A decision: a step that never runs concurrently with another step of the same call. */
@@ -121,6 +125,8 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         return isCancelled();
     }
 
+    // ---- Decisions
+
     /**
      * Runs a step as a decision, or leaves it to the thread that is deciding. Then does the work that decisions defer.
      */
@@ -135,7 +141,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         if (end != null) {
             end.run();
         }
-        beginWaiting();
+        startScheduled();
     }
 
     private void decideNext() {
@@ -156,14 +162,14 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
      * Starts the waiting attempts. Does nothing if this thread is already in this method, whose loop then starts them,
      * so that attempts that end immediately do not deepen the stack.
      */
-    private void beginWaiting() {
+    private void startScheduled() {
         Thread current = Thread.currentThread();
-        if (waiting.isEmpty() || startingThreads.contains(current)) {
+        if (scheduledAttempts.isEmpty() || startingThreads.contains(current)) {
             return;
         }
         startingThreads.add(current);
         try {
-            for (Attempt next = waiting.poll(); next != null; next = waiting.poll()) {
+            for (Attempt next = scheduledAttempts.poll(); next != null; next = scheduledAttempts.poll()) {
                 next.begin();
             }
         } finally {
@@ -175,7 +181,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
     void begin(Choice choice) {
         Attempt attempt = new Attempt(choice);
         running.add(attempt);
-        waiting.add(attempt);
+        scheduledAttempts.add(attempt);
     }
 
     /**
@@ -271,6 +277,8 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
             each.leave();
         }
     }
+
+    // ---- Outcomes of attempts
 
     private void ended(Attempt attempt, @Nullable Object value, @Nullable Throwable thrown) throws Throwable {
         try {
@@ -379,8 +387,11 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         private final Choice choice;
         private final List<Cancellable> timers = new ArrayList<>();
         private volatile long beganNanos;
+        /** Whether the instance is or was called, so that the duration of this attempt is recorded. */
         private volatile boolean begun;
+        /** Whether {@link #leave} has cancelled this attempt. {@link #begin} checks it, since the two may race. */
         private volatile boolean left;
+        /** The pending outcome; null until the instance has been called. */
         private volatile @Nullable CompletionStage<?> stage;
 
         /** Whether the outcome of this attempt is known or no longer needed. Accessed only within decisions. */
@@ -394,6 +405,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
             return choice;
         }
 
+        /** Starts the timers and calls the instance. Runs outside decisions. */
         private void begin() {
             if (left) {
                 choice.ended();

@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Stateful instances run in {@link Lockstep}: those that are behind are synchronized first, and none can join the
  * vote later. The methods of this class run as decisions of a {@link ConcurrentCall}.
+ *
+ * <p>The order is {@link #begin}, {@link #synchronize} for stateful instances, {@link #ask}, {@link #ended} for each
+ * voter, and {@link #closed}. A stateful instance is out of date if it is <i>behind</i>, and needs a copy of the state
+ * of a <i>donor</i>, or if it has <i>missed</i> calls, which it runs first.
  */
 final class Election {
     /** The time limit for a state transfer, if the instances have no timeout. */
@@ -32,13 +36,14 @@ final class Election {
     private final FieldPlan plan;
     private final ConcurrentCall call;
     private @Nullable Ballot ballot;
+    /** A vote of the majority; null until there is one. */
     private @Nullable Vote winner;
 
     /** Whether a majority has become impossible, and the remaining votes are awaited only for the report. */
-    private boolean hopeless;
+    private boolean majorityImpossible;
 
     /** The future that completes when the next call may begin; null unless the instances are stateful. */
-    private @Nullable CompletableFuture<@Nullable Void> done;
+    private @Nullable CompletableFuture<@Nullable Void> turnEnded;
 
     /** The instances that have agreed with the majority. */
     private final BitSet agreeing = new BitSet();
@@ -65,6 +70,7 @@ final class Election {
                             + " returns a stream, of which a vote could compare only the first element; return a list");
         }
         StateTransfer transfer = Lockstep.transfer(failover.roster().instances(), failover.environment());
+        // Without a state transfer, the instances count as stateless.
         if (transfer == null) {
             if (!failover.permits(Repeat.IF_IDEMPOTENT, failover.choice(0))) {
                 throw new RefusedCallException(
@@ -74,8 +80,8 @@ final class Election {
             ask(failover.nextAll());
             return;
         }
-        done = new CompletableFuture<>();
-        call.after(failover.lockstep().enqueue(done), () -> {
+        turnEnded = new CompletableFuture<>();
+        call.after(failover.lockstep().enqueue(turnEnded), () -> {
             List<Choice> voters = new ArrayList<>(failover.nextAll());
             if (failover.lockstep().isDisputed() || !canDecide(voters)) {
                 voters.addAll(failover.nextAll());
@@ -126,6 +132,7 @@ final class Election {
         ask(voters);
     }
 
+    /** Returns whether the voters together have more than half of the total weight. */
     private boolean canDecide(List<Choice> voters) {
         return 2
                         * voters.stream()
@@ -151,7 +158,7 @@ final class Election {
 
     /** Lets the next call begin, once the caller has its outcome and no instance is awaited. */
     void closed() {
-        CompletableFuture<@Nullable Void> turn = done;
+        CompletableFuture<@Nullable Void> turn = turnEnded;
         if (turn == null || turn.isDone()) {
             return;
         }
@@ -223,7 +230,8 @@ final class Election {
         if (votes.isOpen(pendingWeight)) {
             return;
         }
-        List<Choice> ejected = done == null ? failover.nextAll() : List.of();
+        // The running voters cannot make a majority. Only stateless instances can still join the vote.
+        List<Choice> ejected = turnEnded == null ? failover.nextAll() : List.of();
         ejected.forEach(call::begin);
         if (!ejected.isEmpty()) {
             return;
@@ -231,8 +239,8 @@ final class Election {
         if (call.running().isEmpty()) {
             throw votes.isEmpty() ? failover.exhausted() : failover.noMajority(votes);
         }
-        if (!hopeless) {
-            hopeless = true;
+        if (!majorityImpossible) {
+            majorityImpossible = true;
             call.leaveLater(plan.delayNanos());
         }
     }

@@ -33,6 +33,10 @@ import org.jspecify.annotations.Nullable;
  * {@link #assess}. It then records the outcome by {@link #succeeded} or {@link #failed}, and may continue with
  * {@link #next}. To <i>credit</i> or <i>blame</i> a member is to record a success or a failure in the
  * {@link GroupHealth}.
+ *
+ * <p>A failed call ends by {@link #deliver} if its outcome permits no failover, and by {@link #giveUp} if no member is
+ * left. A vote takes its members from {@link #nextAll}. A <i>possible answer</i> is an exception that may be the
+ * regular response to the call: its member is blamed if another member succeeds, and otherwise credited.
  */
 final class Failover {
     private final Group group;
@@ -42,6 +46,7 @@ final class Failover {
     private final Environment environment = Environment.current();
     private final Deadline deadline = Deadline.current();
     private final Failures failures = new Failures();
+    /** The stream and buffer arguments, which must be rewound for another attempt; null if there are none. */
     private final @Nullable Consumables consumables;
     private final List<Choice> tried = new ArrayList<>(2);
 
@@ -49,7 +54,7 @@ final class Failover {
     private Map<Choice, FailedAttempt> possibleAnswers = Map.of();
 
     /** The outcome that the caller receives if no member is left to try. */
-    private @Nullable FailedAttempt last;
+    private @Nullable FailedAttempt outcomeToDeliver;
 
     /**
      * Whether the deadline was still ahead when the call began. If it had already passed, no member is blamed for
@@ -64,12 +69,13 @@ final class Failover {
     private volatile @Nullable Run run;
 
     /** Why the remaining members cannot be tried; null if they can. */
-    private @Nullable String obstacle;
+    private @Nullable String whyNoFailover;
 
     /** The value of the field or method that supplies the members; null until this call has read it. */
     private @Nullable Object sourceValue;
 
     private @Nullable Roster roster;
+    /** The weight of each member of {@link #roster}; null if all are the same. */
     private double @Nullable [] weights;
 
     Failover(Group group, FieldPlan plan, FieldPlan.Target target, @Nullable Object[] arguments) {
@@ -146,6 +152,8 @@ final class Failover {
         return result;
     }
 
+    // ---- Choosing members
+
     /**
      * Acquires the member for the first attempt.
      *
@@ -173,9 +181,9 @@ final class Failover {
         if (!hasUntried()) {
             return null;
         }
-        obstacle = consumables == null ? null : consumables.rewind();
-        obstacle = obstacle != null ? obstacle : plan.deny(tried.size());
-        return obstacle == null ? choose() : null;
+        whyNoFailover = consumables == null ? null : consumables.rewind();
+        whyNoFailover = whyNoFailover != null ? whyNoFailover : plan.deny(tried.size());
+        return whyNoFailover == null ? choose() : null;
     }
 
     /** Acquires an untried member, and skips those that have been closed. Returns null if none is left. */
@@ -218,6 +226,7 @@ final class Failover {
         return false;
     }
 
+    /** Returns, by roster index, which members are drained or have been tried. */
     private boolean[] excluded() {
         Roster all = roster();
         boolean[] excluded = group.routing().drained(all);
@@ -267,6 +276,8 @@ final class Failover {
         }
     }
 
+    // ---- Recording outcomes
+
     /** Classifies an outcome; returns null for a good result. An exception of {@code accept} ends the call. */
     @Nullable
     FailedAttempt assess(Choice choice, @Nullable Object value, @Nullable Throwable thrown) throws Throwable {
@@ -306,6 +317,8 @@ final class Failover {
         Classification classification = target.classification();
         Throwable failure = attempt.failure();
         boolean continues = false;
+        // The cases: the caller has stopped waiting; the failure says nothing about the member; it goes straight to the
+        // caller; or it permits a failover.
         if (FailoverRule.stops(failure, callerWaits) || (hadTime && deadline.leftNanos() == 0)) {
             abandoned(choice);
         } else if (classification.isNeutral(owner(), null, failure)) {
@@ -333,12 +346,12 @@ final class Failover {
         }
     }
 
-    /** Records a failure that does not end the call. */
+    /** Records a failure that does not end the call, as a member's fault, a possible answer, or neither. */
     void record(Choice choice, FailedAttempt attempt) {
         boolean mayBeAnswer = plan.rule().mayBeAnswer(target.method(), attempt.failure())
                 && !target.classification().recognizes(owner(), attempt.failure());
         // An exception that may be a regular answer is not replaced by the failure of a later member.
-        last = mayBeAnswer || possibleAnswers.isEmpty() ? attempt : last;
+        outcomeToDeliver = mayBeAnswer || possibleAnswers.isEmpty() ? attempt : outcomeToDeliver;
         if (attempt.verdict().failure() && !mayBeAnswer) {
             note(choice, attempt.fault(), attempt.failure());
             return;
@@ -379,7 +392,7 @@ final class Failover {
         boolean overdue = hadTime && deadline.leftNanos() == 0;
         if (overdue && choice.judge()) {
             Prober.within(environment, () -> health().overdue(choice.roster(), choice.record()));
-            suspectDiscovery();
+            requestEarlyRefresh();
         }
         return overdue;
     }
@@ -394,6 +407,8 @@ final class Failover {
                 : environment.scheduler().schedule(deadline.leftNanos(), () -> blameIfOverdue(choice));
     }
 
+    // ---- Ending the call
+
     /** Ends the call with the outcome of one attempt. */
     Object deliver(FailedAttempt attempt) throws Throwable {
         possibleAnswers.keySet().forEach(this::credit);
@@ -403,10 +418,10 @@ final class Failover {
     /** Ends the call because no member is left. */
     Object giveUp() throws Throwable {
         AllInstancesFailedException all = exhausted();
-        if (last == null || !plan.rethrows()) {
+        if (outcomeToDeliver == null || !plan.rethrows()) {
             throw all;
         }
-        return last.deliver(failures);
+        return outcomeToDeliver.deliver(failures);
     }
 
     /** Creates the exception for a call without a member left. Unless one may have answered, the pool has failed. */
@@ -424,9 +439,9 @@ final class Failover {
                     List.of());
         }
         return failures.allFailed(plan.site() + ": " + target.name()
-                + (obstacle == null
+                + (whyNoFailover == null
                         ? " failed on every instance"
-                        : " failed, and no other instance can be tried, since " + obstacle));
+                        : " failed, and no other instance can be tried, since " + whyNoFailover));
     }
 
     /** Creates the exception for answers without a majority. */
@@ -460,7 +475,7 @@ final class Failover {
         return group.owner();
     }
 
-    /** Records a failure after which the call goes on to another member. */
+    /** Adds a failure to those that the call reports, and blames the member. */
     void note(Choice choice, Fault fault, Throwable failure) {
         if (consumables != null && fault == Fault.HUNG) {
             consumables.leave();
@@ -485,6 +500,7 @@ final class Failover {
         blame(choice, Fault.DISSENTED, failure);
     }
 
+    /** Records a success, unless the attempt has already been credited or blamed. */
     private void credit(Choice choice) {
         if (choice.judge()) {
             health().succeeded(choice.roster(), choice.record());
@@ -494,11 +510,11 @@ final class Failover {
     private void blame(Choice choice, Fault fault, Throwable failure) {
         if (choice.judge()) {
             health().failed(roster(), choice.record(), fault, failure);
-            suspectDiscovery();
+            requestEarlyRefresh();
         }
     }
 
-    private void suspectDiscovery() {
+    private void requestEarlyRefresh() {
         Members<?> discovery = group.discovery();
         if (discovery != null) {
             discovery.memberFailed(environment);

@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class FieldPlan {
     private final MethodHandles.Lookup lookup;
     private final Site site;
+    /** Whether the field is static, so that there is no owner object. */
     private final boolean ofStatic;
     private final Strategy strategy;
     private final HealthSettings health;
@@ -47,6 +48,7 @@ final class FieldPlan {
     private final FailoverRule rule;
     private final Source source;
     private final InstanceReader reader;
+    /** The owner's method that {@code Redundant.accept} names, or null. Likewise {@link #weight} and {@link #id}. */
     private final @Nullable OwnerMethod accept;
     private final String acceptName;
     private final @Nullable OwnerMethod weight;
@@ -57,7 +59,9 @@ final class FieldPlan {
     private final long delayNanos;
     private final boolean direct;
     private final int maxAttempts;
+    /** Whether a call that has no member left ends with a member's own outcome. */
     private final boolean rethrows;
+    /** False only for {@code FAILOVER} without {@code failBack}, where calls stay with the new primary. */
     private final boolean failsBack;
     private final boolean inspectsResults;
     private final @Nullable FirstAttempts firstAttempts;
@@ -213,6 +217,7 @@ final class FieldPlan {
         this.slowStartNanos = Nanos.of(redundant.slowStart(), redundant.ejectionTimeUnit());
         this.timeoutNanos = Nanos.of(redundant.timeout(), redundant.timeoutUnit());
         this.delayNanos = Nanos.of(redundant.delay(), redundant.delayUnit());
+        // A direct call injects no faults, cannot abandon an instance, and does not check primitive results.
         this.direct = isPlain()
                 && paths.values().stream().noneMatch(PooledMethod::hasFaults)
                 && !isConcurrent()
@@ -289,6 +294,7 @@ final class FieldPlan {
         return budget != null;
     }
 
+    /** Counts a call for the budget, if there is one. */
     void countCall() {
         if (budget != null) {
             budget.called();
@@ -447,6 +453,7 @@ final class FieldPlan {
         return known != null ? known : targets.computeIfAbsent(method, this::link);
     }
 
+    /** Creates the target for a method that is called for the first time. */
     private Target link(Method method) {
         PooledMethod path = paths.get(method);
         boolean asynchronous = PooledMethod.isAsynchronous(method);

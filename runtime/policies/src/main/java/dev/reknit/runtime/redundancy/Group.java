@@ -55,7 +55,7 @@ final class Group implements InvocationHandler {
     public @Nullable Object invoke(Object proxy, Method method, @Nullable Object @Nullable [] passed) throws Throwable {
         Object[] arguments = passed == null ? NO_ARGUMENTS : passed;
         return method.getDeclaringClass() == Object.class
-                ? ofObject(proxy, method, arguments)
+                ? invokeObjectMethod(proxy, method, arguments)
                 : call(method, arguments);
     }
 
@@ -83,7 +83,7 @@ final class Group implements InvocationHandler {
             return known.next(turns);
         }
         return known != null && known.isFixed() && known.isValid()
-                ? take(known, known.pick(turn(known.strategy())))
+                ? acquireForDirectCall(known, known.pick(turn(known.strategy())))
                 : firstOfSource();
     }
 
@@ -100,16 +100,17 @@ final class Group implements InvocationHandler {
         if (known != null && (known.isSimple() || known.isValid()) && known.isComplete()) {
             Slot slot = known.pick(turn);
             if (slot != null && known.roster().holdsAt(given, slot.index())) {
-                return take(known, slot);
+                return acquireForDirectCall(known, slot);
             }
         }
         Roster all = roster(plan, given);
         Prober.await(plan, all);
         known = rotation(plan, all, given);
-        return take(known, known.pick(turn));
+        return acquireForDirectCall(known, known.pick(turn));
     }
 
-    private @Nullable Slot take(Rotation from, @Nullable Slot slot) {
+    /** Claims the picked member and counts the call; returns null if none was picked, or it is not available. */
+    private @Nullable Slot acquireForDirectCall(Rotation from, @Nullable Slot slot) {
         if (slot != null
                 && from.claim(slot)
                 && (!slot.counted() || slot.record().acquire())) {
@@ -149,6 +150,7 @@ final class Group implements InvocationHandler {
         return new PoolCall(failover, failover.resume(slot, turns.get() - 1));
     }
 
+    /** Takes the next position in the round-robin order; 0 for other strategies. */
     int turn(Strategy strategy) {
         return strategy == Strategy.ROUND_ROBIN ? turns.getAndIncrement() : 0;
     }
@@ -266,6 +268,7 @@ final class Group implements InvocationHandler {
         }
     }
 
+    /** Installs a roster, unless another thread has replaced {@code before} in the meantime. */
     private synchronized boolean replace(@Nullable Roster before, Roster after, @Nullable Members<?> source) {
         if (roster != before) {
             return false;
@@ -281,7 +284,7 @@ final class Group implements InvocationHandler {
         return roster;
     }
 
-    /** Reads the roster from the source. Returns null if that fails; the next call reports the failure. */
+    /** Returns the current roster, read from the source; null if that fails, which the next call reports. */
     @Nullable
     Roster present() {
         FieldPlan plan = plan();
@@ -313,7 +316,7 @@ final class Group implements InvocationHandler {
         return "Redundant[" + field + "]";
     }
 
-    private Object ofObject(Object proxy, Method method, @Nullable Object[] arguments) {
+    private Object invokeObjectMethod(Object proxy, Method method, @Nullable Object[] arguments) {
         return switch (method.getName()) {
             case "equals" -> proxy == arguments[0];
             case "hashCode" -> System.identityHashCode(proxy);

@@ -17,7 +17,14 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Records the outcomes of a group's calls and probes, ejects members, and reports both. Thread-safe. */
+/**
+ * Records the outcomes of a group's calls and probes, ejects members, and reports both. Thread-safe.
+ *
+ * <p>Calls report through {@link #succeeded}, {@link #failed} and {@link #overdue}, which decide whether a member is
+ * <i>ejected</i>. Probes report through {@link #up} and {@link #down}, which decide whether it is <i>down</i>. A member
+ * is marked {@code troubled} if its next success must be recorded; other successes are mostly skipped. A {@link
+ * Lifeline} records failures and recoveries for the availability metrics.
+ */
 final class GroupHealth {
     /** The consecutive failures after which a member that is never ejected counts as failing in the log. */
     private static final int FAILING_AFTER = 5;
@@ -84,10 +91,10 @@ final class GroupHealth {
         return whole;
     }
 
-    void succeeded(Roster all, MemberRecord record) {
+    void succeeded(Roster roster, MemberRecord record) {
         if (rates != null) {
             record.successes.incrementAndGet();
-            judgeRates(all);
+            ejectOutliers(roster);
         }
         if (whole.isDown()) {
             whole.works(now());
@@ -105,29 +112,29 @@ final class GroupHealth {
         } else if (ejections.hasRecordOf(record.instance())) {
             record.troubled = true;
         }
-        reportRecovery(all, record);
+        reportRecovery(roster, record);
     }
 
-    void failed(Roster all, MemberRecord record, Fault fault, Throwable failure) {
+    void failed(Roster roster, MemberRecord record, Fault fault, Throwable failure) {
         long now = now();
         numbers.count(fault);
         record.fails(now);
         OutlierDetector.Ejection ejection = fault == Fault.DISSENTED
-                ? ejections.eject(record.instance(), all.instances(), now)
-                : ejections.failed(record.instance(), all.instances(), now);
+                ? ejections.eject(record.instance(), roster.instances(), now)
+                : ejections.failed(record.instance(), roster.instances(), now);
         record.troubled = true;
-        report(all, record, ejection, failure);
-        reportOutage(all);
+        report(roster, record, ejection, failure);
+        reportOutage(roster);
         if (rates != null) {
             record.failed(failure);
-            judgeRates(all);
+            ejectOutliers(roster);
         }
     }
 
     /** Records that a member has used up the caller's deadline. */
-    void overdue(Roster all, MemberRecord record) {
+    void overdue(Roster roster, MemberRecord record) {
         failed(
-                all,
+                roster,
                 record,
                 Fault.HUNG,
                 new TimeoutException(
@@ -137,15 +144,15 @@ final class GroupHealth {
     }
 
     /** Records that the pool could not serve a call, or that probes have found too few members up. */
-    void failedAsAWhole(Roster all) {
+    void failedAsAWhole(Roster roster) {
         whole.fails(now());
-        all.records().forEach(each -> each.troubled = true);
+        roster.records().forEach(each -> each.troubled = true);
         line.show();
-        reportOutage(all);
+        reportOutage(roster);
     }
 
     /** Records a successful probe of a member that is up, which ends any outage. */
-    void up(Roster all, MemberRecord record) {
+    void up(Roster roster, MemberRecord record) {
         record.lifeline.works(now());
         if (!record.isUp()) {
             if (record.probed) {
@@ -155,68 +162,69 @@ final class GroupHealth {
             record.starting = false;
             ejections.invalidate();
         }
-        if (whole.isDown() && suffice(all, each -> each.isUp() && !each.lifeline.isDown())) {
+        if (whole.isDown() && enoughMembers(roster, each -> each.isUp() && !each.lifeline.isDown())) {
             whole.works(now());
         }
-        reportRecovery(all, record);
+        reportRecovery(roster, record);
     }
 
     /**
      * Ends the ejection of a member that is about to come up, if calls would otherwise go to members that are down or
      * ejected. It is not ended sooner, because a server may pass its probes before it can serve.
      */
-    void offerTrialIfNeeded(Roster all, MemberRecord record) {
-        if (!suffice(all, each -> isAvailable(each) && view(each).state() != PoolView.State.EJECTED)) {
+    void offerTrialIfNeeded(Roster roster, MemberRecord record) {
+        if (!enoughMembers(roster, each -> isAvailable(each) && view(each).state() != PoolView.State.EJECTED)) {
             ejections.offerTrial(record.instance(), now());
         }
     }
 
     /** Records that probes have found a member down. */
-    void down(Roster all, MemberRecord record) {
+    void down(Roster roster, MemberRecord record) {
         record.fails(now());
         record.troubled = true;
         if (!record.down) {
             record.down = true;
             ejections.invalidate();
         }
-        if (!suffice(all, each -> !each.down)) {
-            failedAsAWhole(all);
+        if (!enoughMembers(roster, each -> !each.down)) {
+            failedAsAWhole(roster);
         }
-        reportOutage(all);
+        reportOutage(roster);
     }
 
     /** Returns whether enough members pass a test to serve a call: a majority for a vote, and otherwise one. */
-    private boolean suffice(Roster all, Predicate<MemberRecord> works) {
-        int needed = plan.strategy() == Strategy.VOTE ? all.size() / 2 + 1 : 1;
-        for (int i = 0; i < all.size() && needed > 0; i++) {
-            needed -= works.test(all.record(i)) ? 1 : 0;
+    private boolean enoughMembers(Roster roster, Predicate<MemberRecord> works) {
+        int needed = plan.strategy() == Strategy.VOTE ? roster.size() / 2 + 1 : 1;
+        for (int i = 0; i < roster.size() && needed > 0; i++) {
+            needed -= works.test(roster.record(i)) ? 1 : 0;
         }
         return needed == 0;
     }
 
-    private void reportOutage(Roster all) {
-        if (changesTo(true, all)) {
+    private void reportOutage(Roster roster) {
+        if (updateReportedState(true, roster)) {
             // A member that an operator resumes may have no failure of its own.
-            all.records().forEach(each -> each.troubled = true);
-            Environment.current().publish(RuntimeCode.POOL_FAILED.with(plan.site(), all.size()));
+            roster.records().forEach(each -> each.troubled = true);
+            Environment.current().publish(RuntimeCode.POOL_FAILED.with(plan.site(), roster.size()));
         }
     }
 
-    private void reportRecovery(Roster all, MemberRecord by) {
-        if (changesTo(false, all)) {
+    private void reportRecovery(Roster roster, MemberRecord by) {
+        if (updateReportedState(false, roster)) {
             Environment.current().publish(RuntimeCode.POOL_RECOVERED.with(plan.site(), by.name()));
         }
     }
 
     /** Sets {@link #reportedAsFailed} to a value if the members are in that state, and returns whether it has changed. */
-    private synchronized boolean changesTo(boolean failed, Roster all) {
-        if (reportedAsFailed == failed || suffice(all, this::works) == failed) {
+    private synchronized boolean updateReportedState(boolean failed, Roster roster) {
+        if (reportedAsFailed == failed || enoughMembers(roster, this::works) == failed) {
             return false;
         }
         reportedAsFailed = failed;
         return true;
     }
 
+    /** Returns whether a member counts as healthy for the reports of the pool's outage and recovery. */
     private boolean works(MemberRecord record) {
         PoolView.Member member = view(record);
         int ejectAfter = plan.health().ejectAfter();
@@ -227,8 +235,8 @@ final class GroupHealth {
                 && member.failures() < (ejects ? ejectAfter : Math.max(FAILING_AFTER, ejectAfter));
     }
 
-    private int inUse(Roster all) {
-        return (int) all.records().stream()
+    private int inUse(Roster roster) {
+        return (int) roster.records().stream()
                 .filter(each -> isAvailable(each) && view(each).state() == PoolView.State.IN_USE)
                 .count();
     }
@@ -241,38 +249,39 @@ final class GroupHealth {
         return ejections.view(record.instance(), record.name(), now());
     }
 
-    void reportPanic(Roster all) {
+    void reportPanic(Roster roster) {
         if (plan.health().panicPercent() > 0 && ejections.isNewPanic()) {
             Environment.current()
-                    .publish(new Panicked(plan.site(), all.size(), plan.health().panicPercent()));
+                    .publish(new Panicked(plan.site(), roster.size(), plan.health().panicPercent()));
         }
     }
 
+    /** Publishes the ejection of a member, or else a demotion that has not been reported yet. */
     private void report(
-            Roster all, MemberRecord record, OutlierDetector.@Nullable Ejection ejection, @Nullable Throwable failure) {
+            Roster roster, MemberRecord record, OutlierDetector.@Nullable Ejection ejection, @Nullable Throwable failure) {
         if (ejection != null && failure != null) {
             Environment.current()
                     .publish(new InstanceEjected(
-                            plan.site(), record.name(), ejection.failures(), ejection.nanos(), inUse(all), failure));
+                            plan.site(), record.name(), ejection.failures(), ejection.nanos(), inUse(roster), failure));
         } else if (ejections.isNewDemotion(record.instance())) {
             Environment.current()
-                    .publish(RuntimeCode.INSTANCE_DEMOTED.with(plan.site(), record.name(), inUse(all), failure));
+                    .publish(RuntimeCode.INSTANCE_DEMOTED.with(plan.site(), record.name(), inUse(roster), failure));
         }
     }
 
     /** Ejects the members that {@link SuccessRates} finds to be outliers. */
-    private void judgeRates(Roster all) {
+    private void ejectOutliers(Roster roster) {
         SuccessRates judge = rates;
         long now = now();
-        for (SuccessRates.Outlier each : judge == null ? List.<SuccessRates.Outlier>of() : judge.judge(all, now)) {
-            MemberRecord record = all.record(each.index());
-            OutlierDetector.Ejection ejection = ejections.eject(record.instance(), all.instances(), now);
+        for (SuccessRates.Outlier each : judge == null ? List.<SuccessRates.Outlier>of() : judge.judge(roster, now)) {
+            MemberRecord record = roster.record(each.index());
+            OutlierDetector.Ejection ejection = ejections.eject(record.instance(), roster.instances(), now);
             record.troubled = true;
             if (ejection != null) {
                 Environment.current()
                         .publish(new Outlying(plan.site(), record.name(), percent(each.rate()), percent(each.mean())));
             }
-            report(all, record, ejection, record.lastFailure());
+            report(roster, record, ejection, record.lastFailure());
         }
     }
 

@@ -54,6 +54,10 @@ import org.jspecify.annotations.Nullable;
  * once a second while members fail. If it cannot be read, or is empty, the known instances stay. Thread-safe.
  */
 public final class Members<T> implements Iterable<T>, AutoCloseable {
+    // One read of the list runs at a time. startRead begins it, for the first caller or for refreshIfDue, and runs
+    // refresh, directly or in the background through refreshWithTimeout. refresh calls read, which creates the
+    // instances of new names, and then replace, which installs the new list and retires the instances that have left.
+
     private static final long MIN_GAP_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long READ_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -73,7 +77,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
     private volatile boolean owning = true;
 
     /** Whether a member has failed since the last read began. */
-    private volatile boolean suspect;
+    private volatile boolean memberHasFailed;
 
     /** When the last read ended. */
     private volatile long readAt;
@@ -94,6 +98,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
                             .toList()));
         }
 
+        /** Returns the members whose instances the other list lacks. */
         List<DiscoveredMember> without(Listing other) {
             return byName.values().stream()
                     .distinct()
@@ -207,14 +212,14 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
             return startRead(environment, /* inBackground= */ false).get();
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
-            throw unread(stop);
+            throw readFailure(stop);
         } catch (ExecutionException failed) {
             Throwable cause = Objects.requireNonNull(failed.getCause());
-            throw cause instanceof IllegalStateException described ? described : unread(cause);
+            throw cause instanceof IllegalStateException described ? described : readFailure(cause);
         }
     }
 
-    private IllegalStateException unread(Throwable failure) {
+    private IllegalStateException readFailure(Throwable failure) {
         return new IllegalStateException(source + " returned no instances: " + failure, failure);
     }
 
@@ -226,14 +231,14 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
 
     /** Records that a member has failed, which makes the next refresh happen sooner. */
     void memberFailed(Environment environment) {
-        suspect = true;
+        memberHasFailed = true;
         refreshIfDue(environment);
     }
 
     private void refreshIfDue(Environment environment) {
         if (!closed
                 && environment.clock().nanoTime() - readAt
-                        >= (suspect ? Math.min(MIN_GAP_NANOS, everyNanos) : everyNanos)) {
+                        >= (memberHasFailed ? Math.min(MIN_GAP_NANOS, everyNanos) : everyNanos)) {
             var unused = startRead(environment, /* inBackground= */ true);
         }
     }
@@ -288,7 +293,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
 
     private void refresh(Environment environment, CompletableFuture<Listing> result) {
         Listing before = known;
-        suspect = false;
+        memberHasFailed = false;
         try {
             Listing after = read(before == null ? Listing.of(Map.of()) : before, environment);
             endRead(environment);
@@ -302,7 +307,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
                 if (before != null) {
                     environment.publish(new PoolEvent.Unread(source, failure));
                 }
-                result.completeExceptionally(unread(failure));
+                result.completeExceptionally(readFailure(failure));
             } catch (Error undescribed) {
                 result.completeExceptionally(failure);
             }

@@ -55,7 +55,7 @@ final class OutlierDetector {
      * The last group that was verified to contain every instance that has an entry; null if the check must be repeated.
      */
     @GuardedBy("this")
-    private Object @Nullable [] latest;
+    private Object @Nullable [] verifiedGroup;
 
     /** Whether there are no entries; read without the lock. */
     private volatile boolean clean = true;
@@ -64,15 +64,13 @@ final class OutlierDetector {
     @GuardedBy("this")
     private boolean anyEjected;
 
-    /**
-     * Whether panic mode is active, because too few instances are in use. The next field is set while the start of
-     * panic mode has not been reported yet.
-     */
+    /** Whether panic mode is active, because too few instances are in use. */
     @GuardedBy("this")
     private boolean panics;
 
+    /** Whether panic mode has begun since the last call of {@link #isNewPanic}. */
     @GuardedBy("this")
-    private boolean panicBegan;
+    private boolean panicUnreported;
 
     /**
      * An ejection that was decided on.
@@ -111,7 +109,7 @@ final class OutlierDetector {
          * Whether the instance was ejected for a reason other than consecutive failures, and not chosen since.
          * Successes of calls that began earlier do not end the ejection.
          */
-        boolean firm;
+        boolean ignoresSuccess;
 
         boolean isDemoted(long now) {
             return demoted && demotedUntil - now > 0;
@@ -148,6 +146,7 @@ final class OutlierDetector {
         version++;
     }
 
+    /** Invalidates the snapshots if they depend on an entry, which they do once it is ejected or demoted. */
     private void changed(Entry entry) {
         if (entry.ejections > 0 || entry.demoted) {
             invalidate();
@@ -181,7 +180,8 @@ final class OutlierDetector {
             if (entry != null) {
                 long left = entry.keptAway(now) ? entry.until - now : entry.demoted ? entry.demotedUntil - now : 0;
                 valid = left > 0 ? Math.min(valid, left) : valid;
-                trials.set(i, entry.firm || (!panics && left <= 0 && (entry.ejections > 0 || entry.demoted)));
+                // A call must claim the instance if choosing it begins a trial, or makes successes count again.
+                trials.set(i, entry.ignoresSuccess || (!panics && left <= 0 && (entry.ejections > 0 || entry.demoted)));
             }
         }
         return new Snapshot(fit, trials, valid);
@@ -221,6 +221,8 @@ final class OutlierDetector {
         int of(int[] candidates);
     }
 
+    // ---- Choosing instances
+
     /**
      * Chooses the instance that a call tries next.
      *
@@ -256,7 +258,7 @@ final class OutlierDetector {
     @GuardedBy("this")
     private int[] fit(Object[] group, boolean[] tried, boolean[] down, long now) {
         forgetFormerMembers(group);
-        keepToShare(group, now);
+        limitExclusions(group, now);
         int[] fit = new int[group.length];
         int count = 0;
         int inUse = 0;
@@ -269,7 +271,7 @@ final class OutlierDetector {
             }
         }
         boolean tooFew = settings.panics(inUse, group.length);
-        panicBegan |= tooFew && !panics;
+        panicUnreported |= tooFew && !panics;
         panics = tooFew;
         return tooFew ? untried(tried) : Arrays.copyOf(fit, count);
     }
@@ -290,7 +292,7 @@ final class OutlierDetector {
     private void putOnTrial(Object[] group, int choice, long now) {
         Entry entry = entries.get(group[choice]);
         if (entry != null) {
-            entry.firm = false;
+            entry.ignoresSuccess = false;
             if (entry.demoted && entry.demotedUntil - now <= 0) {
                 entry.demotedUntil = now + settings.ejectionNanos();
             }
@@ -306,8 +308,8 @@ final class OutlierDetector {
 
     /** Returns true once when panic mode has begun, so that it is reported once. */
     synchronized boolean isNewPanic() {
-        boolean began = panicBegan;
-        panicBegan = false;
+        boolean began = panicUnreported;
+        panicUnreported = false;
         return began;
     }
 
@@ -330,15 +332,17 @@ final class OutlierDetector {
         }
     }
 
+    // ---- Outcomes of calls
+
     /** Records a success, and returns whether it ends the instance's ejection. */
     synchronized boolean succeeded(Object instance) {
         Entry entry = entries.get(instance);
-        if (entry == null || entry.firm) {
+        if (entry == null || entry.ignoresSuccess) {
             return false;
         }
         entries.remove(instance);
         changed(entry);
-        removed();
+        updateSummaryFlags();
         return entry.ejections > 0;
     }
 
@@ -357,10 +361,11 @@ final class OutlierDetector {
     synchronized @Nullable Ejection eject(Object instance, Object[] group, long now) {
         Entry entry = findOrAdd(instance, group);
         Ejection ejection = eject(entry, group, now);
-        entry.firm |= ejection != null;
+        entry.ignoresSuccess |= ejection != null;
         return ejection;
     }
 
+    /** Ejects an instance. Returns null if it is already ejected, or the allowed share is used up, which demotes it. */
     @GuardedBy("this")
     private @Nullable Ejection eject(Entry entry, Object[] group, long now) {
         if (entry.keptAway(now) && !entry.onTrial) {
@@ -434,7 +439,7 @@ final class OutlierDetector {
 
     /** Ends the ejections that are closest to their end, until no more than the allowed share is kept away. */
     @GuardedBy("this")
-    private void keepToShare(Object[] group, long now) {
+    private void limitExclusions(Object[] group, long now) {
         for (int over = countKeptAway(group, now) - settings.share(group.length); over > 0; over--) {
             Entry next = null;
             for (Object instance : group) {
@@ -451,17 +456,17 @@ final class OutlierDetector {
 
     @GuardedBy("this")
     private void forgetFormerMembers(Object[] group) {
-        if (!clean && group != latest) {
+        if (!clean && group != verifiedGroup) {
             Set<Object> present = Collections.newSetFromMap(new IdentityHashMap<>(group.length));
             Collections.addAll(present, group);
             entries.keySet().removeIf(each -> !present.contains(each));
-            removed();
-            latest = group;
+            updateSummaryFlags();
+            verifiedGroup = group;
         }
     }
 
     @GuardedBy("this")
-    private void removed() {
+    private void updateSummaryFlags() {
         clean = entries.isEmpty();
         anyEjected = anyEjected && entries.values().stream().anyMatch(each -> each.ejections > 0);
     }
@@ -469,8 +474,8 @@ final class OutlierDetector {
     @GuardedBy("this")
     private Entry findOrAdd(Object instance, Object[] group) {
         clean = false;
-        if (group != latest) {
-            latest = null;
+        if (group != verifiedGroup) {
+            verifiedGroup = null;
         }
         return entries.computeIfAbsent(instance, added -> new Entry());
     }

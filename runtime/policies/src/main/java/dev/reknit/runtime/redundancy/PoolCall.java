@@ -33,6 +33,7 @@ final class PoolCall implements PooledMethod.Call, Layer {
     /** The rejection of the first result. It is kept here because the result is checked before the run is created. */
     private @Nullable FailedAttempt rejection;
 
+    /** What an asynchronous call awaits before its first attempt: the member list and first probes; or null. */
     private @Nullable CompletableFuture<?> pendingMembers;
     private Cancellable deadlineWatch = () -> {};
 
@@ -56,6 +57,7 @@ final class PoolCall implements PooledMethod.Call, Layer {
         Object result;
         try {
             pendingMembers = failover.awaitMembers();
+            // Detour.TAKEN is no failure: it moves a first attempt that is not admitted to the slow path.
             if (pendingMembers == null
                     && AttemptMark.isUsed()
                     && !path.firstAttempts().enter()) {
@@ -97,17 +99,20 @@ final class PoolCall implements PooledMethod.Call, Layer {
         return rejection == null;
     }
 
+    /** Credits a member, unless it has returned only after the caller's deadline. */
     private void succeeded(Choice choice) {
         if (!Group.isOverdue() || !failover.blameIfOverdue(choice)) {
             failover.succeeded(choice);
         }
     }
 
+    /** Continues on the slow path after a first attempt that has thrown. */
     @Nullable
     Object failed(Throwable failure) throws Throwable {
         return path.failed(this, failure);
     }
 
+    /** Continues on the slow path after a first attempt whose result is pending or was not accepted. */
     @Nullable
     Object returned(@Nullable Object result) throws Throwable {
         return path.returned(this, result);

@@ -38,12 +38,10 @@ final class Pools implements Managed, PoolMXBean, Viewed, Lifetimes.Observed {
     private final boolean votes;
     private final boolean ofReplicas;
 
-    /**
-     * The last known names of the instances. These names, and the size of the largest group in the next field, are kept
-     * after all groups are gone.
-     */
+    /** The last known names of the instances, which are kept after all groups are gone. */
     private volatile List<String> instances = List.of();
 
+    /** The last known size of the largest group. */
     private volatile int size;
     private final AtomicBoolean reported = new AtomicBoolean();
 
@@ -119,6 +117,7 @@ final class Pools implements Managed, PoolMXBean, Viewed, Lifetimes.Observed {
         return found;
     }
 
+    /** Returns the name of a member in the metrics. */
     private String subject(MemberRecord record) {
         return meters.subject() + "/" + record.name();
     }
@@ -179,17 +178,17 @@ final class Pools implements Managed, PoolMXBean, Viewed, Lifetimes.Observed {
 
     @Override
     public void drain(String id) {
-        having(id).forEach(each -> each.drain(id));
+        poolsWithMember(id).forEach(each -> each.drain(id));
     }
 
     @Override
     public void resume(String id) {
-        having(id).forEach(each -> each.resume(id));
+        poolsWithMember(id).forEach(each -> each.resume(id));
     }
 
     @Override
     public void prefer(String id) {
-        having(id).forEach(each -> each.prefer(id));
+        poolsWithMember(id).forEach(each -> each.prefer(id));
     }
 
     @Override
@@ -201,7 +200,7 @@ final class Pools implements Managed, PoolMXBean, Viewed, Lifetimes.Observed {
      * Returns the pools that have a member with the given id. If none has, returns all pools, so that the first one
      * rejects the id and lists the valid ones.
      */
-    private List<Pool> having(String id) {
+    private List<Pool> poolsWithMember(String id) {
         List<Pool> found = controls().stream()
                 .filter(each ->
                         each.members().stream().anyMatch(member -> member.name().equals(id)))

@@ -22,6 +22,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * Probes the members of a group when they join and once in each interval, until it is stopped or the group is garbage
  * collected. A member has one probe at a time. Thread-safe.
+ *
+ * <p>A <i>round</i> is a timer task that probes every member. {@link #start} schedules the first, and each {@link
+ * #round} the next. If the rounds move to another environment, a round of the old one recognizes by its number that it
+ * is obsolete. A probe goes through {@link #probe}, {@link #prepareProbe} and {@link #ended}. The member's
+ * {@link Pulse} collects the results, and decides when it goes up or down.
+ *
+ * <p>{@link Group} calls {@link #hold} before it installs a roster, and {@link #joined} afterwards. The flags of a
+ * {@link MemberRecord} mean:
+ *
+ * <ul>
+ *   <li>{@code listed}: {@code hold} has seen the member, so it is not new in a later roster;
+ *   <li>{@code starting}: it is new, and has not been found up yet;
+ *   <li>{@code probed}: at least one of its probes has ended;
+ *   <li>{@code down}: probes have found it down, and not up since.
+ * </ul>
  */
 final class Prober {
     /**
@@ -35,7 +50,7 @@ final class Prober {
 
     /** The next round; null while there is none. */
     @GuardedBy("this")
-    private @Nullable Cancellable next;
+    private @Nullable Cancellable nextRound;
 
     /** The environment of the next round; null while there is none. */
     @GuardedBy("this")
@@ -43,7 +58,7 @@ final class Prober {
 
     /** The number of the round that was scheduled last. */
     @GuardedBy("this")
-    private long rounds;
+    private long scheduledRoundNumber;
 
     Prober(Group group) {
         this.group = group;
@@ -55,18 +70,19 @@ final class Prober {
      */
     synchronized void start(FieldPlan plan) {
         Environment environment = plan.environment();
-        if (next != null && environment != scheduledIn && environment != Environment.system()) {
-            next.cancel();
-            suspend();
+        if (nextRound != null && environment != scheduledIn && environment != Environment.system()) {
+            nextRound.cancel();
+            forgetNextRound();
         }
         ProbePlan probe = plan.probe();
-        if (probe != null && next == null && !stopped) {
+        if (probe != null && nextRound == null && !stopped) {
             scheduledIn = environment;
-            next = schedule(new WeakReference<>(this), environment, probe.intervalNanos(), rounds + 1);
-            rounds++;
+            nextRound = schedule(new WeakReference<>(this), environment, probe.intervalNanos(), scheduledRoundNumber + 1);
+            scheduledRoundNumber++;
         }
     }
 
+    /** Schedules a round. The timer holds the prober weakly, so that the group can be garbage collected. */
     private static Cancellable schedule(
             WeakReference<Prober> reference, Environment environment, long nanos, long number) {
         long due = environment.clock().nanoTime() + nanos;
@@ -83,7 +99,7 @@ final class Prober {
             return environment.scheduler().schedule(nanos, new Discardable(round, () -> {
                 Prober prober = reference.get();
                 if (prober != null) {
-                    prober.suspend();
+                    prober.forgetNextRound();
                 }
             }));
         }
@@ -106,8 +122,8 @@ final class Prober {
     }
 
     /** Forgets the next round. A call in another environment starts the rounds again. */
-    private synchronized void suspend() {
-        next = null;
+    private synchronized void forgetNextRound() {
+        nextRound = null;
         scheduledIn = null;
     }
 
@@ -121,8 +137,8 @@ final class Prober {
     void stop() {
         synchronized (this) {
             stopped = true;
-            if (next != null) {
-                next.cancel();
+            if (nextRound != null) {
+                nextRound.cancel();
             }
         }
         admitAll();
@@ -130,41 +146,41 @@ final class Prober {
 
     /** Marks all members as up, because no probe will do so any more. */
     private void admitAll() {
-        Roster all = group.latest();
-        if (all != null) {
-            all.records().stream()
+        Roster roster = group.latest();
+        if (roster != null) {
+            roster.records().stream()
                     .filter(each -> !each.isUp())
-                    .forEach(each -> group.health(group.plan()).up(all, each));
-            all.ready.complete(null);
+                    .forEach(each -> group.health(group.plan()).up(roster, each));
+            roster.ready.complete(null);
         }
     }
 
     /** Marks the newly joined members of a roster as starting, so that calls avoid them until a probe succeeds. */
-    void hold(FieldPlan plan, Roster all) {
+    void hold(FieldPlan plan, Roster roster) {
         if (plan.probe() != null && !stopped) {
-            all.records().stream().filter(each -> !each.listed).forEach(each -> each.starting = true);
+            roster.records().stream().filter(each -> !each.listed).forEach(each -> each.starting = true);
         }
-        all.records().forEach(each -> each.listed = true);
+        roster.records().forEach(each -> each.listed = true);
     }
 
     /** Probes the new members of a roster that has taken effect. */
-    void joined(FieldPlan plan, Roster all, @Nullable Roster before) {
+    void joined(FieldPlan plan, Roster roster, @Nullable Roster before) {
         if (before != null) {
-            var unused = all.ready.thenRun(() -> before.ready.complete(null));
-            if (all.records().stream().anyMatch(MemberRecord::isUp) && plan.strategy() != Strategy.VOTE) {
-                all.ready.complete(null);
+            var unused = roster.ready.thenRun(() -> before.ready.complete(null));
+            if (roster.records().stream().anyMatch(MemberRecord::isUp) && plan.strategy() != Strategy.VOTE) {
+                roster.ready.complete(null);
             }
         }
-        checkReady(plan, all);
-        all.records().stream().filter(each -> each.starting && !each.probed).forEach(each -> probe(plan, each));
+        checkReady(plan, roster);
+        roster.records().stream().filter(each -> each.starting && !each.probed).forEach(each -> probe(plan, each));
     }
 
     /**
      * Marks the roster as ready once calls can begin. Ordinary calls need the probe results up to the first member that
      * is up; votes need the results of all members.
      */
-    private static void checkReady(FieldPlan plan, Roster all) {
-        for (MemberRecord each : all.records()) {
+    private static void checkReady(FieldPlan plan, Roster roster) {
+        for (MemberRecord each : roster.records()) {
             if (each.starting && !each.probed) {
                 return;
             }
@@ -172,21 +188,21 @@ final class Prober {
                 break;
             }
         }
-        all.ready.complete(null);
+        roster.ready.complete(null);
     }
 
     /** Blocks until a roster is ready, at most for the timeout of a probe. */
-    static void await(FieldPlan plan, Roster all) {
+    static void await(FieldPlan plan, Roster roster) {
         ProbePlan probe = plan.probe();
-        if (probe == null || all.ready.isDone()) {
+        if (probe == null || roster.ready.isDone()) {
             return;
         }
         try {
-            all.ready.get(probe.timeoutNanos(), TimeUnit.NANOSECONDS);
+            roster.ready.get(probe.timeoutNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | java.util.concurrent.TimeoutException late) {
-            all.ready.complete(null);
+            roster.ready.complete(null);
         }
     }
 
@@ -194,10 +210,10 @@ final class Prober {
     private void round(Environment environment, long number, boolean late) {
         FieldPlan plan = group.plan();
         synchronized (this) {
-            if (environment != scheduledIn || number != rounds) {
+            if (environment != scheduledIn || number != scheduledRoundNumber) {
                 return; // The rounds have moved while this one was starting, or it has already scheduled the next.
             }
-            suspend();
+            forgetNextRound();
             start(plan);
         }
         ProbePlan probe = plan.probe();
@@ -205,18 +221,19 @@ final class Prober {
             admitAll();
             return;
         }
-        Roster all = group.present();
-        for (int i = 0; all != null && i < all.size(); i++) {
-            MemberRecord record = all.record(i);
-            String silent = record.pulse(probe).judge(plan.environment().clock().nanoTime(), late);
-            if (silent != null) {
-                group.health(plan).down(all, record);
-                plan.environment().publish(new InstanceEvent.Down(plan.site(), record.name(), silent));
+        Roster roster = group.present();
+        for (int i = 0; roster != null && i < roster.size(); i++) {
+            MemberRecord record = roster.record(i);
+            String whyDown = record.pulse(probe).judge(plan.environment().clock().nanoTime(), late);
+            if (whyDown != null) {
+                group.health(plan).down(roster, record);
+                plan.environment().publish(new InstanceEvent.Down(plan.site(), record.name(), whyDown));
             }
             probe(plan, record);
         }
     }
 
+    /** Starts a probe of a member, unless the result of its previous one is pending. */
     private void probe(FieldPlan plan, MemberRecord record) {
         ProbePlan probe = Objects.requireNonNull(plan.probe());
         Pulse pulse = record.pulse(probe);
@@ -230,9 +247,9 @@ final class Prober {
                 // The queue is not used with phi, because the detector would mistake time spent in the queue for
                 // silence of the member.
                 ProbeQueue.PROBES.add(
-                        Daemons.supervised(() -> attempt(plan, record, pulse).runHere()));
+                        Daemons.supervised(() -> prepareProbe(plan, record, pulse).runHere()));
             } else {
-                attempt(plan, record, pulse).start();
+                prepareProbe(plan, record, pulse).start();
             }
         } catch (Error notStarted) {
             pulse.discarded(); // The next round probes the member again.
@@ -241,9 +258,11 @@ final class Prober {
     }
 
     /** Prepares a probe, and starts its timeout. Whichever of the two ends first decides the result. */
-    private DetachedAttempt attempt(FieldPlan plan, MemberRecord record, Pulse pulse) {
+    private DetachedAttempt prepareProbe(FieldPlan plan, MemberRecord record, Pulse pulse) {
         ProbePlan probe = Objects.requireNonNull(plan.probe());
         Environment environment = plan.environment();
+        // The probe completes this with null or its failure, or the timer does with a timeout. It is cancelled, and
+        // nothing is recorded, if a test discards the timer.
         CompletableFuture<@Nullable String> problem = new CompletableFuture<>();
         DetachedAttempt attempt =
                 new DetachedAttempt(CapturedContext.of(environment, plan.site().owner()), () -> {
@@ -283,16 +302,17 @@ final class Prober {
         if (stopped) {
             return;
         }
-        Roster all = Objects.requireNonNull(group.latest());
+        Roster roster = Objects.requireNonNull(group.latest());
+        // Whether this result takes the member up or down.
         boolean changed =
                 problem == null ? pulse.succeeded(plan.environment().clock().nanoTime()) : pulse.failed();
         if (problem == null && changed) {
-            group.health(plan).offerTrialIfNeeded(all, record);
+            group.health(plan).offerTrialIfNeeded(roster, record);
         }
         if (problem == null && (changed || !record.down)) {
-            group.health(plan).up(all, record);
+            group.health(plan).up(roster, record);
         } else if (problem != null && (changed || record.down)) {
-            group.health(plan).down(all, record);
+            group.health(plan).down(roster, record);
         }
         record.probed = true;
         if (changed) {

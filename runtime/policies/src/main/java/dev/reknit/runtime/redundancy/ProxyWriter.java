@@ -25,6 +25,7 @@ final class ProxyWriter {
     private static final String FRONT = Front.class.getName().replace('.', '/');
     private static final String OBJECT = "java/lang/Object";
     private static final int JAVA_11 = 55;
+    /** The limit on the parameter slots of a method, which keeps the index of each local variable within a byte. */
     private static final int MAX_SLOTS = 200;
     private static final MethodType CONSTRUCTOR = MethodType.methodType(void.class, Object.class, Method[].class);
 
@@ -78,10 +79,10 @@ final class ProxyWriter {
                 if (!Modifier.isStatic(each.getModifiers()) && !isOfObject(each)) {
                     methods.putIfAbsent(each.getName() + shape.toMethodDescriptorString(), each);
                     slots = Math.max(slots, slots(each.getParameterTypes()));
-                    access(lookup, each.getReturnType());
+                    checkAccessible(lookup, each.getReturnType());
                 }
             }
-            access(lookup, type);
+            checkAccessible(lookup, type);
             if (slots > MAX_SLOTS || methods.size() > Short.MAX_VALUE) {
                 return null;
             }
@@ -96,7 +97,7 @@ final class ProxyWriter {
         }
     }
 
-    private static void access(MethodHandles.Lookup lookup, Class<?> type) throws IllegalAccessException {
+    private static void checkAccessible(MethodHandles.Lookup lookup, Class<?> type) throws IllegalAccessException {
         Class<?> element = type;
         while (element.isArray()) {
             element = element.getComponentType();
@@ -129,11 +130,12 @@ final class ProxyWriter {
         out.writeShort(1);
         out.writeShort(pool.type(internal(type)));
         out.writeShort(0);
+        // Above: this class, its superclass, one interface and no fields. Below: the methods, and no attributes.
         out.writeShort(methods.length + 1);
         writeMethod(out, "<init>", CONSTRUCTOR.toMethodDescriptorString(), constructor());
         for (int i = 0; i < methods.length; i++) {
             MethodType shape = MethodType.methodType(methods[i].getReturnType(), methods[i].getParameterTypes());
-            writeMethod(out, methods[i].getName(), shape.toMethodDescriptorString(), new Code(methods[i], i).written());
+            writeMethod(out, methods[i].getName(), shape.toMethodDescriptorString(), new Code(methods[i], i).toCodeAttribute());
         }
         out.writeShort(0);
         ByteArrayOutputStream all = new ByteArrayOutputStream();
@@ -204,7 +206,7 @@ final class ProxyWriter {
          * Returns the Code attribute. The code has up to three sections: the direct call of a member, the slow path
          * through {@code Front.call}, and the exception handler of the direct call.
          */
-        byte[] written() throws IOException {
+        byte[] toCodeAttribute() throws IOException {
             boolean hasDirectCall = !PooledMethod.isAsynchronous(method)
                     && !Consumables.areOf(method)
                     && Arrays.stream(method.getParameters()).noneMatch(each -> each.isAnnotationPresent(Key.class));
@@ -212,7 +214,7 @@ final class ProxyWriter {
             int end = 0;
             int branch = 0;
             if (hasDirectCall) {
-                onThis("first", "()Ljava/lang/Object;");
+                emitCallOnThis("first", "()Ljava/lang/Object;");
                 local(ASTORE, instance);
                 local(ALOAD, instance);
                 branch = bytes.size();
@@ -226,14 +228,14 @@ final class ProxyWriter {
                 local(ALOAD, 0);
                 local(ALOAD, instance);
                 op(INVOKEVIRTUAL, pool.method(FRONT, "succeeded", "(Ljava/lang/Object;)V", false));
-                returned();
+                emitReturn();
             }
             int slow = bytes.size();
             local(ALOAD, 0);
             op(SIPUSH, number);
             arguments();
             op(INVOKEVIRTUAL, pool.method(FRONT, "call", "(I[Ljava/lang/Object;)Ljava/lang/Object;", false));
-            unboxed();
+            emitConvertAndReturn();
             int handler = bytes.size();
             if (hasDirectCall) {
                 local(ASTORE, failure);
@@ -249,7 +251,7 @@ final class ProxyWriter {
                                 "failed",
                                 "(Ljava/lang/Object;Ljava/lang/Throwable;I[Ljava/lang/Object;)Ljava/lang/Object;",
                                 false));
-                unboxed();
+                emitConvertAndReturn();
             }
             byte[] code = bytes.toByteArray();
             if (hasDirectCall) {
@@ -278,6 +280,7 @@ final class ProxyWriter {
                 return attribute.toByteArray();
             }
             out.writeShort(1);
+            // The only entry of the exception table: start, end, handler, and 0 to catch everything.
             out.writeShort(at[0]);
             out.writeShort(at[1]);
             out.writeShort(at[3]);
@@ -322,7 +325,7 @@ final class ProxyWriter {
             bytes.write(0);
         }
 
-        private void onThis(String called, String shape) {
+        private void emitCallOnThis(String called, String shape) {
             local(ALOAD, 0);
             op(INVOKEVIRTUAL, pool.method(FRONT, called, shape, false));
         }
@@ -347,7 +350,7 @@ final class ProxyWriter {
         }
 
         /** Emits the code that converts the object on the stack to the method's result type, and returns it. */
-        private void unboxed() {
+        private void emitConvertAndReturn() {
             if (result == void.class) {
                 bytes.write(POP);
             } else if (result.isPrimitive()) {
@@ -358,10 +361,10 @@ final class ProxyWriter {
             } else if (result != Object.class) {
                 op(CHECKCAST, pool.type(internal(result)));
             }
-            returned();
+            emitReturn();
         }
 
-        private void returned() {
+        private void emitReturn() {
             bytes.write(result == void.class ? RETURN : IRETURN + kind(result));
         }
 

@@ -39,12 +39,12 @@ final class RetryLayer implements Layer, LongSupplier {
 
     private boolean retried;
     /** Whether the end of the call has been counted in the metrics. */
-    private boolean counted;
+    private boolean endCounted;
 
     /** Whether the body of an earlier attempt has thrown. */
     private boolean failedInBody;
 
-    /** Whether it has thrown a rejection, which does not show how much of that attempt had run. */
+    /** Whether such a body has thrown a policy's rejection, which does not show how much of it had run. */
     private boolean rejectedInBody;
 
     /** The failure of the latest earlier attempt. Earlier failures are added to the final failure as suppressed ones. */
@@ -101,22 +101,24 @@ final class RetryLayer implements Layer, LongSupplier {
     /** Checks each condition of a retry in turn. The budget comes last, since that check uses it up. */
     private long decide() throws Throwable {
         DurableAttempts step = run.durableAttempts();
+        // step is null unless the call is a workflow step, whose attempts are counted durably.
         if (step != null && step.isOver()) {
             count(run.failure() == null ? End.VALUE : End.NOT_RETRYABLE);
             return PASS;
         }
         attempts = (step == null ? attempts : step.failed()) + 1;
+        // First: does the outcome qualify for a retry?
         if (policy.wasGivenUpWithin(run)) {
-            ended(End.NOT_RETRYABLE);
+            endWithoutRetry(End.NOT_RETRYABLE);
             policy.givesUp(run);
             return PASS;
         }
-        boolean again = policy.callsForRetry(run);
+        boolean qualifiesForRetry = policy.callsForRetry(run);
         if (feedback != null) {
-            feedback.attemptEnded(again);
+            feedback.attemptEnded(qualifiesForRetry);
         }
-        if (!again) {
-            ended(run.failure() == null && run.verdict().isAnswer() ? End.VALUE : End.NOT_RETRYABLE);
+        if (!qualifiesForRetry) {
+            endWithoutRetry(run.failure() == null && run.verdict().isAnswer() ? End.VALUE : End.NOT_RETRYABLE);
             return PASS;
         }
         // The condition is NEVER at this point only for a result that Retry.on has rejected.
@@ -125,6 +127,7 @@ final class RetryLayer implements Layer, LongSupplier {
             gaveUp("call is not idempotent and may have been executed", End.NOT_RETRYABLE);
             return PASS;
         }
+        // Second: do the limits permit one? A negative maxRetries means no limit.
         int most = policy.settings().maxRetries();
         int failures = feedback == null ? attempts : feedback.countFailure(attempts);
         if (most >= 0 && failures > most) {
@@ -163,6 +166,7 @@ final class RetryLayer implements Layer, LongSupplier {
             gaveUp("budget " + usedUp + " is used up", End.NO_RETRY_LEFT);
             return PASS;
         }
+        // Third: record the retry, and return its delay.
         if (run.failure() == null) {
             run.memory().clear(); // The result was rejected, so the next attempt is a new call.
         }
@@ -219,7 +223,7 @@ final class RetryLayer implements Layer, LongSupplier {
     }
 
     /** Ends a call whose outcome does not qualify for a retry. */
-    private void ended(End end) {
+    private void endWithoutRetry(End end) {
         count(end);
         attachEarlier();
         if (attempts > 1) {
@@ -231,6 +235,7 @@ final class RetryLayer implements Layer, LongSupplier {
         }
     }
 
+    /** Ends a call whose outcome qualifies for a retry that cannot be made. */
     private void gaveUp(String reason, End end) {
         if (feedback != null) {
             feedback.callEnded(/* answered= */ false);
@@ -242,8 +247,8 @@ final class RetryLayer implements Layer, LongSupplier {
     }
 
     private void count(End end) {
-        if (!counted) {
-            counted = true;
+        if (!endCounted) {
+            endCounted = true;
             policy.meters().ended(retried, end);
         }
     }
@@ -258,6 +263,7 @@ final class RetryLayer implements Layer, LongSupplier {
         return run.classification().status(run.value(), run.failure());
     }
 
+    /** Keeps the failure of an attempt that is retried, for {@link #attachEarlier}. */
     private void retainFailure(@Nullable Throwable failure) {
         if (failure == null) {
             return;
@@ -289,6 +295,7 @@ final class RetryLayer implements Layer, LongSupplier {
         return 0;
     }
 
+    /** Adds the retained failures to the final one, as suppressed exceptions. */
     private void attachEarlier() {
         Throwable last = run.failure();
         if (previous == null || last == null) {

@@ -31,7 +31,21 @@ import java.util.function.Predicate;
 import java.util.function.ToIntBiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The policy of {@link Retry}; {@link RetryLayer} decides for each call. Thread-safe. */
+/**
+ * The policy of {@link Retry}; {@link RetryLayer} decides for each call. Thread-safe.
+ *
+ * <p>Besides the settings and the tests of an outcome ({@link #callsForRetry}), it holds what calls share:
+ *
+ * <ul>
+ *   <li>{@code budget}: each call deposits by {@link #called}, and each retry withdraws by {@link #usedUp}.
+ *   <li>{@code awaitRecovery}: {@link #answered} counts the answers of a callee, and {@link #answers} lets waiting
+ *       calls see that it is up.
+ *   <li>{@code pauseWhenFutile}: {@link #retried} records the success of each {@linkplain #kindOfRetry kind of retry},
+ *       and {@link #pauses} denies the kinds that almost never succeed.
+ *   <li>An annotation on the class: {@link #givesUp} marks a failure, so that an enclosing call on the same object does
+ *       not retry it again ({@link #wasGivenUpWithin}).
+ * </ul>
+ */
 final class RetryPolicy implements Policy {
 
     static final long DEFAULT_MAX_DURATION_NANOS = Nanos.of(180, ChronoUnit.SECONDS);
@@ -51,7 +65,9 @@ final class RetryPolicy implements Policy {
     private final String budgetName;
     private final Environment environment;
     private final RetryMeters meters;
+    /** Counts the retries that were denied as futile; null unless {@code pauseWhenFutile} is set. */
     private final @Nullable Counter paused;
+    /** Whether the method is intercepted, so that the policy follows the MicroProfile specification. */
     private final boolean intercepted;
     private final boolean exposesAttempt;
 
@@ -61,13 +77,14 @@ final class RetryPolicy implements Policy {
     /** Identifies the callee of a call from its receiver and key; null if all calls have the same callee. */
     private final @Nullable ToIntBiFunction<@Nullable Object, @Nullable Object> calleeHash;
 
-    private final @Nullable FutileRetries futile;
+    /** The success of each kind of retry; null unless {@code pauseWhenFutile} is set. */
+    private final @Nullable FutileRetries futileRetries;
 
-    /** Null unless calls await a recovery. */
+    /** The count of each callee's answers; null unless {@code awaitRecovery} is set. */
     private final @Nullable CalleeAnswers answers;
 
     /** Whether the annotation is on the class, so that nested calls on one object share their retries. */
-    private final boolean ofClass;
+    private final boolean isClassLevel;
 
     /** Identifies a class-level annotation by its values, for {@link GivenUp}. */
     private final int annotationHash;
@@ -76,14 +93,15 @@ final class RetryPolicy implements Policy {
     RetryPolicy(Retry retry, PlanContext context, Map<String, Object> options) {
         environment = context.environment();
         intercepted = context.method().isIntercepted();
-        ofClass = !context.method().isOfMethod(Retry.class);
-        annotationHash = ofClass ? retry.hashCode() : 0;
+        isClassLevel = !context.method().isOfMethod(Retry.class);
+        annotationHash = isClassLevel ? retry.hashCode() : 0;
         exposesAttempt = retry.exposeAttempt();
         settings = RetrySettings.of(
                 retry, context.method().mentions("Step") && context.method().annotation(Step.class) != null);
         callNanos = Nanos.of(retry.callTimeout(), retry.callTimeoutUnit());
         calleeHash = (ToIntBiFunction<@Nullable Object, @Nullable Object>) options.get(RetryLinks.CALLEE_HASH);
-        futile = retry.pauseWhenFutile()
+        // The state that calls share.
+        futileRetries = retry.pauseWhenFutile()
                 ? context.stateOrElse(BreakerScope.METHOD, "", FutileRetries.class, new FutileRetries())
                 : null;
         answers = retry.awaitRecovery() ? context.state(CalleeAnswers.class, CalleeAnswers::new) : null;
@@ -93,18 +111,19 @@ final class RetryPolicy implements Policy {
                 : BudgetShare.of(
                         context, name(), budgetName, new BudgetNumbers(retry.budgetRatio(), retry.budgetFloor()));
         meters = new RetryMeters(context.meters());
-        paused = futile == null ? null : RetryMeters.paused(context.meters());
+        paused = futileRetries == null ? null : RetryMeters.paused(context.meters());
         waits = new BackoffDelays(settings, Boolean.TRUE.equals(options.get(PolicyOptions.CAP_JITTER)));
+        // The tests of an outcome.
         matcher = new FailureMatcher(retry.retryOn(), retry.abortOn());
         failureTest = (Predicate<Object>) options.get(PolicyOptions.FAILURE_TEST);
         ignoreTest = (Predicate<Object>) options.get(PolicyOptions.IGNORE_TEST);
         resultTest = retry.on().isEmpty()
-                ? imported((Predicate<@Nullable Object>) options.get(PolicyOptions.RESULT_TEST), context)
+                ? adaptResultTest((Predicate<@Nullable Object>) options.get(PolicyOptions.RESULT_TEST), context)
                 : context.method().resultTest("Retry.on", retry.on());
     }
 
     /** Adapts the predicate of another library, which saw a null result, but not an empty publisher. */
-    private static @Nullable ResultTest imported(@Nullable Predicate<@Nullable Object> test, PlanContext context) {
+    private static @Nullable ResultTest adaptResultTest(@Nullable Predicate<@Nullable Object> test, PlanContext context) {
         boolean seesNull = context.method().deferred() == null;
         return test == null ? null : (self, result) -> (result != null || seesNull) && test.test(result);
     }
@@ -151,7 +170,7 @@ final class RetryPolicy implements Policy {
 
     /** Returns whether the retries of a call depend on the outcomes of other calls; see {@link CalleeFeedback}. */
     boolean learnsFromCalls() {
-        return futile != null || answers != null;
+        return futileRetries != null || answers != null;
     }
 
     boolean awaitsRecovery() {
@@ -174,10 +193,13 @@ final class RetryPolicy implements Policy {
         return calleeHash == null ? 0 : calleeHash.applyAsInt(self, key);
     }
 
-    /** Returns the kind of a retry after the current outcome, for {@link FutileRetries}; null without a pause. */
+    /**
+     * Returns the key under which a retry is tracked: its callee, the status or exception class of the current outcome,
+     * and its number. Returns null unless {@code pauseWhenFutile} is set.
+     */
     @Nullable
     Object kindOfRetry(Run run, int number) {
-        if (futile == null) {
+        if (futileRetries == null) {
             return null;
         }
         Throwable failure = run.failure();
@@ -189,9 +211,9 @@ final class RetryPolicy implements Policy {
 
     /** Returns whether a retry of a kind is paused, and counts it if so. */
     boolean pauses(Object kind) {
-        if (futile == null
+        if (futileRetries == null
                 || paused == null
-                || futile.permits(kind, environment.clock().nanoTime())) {
+                || futileRetries.permits(kind, environment.clock().nanoTime())) {
             return false;
         }
         paused.increment();
@@ -200,10 +222,10 @@ final class RetryPolicy implements Policy {
 
     /** Records whether the call that made a retry of a kind was answered. */
     void retried(Object kind, boolean answered) {
-        if (futile != null && answered) {
-            futile.succeeded(kind);
-        } else if (futile != null) {
-            futile.failed(kind, environment.clock().nanoTime());
+        if (futileRetries != null && answered) {
+            futileRetries.succeeded(kind);
+        } else if (futileRetries != null) {
+            futileRetries.failed(kind, environment.clock().nanoTime());
         }
     }
 
@@ -226,7 +248,7 @@ final class RetryPolicy implements Policy {
         }
     }
 
-    /** Takes a retry from the budget. Returns the budget's name if it is exhausted, and otherwise null. */
+    /** Withdraws one retry from the budget. Returns null on success or without a budget, and else its name. */
     @Nullable
     String usedUp(Run run) {
         return budget == null || budget.withdraw(run.environment()) ? null : budgetName;
@@ -250,13 +272,13 @@ final class RetryPolicy implements Policy {
      */
     boolean wasGivenUpWithin(Run run) {
         Throwable failure = run.failure();
-        return ofClass && failure != null && GivenUp.remove(failure, run, annotationHash);
+        return isClassLevel && failure != null && GivenUp.remove(failure, run, annotationHash);
     }
 
     /** Records that a call has exhausted its retries, for the calls around it. */
     void givesUp(Run run) {
         Throwable failure = run.failure();
-        if (ofClass && failure != null) {
+        if (isClassLevel && failure != null) {
             GivenUp.add(failure, run, annotationHash);
         }
     }

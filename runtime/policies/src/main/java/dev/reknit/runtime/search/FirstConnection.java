@@ -26,11 +26,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class FirstConnection {
     /** The packages that forward each request only once. */
-    private static final Pattern TRANSPARENT =
+    private static final Pattern SINGLE_REQUEST_PACKAGES =
             Pattern.compile("(java|javax|jdk|sun|com\\.sun|kotlin|kotlinx|reactor\\.core|"
                     + "reactor\\.adapter|dev\\.reknit|org\\.aspectj|okhttp3|okio|retrofit2|"
                     + "org\\.springframework\\.(web|http|aop|cglib|util))\\..*");
 
+    /** The methods of {@code HttpURLConnection} whose frames show that a connection may not be the first. */
     private static final Pattern SECOND_CONNECTION =
             Pattern.compile("followRedirect0?|parseHTTP(Header)?|writeRequests");
 
@@ -104,6 +105,7 @@ final class FirstConnection {
         }
     }
 
+    /** Returns the frames of each exception from its origin up to the first frame of the application. */
     private static List<StackTraceElement> libraryFrames(List<Throwable> chain, List<Class<?>> callers) {
         List<ApplicationPackages> application =
                 callers.stream().map(ApplicationPackages::of).toList();
@@ -114,7 +116,7 @@ final class FirstConnection {
     }
 
     private static boolean connectsOnce(StackTraceElement frame) {
-        return TRANSPARENT.matcher(frame.getClassName()).matches()
+        return SINGLE_REQUEST_PACKAGES.matcher(frame.getClassName()).matches()
                 && !(frame.getClassName().startsWith("sun.net.www.")
                         && SECOND_CONNECTION.matcher(frame.getMethodName()).matches());
     }
@@ -152,7 +154,7 @@ final class FirstConnection {
         for (int i = 0; i < toVisit.size(); i++) {
             Boolean follows = Redirects.areFollowedBy(toVisit.get(i));
             if (follows == null) {
-                addParts(toVisit.get(i));
+                addReferencedObjects(toVisit.get(i));
             } else if (follows) {
                 return false;
             } else {
@@ -162,6 +164,7 @@ final class FirstConnection {
         return found;
     }
 
+    /** Returns whether a client is found, and the nearest ones neither follow redirects nor reconnect. */
     private boolean nearestConnectOnce(Getter redirects) throws IllegalAccessException {
         boolean found = false;
         // Stop at the nearest level that has a client. Static fields, arguments and their fields all count as equally
@@ -172,7 +175,7 @@ final class FirstConnection {
             for (Object each : level) {
                 Object follows = redirects.read(each);
                 if (follows == null) {
-                    addParts(each);
+                    addReferencedObjects(each);
                 } else if (follows.toString().matches("NEVER|false")
                         && !Boolean.TRUE.equals(OK_RECONNECTS.read(each))) {
                     found = true;
@@ -184,7 +187,7 @@ final class FirstConnection {
         return found;
     }
 
-    private void addParts(Object object) throws IllegalAccessException {
+    private void addReferencedObjects(Object object) throws IllegalAccessException {
         // Read only the JDK's collections, because those of libraries may load their elements lazily.
         boolean ofJdk = object.getClass().getClassLoader() == null;
         if (Proxy.isProxyClass(object.getClass())) {
@@ -208,6 +211,7 @@ final class FirstConnection {
         return list.getClass().getName().startsWith("java.util.ImmutableCollections");
     }
 
+    /** Adds the values of an object's fields, or of the static fields if {@code object} is null. */
     private void addFields(Class<?> of, @Nullable Object object) throws IllegalAccessException {
         for (Class<?> type = of; type != null && type.getClassLoader() != null; type = type.getSuperclass()) {
             for (Field each : FIELDS.get(type)) {

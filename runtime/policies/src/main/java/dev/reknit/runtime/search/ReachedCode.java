@@ -56,6 +56,7 @@ record ReachedCode(
     /** Matches the names of anonymous classes, and of the Kotlin lambdas that are compiled to classes. */
     private static final Pattern ANONYMOUS = Pattern.compile(".*\\$\\d+");
 
+    /** Matches, as {@code class#method}, the calls that may run work on another thread. */
     private static final Pattern OTHER_THREAD = Pattern.compile("java\\.lang\\.Thread#(<init>|start\\w*|of\\w+)|"
             + "java\\.util\\.concurrent\\.\\w+#(\\w*Async|then\\w+|submit|execute|invoke\\w+|schedule\\w*|fork)|"
             + "java\\.util\\.[\\w.]+#parallel\\w*|reactor\\.core\\..*|.*Executor#(execute|submit\\w*)");
@@ -196,7 +197,7 @@ record ReachedCode(
             // The method's own lambdas may reach the executor as the arguments of another method.
             Walk elsewhere = new Walk(method.getDeclaringClass(), declarations);
             elsewhere.pending.addAll(own);
-            elsewhere.pending.addAll(walk.handedOver);
+            elsewhere.pending.addAll(walk.tasksForOtherThreads);
             elsewhere.visitAll();
             return elsewhere.nonIdempotent;
         });
@@ -226,7 +227,11 @@ record ReachedCode(
                 .toMethodDescriptorString();
     }
 
-    /** A breadth-first walk through the application's methods. */
+    /**
+     * A breadth-first walk through the application's methods. {@link #enter} queues the <i>uses</i> in a method: its
+     * calls, field accesses and lambdas. {@link #visit} examines one use, and may enter further methods. {@link
+     * #finish} empties the queue and returns the result.
+     */
     private static final class Walk {
         private final Class<?> origin;
         private final ApplicationPackages application;
@@ -235,19 +240,22 @@ record ReachedCode(
         private final Queue<Use> pending = new ArrayDeque<>();
         private final Set<Use> seen = new HashSet<>();
         /** The uses that the walk does not follow: members of libraries, and all fields. */
-        private final List<Use> ofLibraries = new ArrayList<>();
+        private final List<Use> unfollowedUses = new ArrayList<>();
 
         private final List<Method> callbacks = new ArrayList<>();
         private final List<Field> staticFields = new ArrayList<>();
 
         /** The tasks of the methods that pass work to another thread. */
-        private final List<Use> handedOver = new ArrayList<>();
+        private final List<Use> tasksForOtherThreads = new ArrayList<>();
 
+        /** Whether an entered method passes work to another thread; see {@link #OTHER_THREAD}. */
         private boolean leavesThread;
+        /** The combined idempotency of what the walk has found so far. */
         private Idempotency found = Idempotency.NO_REQUEST;
         /** The name of the last method found that is declared not idempotent; empty for none. */
         private String nonIdempotent = "";
 
+        /** The number of calls of {@link #enter}, which {@link #MAX_METHODS} limits. */
         private int methods;
 
         Walk(Class<?> origin, Declarations declarations) {
@@ -291,17 +299,17 @@ record ReachedCode(
         ReachedCode finish() {
             visitAll();
             // A callback that is held in a field may differ from the callback in the arguments.
-            boolean held = callbacks.stream()
+            boolean callbackInField = callbacks.stream()
                     .filter(ReachedCode::isAbstract)
                     .map(each -> each.getDeclaringClass().descriptorString())
-                    .anyMatch(type -> ofLibraries.stream()
+                    .anyMatch(type -> unfollowedUses.stream()
                             .anyMatch(each -> each.descriptor().equals(type)));
             return new ReachedCode(
-                    found.and(held ? Idempotency.UNKNOWN : Idempotency.NO_REQUEST)
-                            .and(RequestUses.of(ofLibraries)),
+                    found.and(callbackInField ? Idempotency.UNKNOWN : Idempotency.NO_REQUEST)
+                            .and(RequestUses.of(unfollowedUses)),
                     List.copyOf(callbacks),
                     List.copyOf(staticFields),
-                    ofLibraries.stream().anyMatch(each -> each.name().equals("followRedirects")));
+                    unfollowedUses.stream().anyMatch(each -> each.name().equals("followRedirects")));
         }
 
         /**
@@ -315,7 +323,7 @@ record ReachedCode(
                     ? Class.forName(use.owner(), false, origin.getClassLoader())
                     : null;
             if (owner == null || isField) {
-                ofLibraries.add(use);
+                unfollowedUses.add(use);
             }
             if (owner == null && !isField && !use.owner().startsWith("java.")) {
                 found = found.and(ofClientInterface(use));
@@ -369,7 +377,7 @@ record ReachedCode(
                     callbacks.add(method);
                 }
             } else if (!application.contain(owner.getName())) {
-                ofLibraries.add(new Use(Kind.CALL, owner.getName(), use.name(), use.descriptor(), ""));
+                unfollowedUses.add(new Use(Kind.CALL, owner.getName(), use.name(), use.descriptor(), ""));
                 found = found.and(RequestMethods.ofAnnotations(method));
             } else {
                 if (isOverridable(method)) {
@@ -401,7 +409,7 @@ record ReachedCode(
                             .matcher(each.owner() + "#" + each.name())
                             .matches())) {
                 leavesThread = true;
-                handedOver.addAll(tasks(uses));
+                tasksForOtherThreads.addAll(tasks(uses));
             }
         }
 

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * and then reads the deadlines again. All four accesses are volatile, so at least one side sees the other (Dekker's
  * argument). No interrupt is early or hits later code: the thread replaces exactly the state whose deadline it
  * compared, and a call that finds its state replaced waits until the interrupt has been delivered.
+ *
+ * <p>A {@link Frame} is the slot of one watched call. Its <i>state</i> is a long, with the deadline above a status of
+ * two bits. A <i>ticket</i> is the index of a frame plus 1. A frame has <i>fired</i> if the thread has found it due.
  */
 final class TimeoutWatchdog implements Watch {
     /** The origin from which deadlines are measured, so that they fit into 62 bits. */
@@ -144,6 +147,7 @@ final class TimeoutWatchdog implements Watch {
         return nearest;
     }
 
+    /** Returns the nanoseconds until the deadline in a frame's state. */
     private static long left(long state) {
         return (state & Frame.STATUS) == Frame.BUSY ? 0 : Math.max(0, Frame.deadline(state) - now());
     }
@@ -181,7 +185,7 @@ final class TimeoutWatchdog implements Watch {
     private void run() {
         while (true) {
             long next = interruptDue();
-            if (next == NEVER && SystemTime.isPaused() && retire()) {
+            if (next == NEVER && SystemTime.isPaused() && tryEndThread()) {
                 return;
             }
             if (next != AWAKE) {
@@ -191,7 +195,7 @@ final class TimeoutWatchdog implements Watch {
     }
 
     /** Returns whether the thread may end. A concurrent call has either changed the wake-up time, or starts another. */
-    private synchronized boolean retire() {
+    private synchronized boolean tryEndThread() {
         if (wakeUp == NEVER) {
             thread = null;
         }
@@ -206,7 +210,7 @@ final class TimeoutWatchdog implements Watch {
      */
     long interruptDue() {
         wakeUp = AWAKE;
-        long next = fireDue();
+        long next = fireDueFrames();
         wakeUp = next;
         return earliest() < next ? AWAKE : next;
     }
@@ -225,7 +229,7 @@ final class TimeoutWatchdog implements Watch {
     }
 
     /** Interrupts the calls that are due, and returns the earliest remaining deadline. */
-    private long fireDue() {
+    private long fireDueFrames() {
         long now = now();
         long next = NEVER;
         for (Frame each : table.frames()) {

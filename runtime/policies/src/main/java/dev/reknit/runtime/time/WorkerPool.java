@@ -30,10 +30,10 @@ public final class WorkerPool {
     private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** The minimum time between two reports of exhaustion. */
-    private static final long SILENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long REPORT_GAP_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** The pool grows if its queue would take more than this many intervals of {@link #relieve} to drain. */
-    private static final int SLOW = 10;
+    private static final int MAX_DRAIN_INTERVALS = 10;
 
     /** The result of {@link #shortage} if there is nothing to report. */
     private static final int NOTHING = -1;
@@ -57,28 +57,26 @@ public final class WorkerPool {
     private final Runnable worker = Daemons.supervised(this::work);
     private final Runnable releasing = Daemons.supervised(this::release);
 
+    /** The number of tasks that {@link #waiting} holds without growing. */
     private int capacity = 16;
     private Deque<Runnable> waiting = new ArrayDeque<>(capacity);
     private int threads;
 
     /** The number of threads without a task. */
-    private int free;
+    private int idleThreads;
 
     private long created;
 
-    /**
-     * The number of tasks that have started so far. The next field holds the value that this count had at the last call
-     * of {@link #relieve}.
-     */
-    private long begun;
+    /** The number of tasks that have started so far. */
+    private long startedTasks;
 
-    private long begunBefore;
+    private long startedAtLastRelieve;
 
     /** Whether the last attempt to start a thread failed. */
     private volatile boolean refused;
 
     /** When exhaustion was last reported. */
-    private long reportedNanos = System.nanoTime() - SILENCE_NANOS;
+    private long reportedNanos = System.nanoTime() - REPORT_GAP_NANOS;
 
     /**
      * Creates a pool without threads.
@@ -121,7 +119,7 @@ public final class WorkerPool {
     }
 
     private boolean add(Runnable task, boolean mayWait) {
-        boolean served;
+        boolean allHaveThreads;
         int shortage;
         lock.lock();
         try {
@@ -134,16 +132,16 @@ public final class WorkerPool {
             }
             waiting.addLast(task);
             arrival.signal();
-            served = startThreads(coreSize);
-            shortage = served ? NOTHING : shortage();
-            if (!served && !mayWait) {
+            allHaveThreads = startThreads(coreSize);
+            shortage = allHaveThreads ? NOTHING : shortage();
+            if (!allHaveThreads && !mayWait) {
                 waiting.removeLast();
             }
         } finally {
             lock.unlock();
         }
         report(shortage);
-        return served;
+        return allHaveThreads;
     }
 
     /**
@@ -152,20 +150,21 @@ public final class WorkerPool {
      * @return the delay until the next call, in nanoseconds; 0 if no task lacks a thread
      */
     public long relieve() {
-        boolean served;
+        boolean allHaveThreads;
         int shortage;
         lock.lock();
         try {
-            long progress = begun - begunBefore;
-            begunBefore = begun;
-            int more = progress == 0 ? Math.max(1, threads) : waiting.size() / progress > SLOW ? coreSize : 0;
-            served = startThreads(Math.min(most, threads + more));
-            shortage = served ? NOTHING : shortage();
+            long progress = startedTasks - startedAtLastRelieve;
+            startedAtLastRelieve = startedTasks;
+            // Double the pool if no task has started; add the core size if the queue drains slowly.
+            int more = progress == 0 ? Math.max(1, threads) : waiting.size() / progress > MAX_DRAIN_INTERVALS ? coreSize : 0;
+            allHaveThreads = startThreads(Math.min(most, threads + more));
+            shortage = allHaveThreads ? NOTHING : shortage();
         } finally {
             lock.unlock();
         }
         report(shortage);
-        return served ? 0 : refused ? AFTER_REFUSAL_NANOS : PATIENCE_NANOS;
+        return allHaveThreads ? 0 : refused ? AFTER_REFUSAL_NANOS : PATIENCE_NANOS;
     }
 
     /**
@@ -173,12 +172,12 @@ public final class WorkerPool {
      * thread.
      */
     private boolean startThreads(int upTo) {
-        while (waiting.size() > free && threads < upTo) {
+        while (waiting.size() > idleThreads && threads < upTo) {
             if (!start()) {
                 return false;
             }
         }
-        return waiting.size() <= free;
+        return waiting.size() <= idleThreads;
     }
 
     private boolean start() {
@@ -192,14 +191,14 @@ public final class WorkerPool {
         }
         refused = false;
         threads++;
-        free++;
+        idleThreads++;
         return true;
     }
 
     /** Returns the number of threads if exhaustion is to be reported now, and otherwise {@link #NOTHING}. */
     private int shortage() {
         long now = System.nanoTime();
-        if (threads < most && !refused || now - reportedNanos < SILENCE_NANOS) {
+        if (threads < most && !refused || now - reportedNanos < REPORT_GAP_NANOS) {
             return NOTHING;
         }
         reportedNanos = now;
@@ -246,7 +245,7 @@ public final class WorkerPool {
     /** Counts this thread as free again, after a task. */
     private void release() {
         lock.lock();
-        free++;
+        idleThreads++;
         lock.unlock();
     }
 
@@ -257,14 +256,14 @@ public final class WorkerPool {
         try {
             while (waiting.isEmpty()) {
                 if (left <= 0) {
-                    free--;
+                    idleThreads--;
                     threads--;
                     return null;
                 }
                 left = await(left);
             }
-            free--;
-            begun++;
+            idleThreads--;
+            startedTasks++;
             return waiting.removeFirst();
         } finally {
             lock.unlock();

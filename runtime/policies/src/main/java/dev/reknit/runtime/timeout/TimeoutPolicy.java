@@ -37,8 +37,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Ends attempts that take too long: by {@link InterruptLayer} or {@link AbandonLayer} for blocking calls, and by
  * {@link StageLayer} for asynchronous ones. Immutable.
+ *
+ * <p>With {@code Retry.callTimeout}, {@link #linked} and {@link #forAttempt} make copies whose limit is at most the
+ * time that is left of the call. A <i>late result</i> is one that an attempt returns after its deadline.
  */
 final class TimeoutPolicy implements Policy {
+    /** The time limit of an attempt; 0 for none. */
     private final long nanos;
     private final TimeoutMode mode;
     private final boolean asynchronous;
@@ -46,9 +50,10 @@ final class TimeoutPolicy implements Policy {
     private final boolean keepsLateResults;
 
     /** The method, if its late result is kept when the attempt has changed state; otherwise null. */
-    private final @Nullable GuardedMethod checkpointed;
+    private final @Nullable GuardedMethod keepsLateResultIfChanged;
 
     private final Watch watch;
+    /** Runs blocking attempts off the caller's thread; null in the mode {@code INTERRUPT}. */
     private final @Nullable AttemptThreads threads;
     private final TimeoutMeters meters;
     private final PlanContext context;
@@ -75,7 +80,7 @@ final class TimeoutPolicy implements Policy {
         }
         keepsLateResults = context.method() instanceof GuardedMethod woven
                 && (woven.annotation(Atomic.class) != null || woven.annotation(Journaled.class) != null);
-        checkpointed = context.method() instanceof GuardedMethod woven
+        keepsLateResultIfChanged = context.method() instanceof GuardedMethod woven
                         && !Boolean.TRUE.equals(options.get(PolicyOptions.DISCARD_LATE_RESULT))
                 ? woven
                 : null;
@@ -94,7 +99,7 @@ final class TimeoutPolicy implements Policy {
         mode = full.mode;
         asynchronous = full.asynchronous;
         keepsLateResults = full.keepsLateResults;
-        checkpointed = full.checkpointed;
+        keepsLateResultIfChanged = full.keepsLateResultIfChanged;
         watch = full.watch;
         threads = full.threads;
         meters = full.meters;
@@ -144,9 +149,9 @@ final class TimeoutPolicy implements Policy {
             return null;
         }
         if (asynchronous) {
-            return new Staged(this, watch, nanos);
+            return new AsynchronousAdmission(this, watch, nanos);
         }
-        return mode == TimeoutMode.INTERRUPT ? new Watched(watch, nanos) : Admission.DETOUR;
+        return mode == TimeoutMode.INTERRUPT ? new BlockingAdmission(watch, nanos) : Admission.DETOUR;
     }
 
     @Override
@@ -184,11 +189,11 @@ final class TimeoutPolicy implements Policy {
      * early at the interrupt, so its first such result is reported.
      */
     boolean keepsLateResult(Run run) {
-        if (keepsLateResults || checkpointed == null || !KeptChanges.areOf(checkpointed.method(), run.arguments())) {
+        if (keepsLateResults || keepsLateResultIfChanged == null || !KeptChanges.areOf(keepsLateResultIfChanged.method(), run.arguments())) {
             return keepsLateResults;
         }
         if (isFirstLateReturn()) {
-            context.environment().publish(RuntimeCode.LATE_RESULT_KEPT.with(checkpointed.site()));
+            context.environment().publish(RuntimeCode.LATE_RESULT_KEPT.with(keepsLateResultIfChanged.site()));
         }
         return true;
     }
@@ -234,7 +239,7 @@ final class TimeoutPolicy implements Policy {
     private record LateReturn(AtomicBoolean reported) {}
 
     /** The admission of a first attempt that returns a stage. The attempt leaves it only with a completed stage. */
-    private record Staged(TimeoutPolicy policy, Watch watch, long nanos) implements Admission {
+    private record AsynchronousAdmission(TimeoutPolicy policy, Watch watch, long nanos) implements Admission {
         @Override
         public long enter(@Nullable Object self, @Nullable Object key) {
             return watch.enter(nanos, false);
@@ -252,7 +257,7 @@ final class TimeoutPolicy implements Policy {
     }
 
     /** The admission of a first attempt on the caller's thread. */
-    private record Watched(Watch watch, long nanos) implements Admission {
+    private record BlockingAdmission(Watch watch, long nanos) implements Admission {
         @Override
         public long enter(@Nullable Object self, @Nullable Object key) {
             return watch.enter(nanos, true);

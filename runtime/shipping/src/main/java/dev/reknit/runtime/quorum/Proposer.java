@@ -34,16 +34,20 @@ import org.jspecify.annotations.Nullable;
  *   <li>Rystsov, "CASPaxos: Replicated State Machines without logs", arXiv:1802.07000, 2018
  *   <li>Lamport, "Paxos Made Simple", ACM SIGACT News 32(4), 2001
  * </ol>
+ *
+ * <p>A <i>register</i> is a named value that each member stores. The <i>epoch</i> numbers the memberships, a
+ * <i>place</i> is a member's address, and the <i>seeds</i> are the places that the user has named. A failed round
+ * throws a {@link Setback}, after which {@code Rounds.persist} tries again until the timeout.
  */
 final class Proposer {
     private final Rounds rounds;
     private final List<String> seeds;
-    private final BiPredicate<Membership, Set<Long>> decides;
+    private final BiPredicate<Membership, Set<Long>> isMajorityOf;
     /** The random id of this proposer, which the values that it writes carry. */
     private final long writer;
 
     /** For each register, a future that completes when the last queued operation ends, with its failure or null. */
-    private final Map<String, CompletableFuture<@Nullable Throwable>> lastInLine = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<@Nullable Throwable>> queueTails = new ConcurrentHashMap<>();
 
     private Membership known = Membership.NONE;
 
@@ -70,32 +74,32 @@ final class Proposer {
      * @param seeds the places to ask for the membership
      * @param decides tests whether a set of votes is sufficient; any two sufficient sets must intersect
      */
-    Proposer(Rounds rounds, List<String> seeds, BiPredicate<Membership, Set<Long>> decides) {
+    Proposer(Rounds rounds, List<String> seeds, BiPredicate<Membership, Set<Long>> isMajorityOf) {
         this.rounds = rounds;
         this.seeds = seeds;
-        this.decides = decides;
+        this.isMajorityOf = isMajorityOf;
         writer = rounds.random().nextLong();
     }
 
     CompletableFuture<Outcome> change(String name, Change change) {
-        return inTurn(new Operation(name, change));
+        return enqueue(new Operation(name, change));
     }
 
     /** Makes a majority of the current members accept a register's value again, even if the register is empty. */
     CompletableFuture<Outcome> rewrite(String name) {
         Operation operation = new Operation(name, Change.NONE);
         operation.mustWrite = true;
-        return inTurn(operation);
+        return enqueue(operation);
     }
 
     /**
      * Queues an operation behind those on the same register, which would otherwise preempt each other's ballots. Time
      * in the queue counts towards the timeout.
      */
-    private CompletableFuture<Outcome> inTurn(Operation operation) {
+    private CompletableFuture<Outcome> enqueue(Operation operation) {
         long began = rounds.clock().nanoTime();
         CompletableFuture<@Nullable Throwable> over = new CompletableFuture<>();
-        CompletableFuture<@Nullable Throwable> before = lastInLine.put(operation.name, over);
+        CompletableFuture<@Nullable Throwable> before = queueTails.put(operation.name, over);
         Supplier<CompletableFuture<Outcome>> run =
                 () -> rounds.persist(began, () -> membership().thenCompose(operation::attempt));
         CompletableFuture<Outcome> outcome = before == null
@@ -104,7 +108,7 @@ final class Proposer {
                         ? CompletableFuture.failedFuture(failure)
                         : run.get());
         return outcome.whenComplete((done, failure) -> {
-            if (!lastInLine.remove(operation.name, over)) {
+            if (!queueTails.remove(operation.name, over)) {
                 var unused = rounds.scheduler().schedule(0, () -> over.complete(failure));
             }
         });
@@ -158,6 +162,7 @@ final class Proposer {
                     });
         }
 
+        /** Runs the accept phase. The change is applied, unless an earlier attempt has already taken effect. */
         private CompletableFuture<Outcome> propose(Membership members, Ballot ballot, List<Reply> promises) {
             Value value = latest(promises);
             Value own = appliedProposal(value);
@@ -186,6 +191,7 @@ final class Proposer {
             return null;
         }
 
+        /** Applies the change to a value, whose age is the lowest among the voters, or 0 if one lacks it. */
         private byte @Nullable [] apply(Value value, List<Reply> votes) {
             long age = Long.MAX_VALUE;
             for (Reply each : votes) {
@@ -195,6 +201,7 @@ final class Proposer {
         }
     }
 
+    /** Returns the value that was accepted with the highest ballot. */
     private static Value latest(List<Reply> votes) {
         return Collections.max(
                         votes, Comparator.comparing(each -> each.register().accepted()))
@@ -241,7 +248,7 @@ final class Proposer {
                 votes.add(each.roll().incarnation());
             }
         }
-        return decides.test(members, votes);
+        return isMajorityOf.test(members, votes);
     }
 
     private static boolean isOvertaken(Collection<Reply> replies) {
@@ -297,6 +304,7 @@ final class Proposer {
                 .toList();
     }
 
+    /** Adopts a decided membership if it is newer than the known one, and of the same quorum. */
     synchronized void learn(Membership decided) {
         if (decided.epoch() > known.epoch() && (!known.exists() || decided.quorum() == known.quorum())) {
             known = decided;

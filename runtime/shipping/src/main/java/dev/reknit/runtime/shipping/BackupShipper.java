@@ -43,9 +43,10 @@ final class BackupShipper {
     private final ShippingListener listener;
     private Sweeper sweeper;
     /** The local files at the start of the last shipment. */
-    private Map<String, Stamp> seen = Map.of();
+    private Map<String, Stamp> localStamps = Map.of();
 
     private Terms.@Nullable Term term;
+    /** The content of the repository's id file. {@link #upload} is replaced when it or the term changes. */
     private byte[] id = {};
     private @Nullable Upload upload;
     /** The generation that the site is confirmed to have; null if the next call must ship again. */
@@ -122,7 +123,7 @@ final class BackupShipper {
     void ship(Terms.Term currentTerm, long millis) throws IOException {
         try {
             Map<String, Stamp> now = scan();
-            if ((shipped == null || !currentTerm.equals(term) || !now.equals(seen))
+            if ((shipped == null || !currentTerm.equals(term) || !now.equals(localStamps))
                     && !BackupFile.BACKUP.in(folder).isEmpty()) {
                 send(currentTerm, millis);
             }
@@ -141,14 +142,15 @@ final class BackupShipper {
         }
     }
 
+    /** Uploads the changed files, audits the local repository, and writes a new index. */
     private void send(Terms.Term currentTerm, long millis) throws IOException {
         shipped = null;
         confirm(currentTerm);
         Upload to = upload(currentTerm);
         Map<String, Stamp> now = scan();
-        to.distrust(name -> !Objects.equals(now.get(name), seen.get(name)));
+        to.distrust(name -> !Objects.equals(now.get(name), localStamps.get(name)));
         to.distrustUnsent();
-        seen = now;
+        localStamps = now;
         List<StoreFiles.Part> local = new ArrayList<>();
         now.forEach((name, stamp) -> local.add(new StoreFiles.Part(name, stamp.size, stamp.size, 0)));
         List<StoreFiles.Part> parts;
@@ -182,6 +184,7 @@ final class BackupShipper {
         newest = audit.newest() == null ? newest : audit.newest();
     }
 
+    /** Throws unless the site confirms the term. */
     private void confirm(Terms.Term currentTerm) throws IOException {
         if (!tenure.confirm(currentTerm)) {
             throw new IOException(Tenure.GONE);
@@ -194,6 +197,7 @@ final class BackupShipper {
         }
     }
 
+    /** Returns the upload for the current term and repository, and first gives a new repository its id. */
     private Upload upload(Terms.Term currentTerm) throws IOException {
         if (Files.notExists(path.resolve(ID))) {
             new FolderSite(path).create(ID, (UUID.randomUUID() + "\n").getBytes(StandardCharsets.UTF_8));

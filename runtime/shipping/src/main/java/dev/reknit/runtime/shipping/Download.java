@@ -37,10 +37,10 @@ final class Download {
     /** The files that the folder is known to have. */
     private final Map<String, ShippedFile> written = new HashMap<>();
 
-    /** The index that was read last. {@link #known} is that index with the tails that were read since. */
-    private @Nullable Manifest knownIndex;
+    /** The index that was read last. {@link #cachedState} is that index with the tails that were read since. */
+    private @Nullable Manifest cachedIndex;
 
-    private @Nullable Manifest known;
+    private @Nullable Manifest cachedState;
 
     /** The generation name of the state to read; empty for the newest state. */
     private String generation = "";
@@ -217,6 +217,7 @@ final class Download {
         }
     }
 
+    /** Reads the chosen or newest state once, as an index plus its tails; empty if nothing was shipped. */
     private Optional<Manifest> tryRead() throws IOException {
         // Find the last index or tail, stopping at the chosen generation, and the index that it builds on.
         ObjectName index = null;
@@ -239,8 +240,8 @@ final class Download {
         }
         // Read the index each time, because a site that was emptied may reuse the same object names.
         Manifest first = index(index);
-        Manifest manifest = known;
-        if (manifest == null || !first.equals(knownIndex)) {
+        Manifest manifest = cachedState;
+        if (manifest == null || !first.equals(cachedIndex)) {
             manifest = first;
             objects.clear();
         }
@@ -253,11 +254,12 @@ final class Download {
                     .toList();
             manifest = manifest.with(Parallel.map(names, Parallel.TRANSFERS, this::tail));
         }
-        knownIndex = first;
-        known = manifest;
+        cachedIndex = first;
+        cachedState = manifest;
         return Optional.of(manifest);
     }
 
+    /** Writes the files of a state that the folder lacks, and then deletes those of ours that the state lacks. */
     private void write(Manifest manifest, Folder folder, Predicate<String> ours) throws IOException {
         Set<String> there = Set.copyOf(folder.list());
         written.keySet().retainAll(there);
@@ -293,19 +295,19 @@ final class Download {
     byte[] object(String name) throws IOException {
         byte[] bytes = objects.get(name);
         if (bytes == null) {
-            bytes = name.endsWith(ObjectName.TAIL) ? tail(name).payload() : fetch(name);
+            bytes = name.endsWith(ObjectName.TAIL) ? tail(name).payload() : readObject(name);
             objects.put(name, bytes, bytes.length);
         }
         return bytes;
     }
 
     Manifest index(ObjectName name) throws IOException {
-        byte[] bytes = fetch(name.toString());
+        byte[] bytes = readObject(name.toString());
         return parse(() -> Manifest.of(bytes, name));
     }
 
     private Tail tail(String name) throws IOException {
-        byte[] bytes = fetch(name);
+        byte[] bytes = readObject(name);
         Tail tail = parse(() -> Tail.of(bytes, name));
         objects.put(name, tail.payload(), tail.payload().length);
         return tail;
@@ -319,7 +321,7 @@ final class Download {
         }
     }
 
-    private byte[] fetch(String name) throws IOException {
+    private byte[] readObject(String name) throws IOException {
         byte[] bytes = site.read(name);
         if (bytes == null) {
             throw new DamageException(name + " is missing");

@@ -30,6 +30,10 @@ import org.jspecify.annotations.Nullable;
  * {@link Manifest} begins a new generation. An unchanged store causes no request.
  *
  * <p>This class starts no threads. One thread ships, a second may sweep, and a third may send heartbeats.
+ *
+ * <p>{@link #ship()} begins a <i>term</i>, the period in which this primary may write to the site, unless it has one.
+ * It <i>pins</i> the durable state, so that its files stay, sends it, and confirms the term. An <i>erasure</i> of
+ * records invalidates the pin, and the next shipment then writes an index.
  */
 final class Shipper {
 
@@ -41,20 +45,22 @@ final class Shipper {
     private final ShippingListener listener;
     private final @Nullable KeyProvider keys;
     /** Set by a failed heartbeat or sweep, so that the next shipment confirms the term first. */
-    private final AtomicBoolean inDoubt = new AtomicBoolean();
+    private final AtomicBoolean mustConfirmTerm = new AtomicBoolean();
     /** The objects that sweeps have found missing or damaged, which the next shipment replaces. */
     private final AtomicReference<Set<String>> lost = new AtomicReference<>(Set.of());
 
     private volatile @Nullable Term term;
+    /** The generation that the site is confirmed to have, for sweeps; null before the first of a term. */
     private volatile Upload.@Nullable Generation generation;
     private @Nullable LossGuard guard;
     private @Nullable Upload upload;
     private LogCursor cursor;
+    /** The store's count of erasures in the latest pin that a shipment has used. */
     private long erasures;
     private long position;
 
     /** The state that the site has; null if that is unknown. */
-    private @Nullable Shipped last;
+    private @Nullable Shipped lastShipped;
 
     private record Shipped(Pin pin, String firstSegment) {}
 
@@ -105,7 +111,7 @@ final class Shipper {
             return false;
         }
         try {
-            ship(currentTerm, pin, millis);
+            shipPinned(currentTerm, pin, millis);
             store.shipped(pin);
             return true;
         } catch (StoreFailedException ended) {
@@ -120,10 +126,10 @@ final class Shipper {
         }
     }
 
-    private void ship(Term currentTerm, Pin pin, long millis) throws IOException {
-        Shipped before = last;
-        last = null;
-        if (inDoubt.getAndSet(false) || before == null) {
+    private void shipPinned(Term currentTerm, Pin pin, long millis) throws IOException {
+        Shipped before = lastShipped;
+        lastShipped = null;
+        if (mustConfirmTerm.getAndSet(false) || before == null) {
             confirm(currentTerm); // A request may have failed because the site was taken over, or is gone.
         }
         if (upload == null) {
@@ -142,7 +148,7 @@ final class Shipper {
             before = null;
         }
         boolean isUnchanged = before != null && before.pin.equals(pin) && lostObjects.isEmpty();
-        last = isUnchanged ? before : send(currentTerm, upload, before, pin, millis);
+        lastShipped = isUnchanged ? before : send(currentTerm, upload, before, pin, millis);
         position = pin.position();
         tenure.shipped(position, millis);
         tenure.shippedErasures(pin.erasures());
@@ -222,7 +228,7 @@ final class Shipper {
                 ? Set.of()
                 : sweeper.sweep(confirmed, clock.instant().toEpochMilli());
         if (!found.isEmpty()) {
-            inDoubt.set(true);
+            mustConfirmTerm.set(true);
             lost.updateAndGet(
                     known -> Stream.concat(known.stream(), found.stream()).collect(Collectors.toSet()));
         }
@@ -238,7 +244,7 @@ final class Shipper {
         } catch (IOException e) {
             isSent = false;
         }
-        inDoubt.compareAndSet(false, !isSent);
+        mustConfirmTerm.compareAndSet(false, !isSent);
         return isSent;
     }
 }

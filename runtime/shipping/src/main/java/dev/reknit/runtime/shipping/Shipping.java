@@ -27,12 +27,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The threads that ship one store, and the methods that wait for them. Sweeping, backups and the lease have their own
  * threads, so that none of them delays the log. Thread-safe.
+ *
+ * <p>After {@link #start}, calls pass {@link #awaitAcknowledgeable}, which waits for the lease and the loss limit. To
+ * close, {@link #settle} makes the final shipment, {@link #resign} gives up the lease, and {@link #stop} ends the
+ * threads. A failed round is repeated; only {@link #fail} stops the store for good.
  */
 final class Shipping implements ShippingListener {
     private static final Duration BACKUP_POLL = Duration.ofSeconds(5);
 
     /** The maximum time to wait for an unresponsive site, in an operation that can complete without the site. */
-    private static final long COURTESY_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long OPTIONAL_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long POLL_MILLIS = 50;
 
@@ -52,12 +56,13 @@ final class Shipping implements ShippingListener {
     private final Worker log;
     private final Worker heartbeat;
     /** The workers that sweep the site and ship backups. */
-    private final List<Worker> chores = new ArrayList<>();
+    private final List<Worker> maintenanceWorkers = new ArrayList<>();
 
     private final List<Worker> workers = new CopyOnWriteArrayList<>();
     /** Completes with whether the first shipping round has reached the site. */
-    private final CompletableFuture<Boolean> contact = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> firstContact = new CompletableFuture<>();
 
+    /** When {@link #progress} was last called. */
     private volatile long progressNanos = System.nanoTime();
     /** The failure of the last shipping round, which may be temporary; null after a success. */
     private volatile @Nullable Throwable trouble;
@@ -65,6 +70,7 @@ final class Shipping implements ShippingListener {
     private volatile @Nullable StoreFailedException failure;
 
     private volatile @Nullable Worker renewal;
+    /** Whether {@link #resign} has given up the lease, so that calls wait for the site instead. */
     private volatile boolean resigned;
     private volatile boolean closed;
     /** Whether {@link #settle} has run, so that the next heartbeat is marked as the last. */
@@ -74,7 +80,7 @@ final class Shipping implements ShippingListener {
      * Whether a wait for the site has timed out since the last shipping round ended. While this is set, further waits
      * are skipped.
      */
-    private volatile boolean hangs;
+    private volatile boolean siteHangs;
 
     private Shipping(
             String name,
@@ -112,7 +118,7 @@ final class Shipping implements ShippingListener {
         heartbeat = worker(
                 "heartbeat",
                 settings.heartbeat(site),
-                () -> shipUnless(shipper.beat(isSettled)),
+                () -> wakeLogUnless(shipper.beat(isSettled)),
                 StoreCode.SHIPPING_INTERRUPTED);
     }
 
@@ -161,29 +167,29 @@ final class Shipping implements ShippingListener {
         }
 
         log.start();
-        boolean reached = await(contact, needsSite ? settings.patience().toNanos() : COURTESY_NANOS);
+        boolean reached = await(firstContact, needsSite ? settings.patience().toNanos() : OPTIONAL_WAIT_NANOS);
         check();
         if (needsSite && !reached) {
             throw new IOException(trouble(), trouble);
         }
-        startChores();
+        startMaintenance();
         meters.gauge(Catalogue.SHIP_LAG, () -> closed ? 0 : backlog.lagNanos());
         meters.gauge(Catalogue.SHIP_BEHIND, () -> closed ? 0 : Math.max(0, store.durable() - backlog.shipped()));
         environment.metrics().show(meters);
     }
 
-    private void startChores() {
+    private void startMaintenance() {
         heartbeat.start();
         Sweeper sweeper = new Sweeper(site, settings.grace(), this);
-        chores.add(worker(
+        maintenanceWorkers.add(worker(
                 "sweep",
                 settings.heartbeat(site).multipliedBy(2),
-                () -> shipUnless(shipper.sweep(sweeper)),
+                () -> wakeLogUnless(shipper.sweep(sweeper)),
                 StoreCode.SHIPPING_CLEANUP_FAILED));
         if (settings.backups() != null) {
             BackupShipper backups = new BackupShipper(
                     settings.backups(), Objects.requireNonNull(store.files()), site, tenure, settings, this);
-            chores.add(worker("backups", BACKUP_POLL, () -> ship(backups), StoreCode.SHIPPING_BACKUPS_FAILED));
+            maintenanceWorkers.add(worker("backups", BACKUP_POLL, () -> shipBackups(backups), StoreCode.SHIPPING_BACKUPS_FAILED));
             Instant started = environment.clock().instant();
             meters.gauge(
                     Catalogue.BACKUP_OFFSITE_AGE,
@@ -194,10 +200,10 @@ final class Shipping implements ShippingListener {
                                             environment.clock().instant())
                                     .toSeconds());
         }
-        chores.forEach(Worker::start);
+        maintenanceWorkers.forEach(Worker::start);
     }
 
-    private void shipUnless(boolean siteIsIntact) {
+    private void wakeLogUnless(boolean siteIsIntact) {
         if (!siteIsIntact) {
             log.wake();
         }
@@ -207,7 +213,7 @@ final class Shipping implements ShippingListener {
         Worker worker = new Worker("reknit-ship-" + job + " " + name, pause, work, why -> {
             if (why instanceof StoreFailedException ended) {
                 fail(ended);
-            } else if (!needsSite || contact.getNow(false)) {
+            } else if (!needsSite || firstContact.getNow(false)) {
                 if (why instanceof StoreCorruptException) {
                     localDamage(explain(why));
                 }
@@ -218,11 +224,12 @@ final class Shipping implements ShippingListener {
         return worker;
     }
 
+    /** Runs one round of the log worker. */
     private void ship() throws IOException {
         backlog.add(store.durable());
         try {
             shipper.connect();
-            contact.complete(true);
+            firstContact.complete(true);
             backlog.depart();
             if (shipper.ship()) {
                 backlog.arrive(shipper.position());
@@ -238,12 +245,12 @@ final class Shipping implements ShippingListener {
             trouble = e;
             throw e;
         } finally {
-            hangs = false;
-            contact.complete(false);
+            siteHangs = false;
+            firstContact.complete(false);
         }
     }
 
-    private void ship(BackupShipper backups) throws IOException {
+    private void shipBackups(BackupShipper backups) throws IOException {
         Terms.Term term = shipper.term();
         if (term != null) {
             backups.ship(term, environment.clock().instant().toEpochMilli());
@@ -258,6 +265,8 @@ final class Shipping implements ShippingListener {
         signal();
     }
 
+    // ---- Waiting for the lease and the site
+
     /**
      * Waits until a locally durable record may be acknowledged.
      *
@@ -266,14 +275,14 @@ final class Shipping implements ShippingListener {
     void awaitAcknowledgeable(long position) {
         backlog.add(position);
         if (!hasLease() || !isShippedEnough(position)) {
-            awaitSlowly(position);
+            awaitLeaseAndSite(position);
         }
         if (position > backlog.shipped()) {
             check();
         }
     }
 
-    private synchronized void awaitSlowly(long position) {
+    private synchronized void awaitLeaseAndSite(long position) {
         long began = System.nanoTime();
         boolean interrupted = false;
         try {
@@ -283,6 +292,7 @@ final class Shipping implements ShippingListener {
                     throw new StoreException("The store in " + store + " is closed.", null);
                 }
                 boolean waitsForSite = hasLease();
+                // A site that makes progress without failures may take any time.
                 long waited = waitsForSite && trouble == null ? silentNanos(began) : System.nanoTime() - began;
                 if (waited > settings.patience().toNanos()) {
                     fail(rejection("calls have waited "
@@ -309,11 +319,11 @@ final class Shipping implements ShippingListener {
     /** Returns whether the loss limit allows a position to be acknowledged. */
     private boolean isShippedEnough(long position) {
         long limit = resigned ? 0 : settings.maxLossNanos();
-        return limit == Long.MAX_VALUE || position <= backlog.shipped() || hasArrived() && backlog.lagNanos() < limit;
+        return limit == Long.MAX_VALUE || position <= backlog.shipped() || hasShippedOnce() && backlog.lagNanos() < limit;
     }
 
     /** Returns whether this run has completed a shipment. Until then, the age of the unshipped records is unknown. */
-    private boolean hasArrived() {
+    private boolean hasShippedOnce() {
         return backlog.shipped() > 0;
     }
 
@@ -329,7 +339,7 @@ final class Shipping implements ShippingListener {
         Worker renewing = renewal;
         if (lease != null && renewing != null) {
             resigned = true;
-            await(renewing.stop(), COURTESY_NANOS);
+            await(renewing.stop(), OPTIONAL_WAIT_NANOS);
             lease.close();
         }
     }
@@ -339,7 +349,7 @@ final class Shipping implements ShippingListener {
      * succeeded.
      */
     boolean catchUp() {
-        return !hangs && await(log.round(), COURTESY_NANOS);
+        return !siteHangs && await(log.round(), OPTIONAL_WAIT_NANOS);
     }
 
     /** Throws if the store has failed, or cannot record that the site must erase too. */
@@ -370,15 +380,15 @@ final class Shipping implements ShippingListener {
      */
     void settle() {
         if (catchUp()) {
-            chores.stream().map(Worker::round).toList().forEach(each -> await(each, COURTESY_NANOS));
+            maintenanceWorkers.stream().map(Worker::round).toList().forEach(each -> await(each, OPTIONAL_WAIT_NANOS));
             catchUp(); // Replaces the objects that the sweep found damaged.
             store.pruneRest();
         } else if (failure == null) {
             report(StoreCode.SHIPPING_INCOMPLETE, trouble());
         }
         isSettled = true;
-        if (!hangs) {
-            await(heartbeat.round(), COURTESY_NANOS);
+        if (!siteHangs) {
+            await(heartbeat.round(), OPTIONAL_WAIT_NANOS);
         }
     }
 
@@ -390,7 +400,7 @@ final class Shipping implements ShippingListener {
                     .completeOnTimeout(false, nanos - silentNanos(began), TimeUnit.NANOSECONDS)
                     .join();
         }
-        hangs |= !work.isDone();
+        siteHangs |= !work.isDone();
         return work.getNow(false);
     }
 
@@ -438,7 +448,7 @@ final class Shipping implements ShippingListener {
         if (failure == null) {
             failure = why;
             workers.forEach(Worker::stop);
-            if (contact.isDone()) {
+            if (firstContact.isDone()) {
                 report(StoreCode.SHIPPING_FAILED, String.valueOf(why.getMessage()));
             }
             notifyAll();
@@ -470,7 +480,7 @@ final class Shipping implements ShippingListener {
     /** Stops the threads, and releases the lease. */
     void stop() {
         closed = true;
-        workers.stream().map(Worker::stop).toList().forEach(each -> await(each, hangs ? 0 : COURTESY_NANOS));
+        workers.stream().map(Worker::stop).toList().forEach(each -> await(each, siteHangs ? 0 : OPTIONAL_WAIT_NANOS));
         if (lease != null) {
             lease.close();
         }

@@ -52,13 +52,16 @@ public final class Standby implements AutoCloseable {
     private final Terms terms;
     private final Download store;
     private Download backups;
+    /** The name given to {@link #useRepository}; empty for the repository that was shipped last. */
     private String repository = "";
+    /** Whether {@link #useGeneration} has chosen the state, which may then be older than the heartbeat. */
     private boolean isEarlierState;
     /** The random id of the term that a takeover begins. */
     private final long claim = new SecureRandom().nextLong();
     /** The mark that each download wrote last. If the folder has another one, someone else has changed it. */
     private final Map<Download, StandbyMark> marks = new HashMap<>();
 
+    /** The members given to {@link #useQuorum}; null to use those that the primary has named. */
     private @Nullable String quorum;
 
     /**
@@ -158,6 +161,8 @@ public final class Standby implements AutoCloseable {
         return new Shipment(token, manifest.position(), manifest.asOf(site), manifest.dataBytes());
     }
 
+    // ---- Updating and taking over
+
     /**
      * Brings a folder up to date.
      *
@@ -165,7 +170,7 @@ public final class Standby implements AutoCloseable {
      */
     public Shipment update(Folder folder) {
         return attempt("fetch the store", () -> {
-            Manifest manifest = fetch(folder);
+            Manifest manifest = fetchStore(folder);
             return shipment(manifest, manifest.name().token());
         });
     }
@@ -200,7 +205,7 @@ public final class Standby implements AutoCloseable {
      *     data has arrived
      */
     public Shipment takeOver(Folder folder, Consumer<Folder> check) {
-        return attempt("take over", () -> takeOver(folder, check, () -> beginTakeoverTerm(folder)));
+        return attempt("take over", () -> performTakeover(folder, check, () -> beginTakeoverTerm(folder)));
     }
 
     /**
@@ -222,12 +227,12 @@ public final class Standby implements AutoCloseable {
             if (Heartbeat.isAlive(site, last.token(), clock, () -> {})) {
                 throw alive;
             }
-            Heartbeat silent = Heartbeat.read(site, last.token());
-            return Optional.of(takeOver(folder, check, () -> {
+            Heartbeat heartbeatBefore = Heartbeat.read(site, last.token());
+            return Optional.of(performTakeover(folder, check, () -> {
                 // Check the heartbeat again, because the holder of the last term may have become active again during
                 // the download.
                 Term term = takeoverTerm(last, folder);
-                if (!Objects.equals(silent, Heartbeat.read(site, last.token())) || !terms.begin(term)) {
+                if (!Objects.equals(heartbeatBefore, Heartbeat.read(site, last.token())) || !terms.begin(term)) {
                     throw alive;
                 }
                 return term;
@@ -235,7 +240,8 @@ public final class Standby implements AutoCloseable {
         });
     }
 
-    private Shipment takeOver(Folder folder, Consumer<Folder> check, IoThread.Task<Term> fence) throws IOException {
+    /** Runs the steps that the class comment lists. {@code fence} begins the takeover's term, and returns it. */
+    private Shipment performTakeover(Folder folder, Consumer<Folder> check, IoThread.Task<Term> fence) throws IOException {
         Manifest checked = fetchNewest(folder);
         check.accept(folder);
         Terms.Guard guard = guard();
@@ -244,7 +250,7 @@ public final class Standby implements AutoCloseable {
                 take(lease);
             }
             Term term = fence.run();
-            Manifest last = fetch(folder);
+            Manifest last = fetchStore(folder);
             if (!last.files().equals(checked.files())) {
                 check.accept(folder);
             }
@@ -253,9 +259,9 @@ public final class Standby implements AutoCloseable {
             Manifest newest = Objects.requireNonNullElse(store.newestIndex(), last);
             History history = last.history()
                     .branch(History.Cause.TAKEOVER, last.position(), shipment.time(), List.of(newest.history()));
-            adopt(term, last, history);
+            publishTakeover(term, last, history);
             history.saveIn(folder);
-            inherit(folder, term, last);
+            copyHolderMetadata(folder, term, last);
             Ticket.NONE.holding(term, site, history).saveIn(folder);
             release(folder);
             return shipment;
@@ -266,7 +272,7 @@ public final class Standby implements AutoCloseable {
      * Copies the previous holder's metadata from its heartbeat into a folder, because that metadata is not shipped as
      * files.
      */
-    private void inherit(Folder folder, Term takeover, Manifest state) throws IOException {
+    private void copyHolderMetadata(Folder folder, Term takeover, Manifest state) throws IOException {
         Heartbeat beat = Heartbeat.latest(site, takeover.token() - 1);
         StoreLayout.setCopyId(folder, beat == null ? "" : beat.copyId());
         if (beat != null
@@ -285,7 +291,7 @@ public final class Standby implements AutoCloseable {
     private Manifest fetchNewest(Folder folder) throws IOException {
         Term last = terms.last();
         Heartbeat beat = last == null ? null : Heartbeat.read(site, last.token());
-        Manifest fetched = fetch(folder);
+        Manifest fetched = fetchStore(folder);
         if (beat != null && beat.position() > fetched.position() && !isEarlierState) {
             throw new Download.DamageException(
                     "the shipments from position " + fetched.position() + " to " + beat.position() + " are missing");
@@ -315,14 +321,14 @@ public final class Standby implements AutoCloseable {
     }
 
     /** Writes the first indexes of a takeover, for the backups and the store, and records where it cuts the journal. */
-    private void adopt(Term term, Manifest last, History history) throws IOException {
+    private void publishTakeover(Term term, Manifest last, History history) throws IOException {
         for (String each : BackupShipper.cargoes(site)) {
             Manifest kept = new Download(site, each).latestIfWhole(reportedWhenFetched -> {});
             if (kept != null) {
-                adopt(term, each, kept, History.ORIGINAL);
+                writeFirstIndex(term, each, kept, History.ORIGINAL);
             }
         }
-        adopt(term, ObjectName.STORE, last, history);
+        writeFirstIndex(term, ObjectName.STORE, last, history);
         Term next = terms.read(term.token() + 1);
         if (next != null) {
             throw new IOException(next.holder() + " has taken over at the same time; continue there");
@@ -330,7 +336,7 @@ public final class Standby implements AutoCloseable {
         terms.cut(term.token(), last.position());
     }
 
-    private void adopt(Term term, String cargo, Manifest state, History history) throws IOException {
+    private void writeFirstIndex(Term term, String cargo, Manifest state, History history) throws IOException {
         ObjectName name = new ObjectName(cargo, term.token(), 1, ObjectName.INDEX);
         site.create(
                 name.toString(),
@@ -454,6 +460,7 @@ public final class Standby implements AutoCloseable {
         });
     }
 
+    /** Returns the lease that a takeover must acquire: that of the last term, as {@link #useQuorum} overrides it. */
     private Terms.Guard guard() throws IOException {
         Terms.Guard named = lastTerm().guard();
         if (quorum == null || !named.exists()) {
@@ -466,7 +473,7 @@ public final class Standby implements AutoCloseable {
         return requireShipped(terms.last());
     }
 
-    private Manifest fetch(Folder folder) throws IOException {
+    private Manifest fetchStore(Folder folder) throws IOException {
         Manifest fetched = fetch(folder, store, name -> StoreLayout.isData(name.replaceFirst("\\.tmp$", "")));
         if (fetched == null && StandbyMark.in(folder).token() > 0) {
             throw new IOException("nothing is there. If it is lost, " + AS_IT_IS);
@@ -474,6 +481,10 @@ public final class Standby implements AutoCloseable {
         return requireShipped(fetched);
     }
 
+    /**
+     * Downloads into a folder, whose {@link StandbyMark} shows it as incomplete while its files change. Returns null if
+     * nothing was shipped.
+     */
     private @Nullable Manifest fetch(Folder folder, Download download, Predicate<String> ours) throws IOException {
         StandbyMark before = StandbyMark.in(folder);
         if (!before.equals(marks.get(download))) {
@@ -511,6 +522,7 @@ public final class Standby implements AutoCloseable {
         return found;
     }
 
+    /** Runs a task once, and turns an I/O failure into a {@link StoreException} that names the operation. */
     private <T> T attempt(String what, IoThread.Task<T> task) {
         try {
             return IoThread.call(task);

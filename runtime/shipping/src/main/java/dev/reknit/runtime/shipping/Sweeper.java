@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It keeps a bounded sample of the generations that were superseded within the grace period: the previous
  * generation, the last generation of the previous run, and, for each quarter of the period, the first generation and the first generation that ended a run. It also keeps the last generation of each history.
+ *
+ * <p>A <i>cargo</i> is a store or a backup repository, and a <i>generation</i> is an index with its tails; see {@link
+ * Download}. A <i>run</i> is one term of a primary, identified by its token. To <i>scrub</i> is to read back a sample
+ * of the objects, once an hour.
  */
 final class Sweeper {
     private static final int SAMPLES = 4;
@@ -42,6 +46,7 @@ final class Sweeper {
 
     private long nextScrub = Long.MIN_VALUE;
 
+    /** What retention needs to know of an index. {@code millis} is when it was written. */
     private record Summary(ObjectName name, long millis, boolean followsErasure, long history, Set<String> objects) {
         static Summary of(Manifest index) {
             return new Summary(
@@ -74,20 +79,20 @@ final class Sweeper {
         Set<String> lost = new TreeSet<>(needed.keySet());
         all.forEach(each -> lost.remove(each.toString()));
         List<ObjectName> obsolete = obsolete(all, current.index(), now);
-        Set<String> checked = scrubSample(needed, now);
+        Set<String> toVerify = scrubSample(needed, now);
         // Before anything is deleted, read back what this term has written up to the current index.
         if (!obsolete.isEmpty()) {
             all.stream()
                     .filter(each -> each.token() == index.token() && each.number() <= index.number())
                     .map(ObjectName::toString)
                     .filter(each -> needed.containsKey(each) && !verified.containsKey(each))
-                    .forEach(checked::add);
+                    .forEach(toVerify::add);
         }
         Parallel.map(
-                List.copyOf(checked),
+                List.copyOf(toVerify),
                 Parallel.TRANSFERS,
                 each -> verify(each, needed.getOrDefault(each, List.of()), now));
-        checked.stream().filter(each -> !verified.containsKey(each)).forEach(lost::add);
+        toVerify.stream().filter(each -> !verified.containsKey(each)).forEach(lost::add);
         if (lost.isEmpty()) {
             delete(obsolete);
         } else if (!all.isEmpty()) {
@@ -170,13 +175,14 @@ final class Sweeper {
             Summary each = oldestFirst.get(i);
             Summary next = oldestFirst.get(i + 1);
             boolean endsRun = each.name.token() != next.name.token();
-            boolean isRecent = next.name.equals(current.name) || (endsRun && next.name.token() == current.name.token());
+            boolean isLatestOfItsKind = next.name.equals(current.name) || (endsRun && next.name.token() == current.name.token());
             if (next.followsErasure) {
                 kept.clear();
                 sampled.clear();
+            // sampled.add is true for the first generation of a quarter, and for the first that ends a run.
             } else if (now - next.millis < graceMillis
                     && (sampled.add(List.of(each.millis * SAMPLES / graceMillis, endsRun))
-                            || isRecent
+                            || isLatestOfItsKind
                             || each.history != next.history)) {
                 kept.add(each);
             }

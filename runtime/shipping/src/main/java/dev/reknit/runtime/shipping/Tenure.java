@@ -33,6 +33,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The store's {@link Ticket} records which terms are its own. {@link #begin} checks that shipping would displace no
  * other store and lose no records, and then creates the next term. {@link #confirm} checks that no later term exists.
  * Throughout, {@code last} is the last term at the site, and {@code there} is the state or index that the site has.
+ *
+ * <p>A <i>term</i> is one holder's period of shipping. Its <i>token</i> is its sequence number, and its <i>claim</i> a
+ * random id, by which a ticket recognizes it. The <i>guard</i> describes the quorum lease that the holder needs, if
+ * any.
  */
 final class Tenure {
     /** The name of the object that an operator creates to confirm that the site is empty because its data was lost. */
@@ -127,7 +131,7 @@ final class Tenure {
         Download download = new Download(site, ObjectName.STORE);
         Manifest there = isRestored() || isNew() ? download.newestIndex() : null;
         if (there != null && isCopyOf(last, download, there)) {
-            throw notOurs("it has another store, last shipped by " + last.holder()
+            throw cannotShip("it has another store, last shipped by " + last.holder()
                     + ", of which this is a copy. To replace" + " that store, restore again with --replace --site "
                     + quoted(site) + " while no primary is running");
         }
@@ -138,7 +142,7 @@ final class Tenure {
         Term next = terms.read(ticket().token() + 1);
         throw ticket().owns(terms.read(ticket().token()))
                 ? takenOver(next == null || ticket().owns(next) ? last : next)
-                : notOurs("it has another store, last shipped by " + last.holder());
+                : cannotShip("it has another store, last shipped by " + last.holder());
     }
 
     /** Returns whether this is a copy of the store at the site, which no restore has declared its successor. */
@@ -174,22 +178,24 @@ final class Tenure {
         return StoreLayout.id(new ShippedFolder(download, there.files())) == StoreLayout.id(folder);
     }
 
+    // ---- Beginning a term
+
     /** Begins the next term at the site. Checks again and retries if another process takes that token first. */
     Term begin(ShippingListener observer) throws IOException {
         listener = observer;
-        boolean wasThere = ticket().site().equals(site.toString());
-        if (!wasThere) {
+        boolean hasShippedThere = ticket().site().equals(site.toString());
+        if (!hasShippedThere) {
             site.prepare();
         }
         while (true) {
             Term last = check();
             // An unmounted folder looks empty too, and anything written there would stay on the local disk.
-            if (last == null && wasThere && site.read(REFILL) == null) {
+            if (last == null && hasShippedThere && site.read(REFILL) == null) {
                 throw new IOException(GONE);
             }
             if (last != null) {
                 checkContinues(last);
-                if (mayBeAnothers(last)) {
+                if (mayBelongToAnotherProcess(last)) {
                     checkIsAbandoned(last);
                 }
                 if (!ticket().owns(last)) {
@@ -198,6 +204,8 @@ final class Tenure {
             } else {
                 shipped(0, 0);
             }
+            // Record the claim before the term is written, so that the term is recognized as this store's after a
+            // crash.
             long token = 1 + (last == null ? ticket().token() : last.token());
             Term term = new Term(token, new SecureRandom().nextLong(), false, holder(folder), guard);
             updateTicket(known ->
@@ -209,7 +217,7 @@ final class Tenure {
                 } else if (cut >= 0) {
                     recordCut(term);
                 }
-                send(term, false);
+                sendHeartbeat(term, /* isLast= */ false);
                 return term;
             }
         }
@@ -229,6 +237,7 @@ final class Tenure {
         }
     }
 
+    /** Records at the site where the replaced history is cut, and reports the records that are abandoned. */
     private void recordCut(Term term) throws IOException {
         terms.cut(term.token(), cut);
         if (abandonedUpTo > cut) {
@@ -251,6 +260,7 @@ final class Tenure {
         // The last position up to which the journal at the site and this store's have the same history.
         long shared = index == null ? Long.MAX_VALUE : history.sharedWith(index.history());
         cut = -1;
+        // A restored store replaces the history at the site, from the shared position on.
         if (index == null ? isRestored() : supersedesTheSite(download, index)) {
             rejectUnseenRecords(download, index, shared, position);
             cut = Math.min(shared, position);
@@ -258,13 +268,14 @@ final class Tenure {
             shipped(0, 0);
             return;
         }
+        // Any other store must have everything that the site has.
         if (position > Math.min(shared, ticket().resumedAt())) {
             rejectUnreplacedHistory(download, index);
-            throw notOurs("its journal goes up to position " + position + ", and this is an older copy, of position "
+            throw cannotShip("its journal goes up to position " + position + ", and this is an older copy, of position "
                     + Math.min(shared, ticket().resumedAt()));
         }
         if (last.isLost() && there != null && !isSameStore(download, there)) {
-            throw notOurs("it has another store");
+            throw cannotShip("it has another store");
         }
         if (there != null && there.position() < position) {
             listener.siteDamage("the shipments after position " + there.position() + " are missing");
@@ -306,7 +317,7 @@ final class Tenure {
      * same ticket. The last holder is known to be gone if it used this very folder, which this process has locked, or
      * if it needed the lease that this process now holds.
      */
-    private boolean mayBeAnothers(Term last) throws IOException {
+    private boolean mayBelongToAnotherProcess(Term last) throws IOException {
         boolean isOwnAttempt = ticket().owns(last) && last.token() > ticket().token();
         if (last.isTakeover() || isOwnAttempt || (guard.exists() && last.guard().exists())) {
             return false;
@@ -320,9 +331,10 @@ final class Tenure {
         return !isHere && (cut >= 0 || clock.instant().toEpochMilli() - shippedMillis < LONG_AGO.toMillis());
     }
 
+    /** Throws if the last holder is alive. Otherwise checks the site again, since it may have shipped meanwhile. */
     private void checkIsAbandoned(Term last) throws IOException {
         if (Heartbeat.isAlive(site, last.token(), clock, listener)) {
-            throw notOurs("this is a copy of " + last.holder() + ", which is running and ships there");
+            throw cannotShip("this is a copy of " + last.holder() + ", which is running and ships there");
         }
         checkContinues(last);
     }
@@ -351,6 +363,8 @@ final class Tenure {
             return first.pid() + " " + first.info().startInstant().orElse(Instant.EPOCH);
         }
     }
+
+    // ---- During a term
 
     /** Records the position up to which the log has been shipped, for the next heartbeat. */
     synchronized void shipped(long position, long millis) {
@@ -381,12 +395,12 @@ final class Tenure {
     boolean beat(Term term, boolean isLast) throws IOException {
         boolean holds = terms.isLast(term) || (confirm(term) && term.equals(check()));
         if (holds) {
-            send(term, isLast);
+            sendHeartbeat(term, isLast);
         }
         return holds;
     }
 
-    private void send(Term term, boolean isLast) throws IOException {
+    private void sendHeartbeat(Term term, boolean isLast) throws IOException {
         boolean letsRunsResume = isSynchronous && hasWorkflowMark();
         Heartbeat beat;
         synchronized (this) {
@@ -457,6 +471,7 @@ final class Tenure {
         return true;
     }
 
+    /** Records in the ticket that another holder has displaced this store, and returns the exception. */
     private StoreFailedException takenOver(Term by) {
         String why = "The store in " + folder + " rejects writes: " + by.holder()
                 + (by.isTakeover() ? " has taken over" : ", of which this is an older copy, has advanced")
@@ -475,7 +490,7 @@ final class Tenure {
         }
     }
 
-    private StoreFailedException notOurs(String why) {
+    private StoreFailedException cannotShip(String why) {
         return new StoreFailedException(
                 "The store in " + folder + " cannot be shipped to " + site + ": " + why
                         + ". Ship this one to an empty site, or continue with the store that is there: reknit takeover "

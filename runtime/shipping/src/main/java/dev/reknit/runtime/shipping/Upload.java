@@ -31,6 +31,9 @@ import java.util.stream.Collectors;
  * <p>A shipment first passes its files through {@link #verify}. It then writes either an {@link #index}, which lists
  * all files, or a {@link #tail}, which adds their growth. At the site, a file is a list of {@linkplain Extent extents}:
  * ranges of bytes within objects, into which a {@link Bundler} packs the data.
+ *
+ * <p>A <i>cargo</i> is a store or a backup repository. A <i>segment</i> is a file of the store's log. A {@code Part}
+ * describes a file to ship, by its size ({@code bytes}) and the end of its valid content ({@code end}).
  */
 final class Upload {
     private static final int SMALL_EXTENT = 256 << 10;
@@ -67,7 +70,9 @@ final class Upload {
     /** The objects of the current generation, each with the extents that are used to verify it. */
     private Map<String, List<Extent>> objects = new ConcurrentHashMap<>();
 
-    private ObjectName last;
+    /** The name from which that of the next index or tail is derived. */
+    private ObjectName lastObjectName;
+    /** The number of tails since the last index. */
     private int tails;
     /** How many more bytes of files tails may delete before an index is due. */
     private long garbageLeft;
@@ -95,7 +100,7 @@ final class Upload {
         this.listener = listener;
         download = new Download(site, cargo);
         List<ObjectName> existing = ObjectName.list(site, cargo);
-        last = existing.stream()
+        lastObjectName = existing.stream()
                 .filter(each -> each.token() == token)
                 .reduce(new ObjectName(cargo, token, 0, ObjectName.INDEX), (one, later) -> later);
         Manifest there = download.latestIfWhole(listener::siteDamage);
@@ -202,6 +207,7 @@ final class Upload {
                 : new StoreFiles.Part(part.name(), sent(part.name()).size(), part.end() + shift, part.next());
     }
 
+    /** Returns whether the content of a file ends within its size, which a shift may prevent. */
     private static boolean fits(StoreFiles.Part part) {
         return part.end() <= part.bytes();
     }
@@ -233,6 +239,8 @@ final class Upload {
             for (int i = 0; i < extents.size(); end += extents.get(i++).length()) {
                 if (end + extents.get(i).length() > part.end()
                         || !extents.get(i).isIn(file, end)) {
+                    // The local file differs from this extent. Keep the site's records if possible, or else send the
+                    // file again: a segment from this extent on, any other file whole.
                     long shift = bytesToKeep(part, file);
                     if (shift > 0) {
                         shifts.put(name, shift);
@@ -283,8 +291,8 @@ final class Upload {
      */
     void tail(long position, long millis, List<StoreFiles.Part> parts, List<String> deleted, Worker.Job check)
             throws IOException {
-        last = last.next(ObjectName.TAIL);
-        Bundler bundler = new Bundler(last, uploaded, this::write);
+        lastObjectName = lastObjectName.next(ObjectName.TAIL);
+        Bundler bundler = new Bundler(lastObjectName, uploaded, this::write);
         Map<StoreFiles.Part, List<Supplier<Extent>>> planned = new HashMap<>();
         for (StoreFiles.Part each : parts) {
             if (each.end() > sent(each.name()).end()) {
@@ -295,7 +303,7 @@ final class Upload {
         byte[] payload = bundler.finish();
         Tail tail = new Tail(position, millis, deleted, resolved(planned), payload);
         check.run();
-        write(last.toString(), tail.bytes());
+        write(lastObjectName.toString(), tail.bytes());
         deleted.forEach(each -> garbageLeft -= sent(each).end());
         tail.applyTo(sent);
         deleted.forEach(compared::remove);
@@ -309,18 +317,18 @@ final class Upload {
      * to no bundle that is mostly unused.
      */
     Generation index(long position, long millis, List<StoreFiles.Part> parts, Worker.Job check) throws IOException {
-        last = last.next(ObjectName.INDEX);
-        Bundler bundler = new Bundler(last, uploaded, this::write);
+        lastObjectName = lastObjectName.next(ObjectName.INDEX);
+        Bundler bundler = new Bundler(lastObjectName, uploaded, this::write);
         Predicate<Extent> mustMove = mustMove(parts);
         Map<StoreFiles.Part, List<Supplier<Extent>>> planned = new HashMap<>();
         for (StoreFiles.Part each : parts) {
             planned.put(each, new FilePlan(each, bundler).compacting(mustMove).withGrowth());
         }
         bundler.finish();
-        Manifest index = new Manifest(last, position, millis, millis, resolved(planned), followsErasure, history);
+        Manifest index = new Manifest(lastObjectName, position, millis, millis, resolved(planned), followsErasure, history);
         check.run();
         objects = new ConcurrentHashMap<>(index.objects());
-        write(last.toString(), index.bytes());
+        write(lastObjectName.toString(), index.bytes());
         sent.clear();
         sent.putAll(index.files());
         compared.retainAll(sent.keySet());
@@ -374,6 +382,7 @@ final class Upload {
         private final StoreFiles.Part part;
         private final Bundler bundler;
         private final List<Supplier<Extent>> extents = new ArrayList<>();
+        /** The adjacent bytes that will form the next extent. */
         private final ByteArrayOutputStream run = new ByteArrayOutputStream();
 
         FilePlan(StoreFiles.Part part, Bundler bundler) {
@@ -401,7 +410,7 @@ final class Upload {
                 if (i >= firstMerged || mustMove.test(each)) {
                     send(reread(each, at));
                 } else {
-                    endRun();
+                    flushExtent();
                     extents.add(() -> each);
                 }
                 at += each.length();
@@ -423,24 +432,25 @@ final class Upload {
             return extent.matches(bytes.array()) ? bytes.array() : download.fetch(extent);
         }
 
+        /** Plans the bytes that the file has gained since it was last sent, and returns all planned extents. */
         List<Supplier<Extent>> withGrowth() throws IOException {
             for (long at = sent(part.name()).end(); at < part.end(); at += Bundler.LARGEST) {
                 try (DataFile file = folder.open(part.name())) {
                     send(Extent.read(file, at - shift(part.name()), (int) Math.min(Bundler.LARGEST, part.end() - at)));
                 }
             }
-            endRun();
+            flushExtent();
             return extents;
         }
 
         private void send(byte[] bytes) throws IOException {
             if (run.size() + bytes.length > Bundler.LARGEST) {
-                endRun();
+                flushExtent();
             }
             run.writeBytes(bytes);
         }
 
-        private void endRun() throws IOException {
+        private void flushExtent() throws IOException {
             if (run.size() > 0) {
                 extents.add(bundler.add(run.toByteArray()));
                 run.reset();

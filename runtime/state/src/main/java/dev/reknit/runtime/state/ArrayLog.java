@@ -144,7 +144,7 @@ public final class ArrayLog {
         log.end(ELEMENT);
     }
 
-    /** Saves all elements. */
+    /** Logs a copy of the whole array. */
     static void whole(Object array, UndoLog log) {
         log.begin(/* moreReferences= */ 2, /* moreNumbers= */ 0);
         log.put(copyOf(array));
@@ -221,7 +221,7 @@ public final class ArrayLog {
         return Float.floatToRawIntBits(((float[]) array)[index]);
     }
 
-    private static void set(Object array, int index, long bits) {
+    private static void setBits(Object array, int index, long bits) {
         if (array instanceof int[] ints) {
             ints[index] = (int) bits;
         } else if (array instanceof long[] longs) {
@@ -265,7 +265,7 @@ public final class ArrayLog {
             if (array instanceof @Nullable Object[] references) {
                 references[index] = reference;
             } else {
-                set(array, index, bits);
+                setBits(array, index, bits);
             }
         }
 

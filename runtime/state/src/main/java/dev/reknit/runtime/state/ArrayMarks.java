@@ -130,7 +130,7 @@ final class ArrayMarks {
     private Save wholeUnlessCopied(Usage usage, Object array, long epoch) {
         if (usage.isCopied()) {
             log.interim().writtenAgain(array);
-            remember(array, epoch);
+            cacheLastCopied(array, epoch);
             return Save.NOTHING;
         }
         entryCount++;
@@ -141,7 +141,7 @@ final class ArrayMarks {
     void copied(Object array) {
         Usage usage = Objects.requireNonNull(usages.get(array));
         usage.copiedIn = log.scopeEpoch();
-        remember(array, usage.epoch);
+        cacheLastCopied(array, usage.epoch);
     }
 
     /**
@@ -180,7 +180,7 @@ final class ArrayMarks {
             usage = usage.outer;
         }
         if (usage != null && usage.epoch == log.scopeEpoch()) {
-            usage = handOver(usage, toEpoch);
+            usage = mergeIntoEnclosing(usage, toEpoch);
             usages.put(array, usage);
             if (usage.isOverBudget() && usage.elements > 0) {
                 overBudget.add(array);
@@ -200,7 +200,8 @@ final class ArrayMarks {
         }
     }
 
-    private static Usage handOver(Usage usage, long toEpoch) {
+    /** Returns the enclosing scope's usage, with this one added; if it has none, this one becomes it. */
+    private static Usage mergeIntoEnclosing(Usage usage, long toEpoch) {
         Usage outer = usage.outer;
         if (outer == null || outer.epoch != toEpoch) {
             usage.epoch = toEpoch;
@@ -213,7 +214,7 @@ final class ArrayMarks {
         return outer;
     }
 
-    private void remember(Object array, long epoch) {
+    private void cacheLastCopied(Object array, long epoch) {
         lastCopied = array;
         lastCopiedEpoch = epoch;
     }

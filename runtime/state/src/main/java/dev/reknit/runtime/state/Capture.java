@@ -22,10 +22,12 @@ import org.jspecify.annotations.Nullable;
 final class Capture implements Codec.References {
     private final CaptureLayouts layouts;
     private final Set<Object> seen;
+    /** The objects that are queued to be saved. */
     private final Deque<Found> found = new ArrayDeque<>(4);
     private final List<Saved<?, ?>> saved = new ArrayList<>(2);
     private final List<Unsaved> unsaved = new ArrayList<>(0);
     private final boolean failsIfUncapturable;
+    /** The receiver given to {@link #reached}, from which an error message searches the path; or null. */
     private @Nullable Object reachedFrom;
 
     /** The objects that this traversal has added to {@code seen}. They are removed again if it fails. */

@@ -292,6 +292,7 @@ public final class CheckpointGate {
         return scope.opened(plan, self, arguments);
     }
 
+    /** Throws if a new transaction would begin within an open scope, whose rollback could undo it after its commit. */
     private static void refuseIfNested(UndoLog log, CheckpointPlan plan) {
         if (log.depth() > 0) {
             CheckpointPlan around = Objects.requireNonNull(log.scope(log.depth() - 1).plan);

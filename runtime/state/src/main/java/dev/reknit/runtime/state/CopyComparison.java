@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * match too. {@link #ofRestart} compares a live state with a decoded one, which must share objects in the same way and
  * lose no transient field. The third compares the contents of two live objects, or of one at two times.
  *
- * <p>Each pair in the queue is a {@link Place}. Its flags pass down the path, and {@code Place.differs} uses them to
+ * <p>Each pair in the queue is a {@link NodePair}. Its flags pass down the path, and {@code NodePair.differs} uses them to
  * ignore the expected differences. Throughout, a result of null means that the walk continues.
  */
 final class CopyComparison {
@@ -51,7 +51,7 @@ final class CopyComparison {
     /** Null unless one copy is live, and the other one decoded. */
     private final @Nullable LostTransients transients;
 
-    private final Deque<Place> pending = new ArrayDeque<>();
+    private final Deque<NodePair> pending = new ArrayDeque<>();
     private final Set<List<Node>> visited = new HashSet<>();
 
     /**
@@ -80,8 +80,8 @@ final class CopyComparison {
      * @param internal whether it lies within library objects that are known to be equal
      * @param guessed whether another pairing of some elements on the way might fit as well
      */
-    private record Place(
-            @Nullable Place parent,
+    private record NodePair(
+            @Nullable NodePair parent,
             String step,
             Node actual,
             Node expected,
@@ -89,18 +89,18 @@ final class CopyComparison {
             boolean internal,
             boolean guessed) {
 
-        Place next(String name, Node one, Node other, boolean isFinalStep) {
+        NodePair next(String name, Node one, Node other, boolean isFinalStep) {
             boolean within = (internal && !one.isOwn) || (one.summary != null && one.summary.equals(other.summary));
-            return new Place(this, name, one, other, constructed && isFinalStep, within, guessed);
+            return new NodePair(this, name, one, other, constructed && isFinalStep, within, guessed);
         }
 
-        Place asInternal() {
-            return new Place(parent, step, actual, expected, constructed, true, guessed);
+        NodePair asInternal() {
+            return new NodePair(parent, step, actual, expected, constructed, true, guessed);
         }
 
         /** Keeps only the application's objects of two arrays. */
-        Place applicationElements() {
-            return new Place(
+        NodePair applicationElements() {
+            return new NodePair(
                     parent,
                     step,
                     applicationElements(actual),
@@ -117,13 +117,15 @@ final class CopyComparison {
             return bag;
         }
 
-        Place asGuess() {
-            return new Place(parent, step, actual, expected, constructed, internal, true);
+        NodePair asGuess() {
+            return new NodePair(parent, step, actual, expected, constructed, internal, true);
         }
 
         /** Returns the difference at this place; null if it is of a kind that is expected. */
         @Nullable
         Difference differs(String one, String other) {
+            // The two expected kinds: the internals of equal library objects, and values that recovery leaves as the
+            // constructor has set them.
             if (internal || (constructed && parent != null && !isMutable(actual))) {
                 return null;
             }
@@ -131,7 +133,7 @@ final class CopyComparison {
         }
 
         private @Nullable Object form() {
-            Place each = parent;
+            NodePair each = parent;
             while (each != null && !each.actual.isLibrary) {
                 each = each.parent;
             }
@@ -140,7 +142,7 @@ final class CopyComparison {
 
         String path() {
             Deque<String> steps = new ArrayDeque<>();
-            for (Place each = this; each != null; each = each.parent) {
+            for (NodePair each = this; each != null; each = each.parent) {
                 steps.push(each.step);
             }
             return String.join("", steps);
@@ -175,11 +177,11 @@ final class CopyComparison {
 
     private @Nullable Difference run(DeepCopy actual, DeepCopy expected, boolean keepsFinals) {
         String root = actual.root().getClass().getSimpleName();
-        return run(new Place(
+        return run(new NodePair(
                 null, root, actual.top(), expected.top(), keepsFinals, /* internal= */ false, /* guessed= */ false));
     }
 
-    private @Nullable Difference run(Place start) {
+    private @Nullable Difference run(NodePair start) {
         pending.add(start);
         Difference found = null;
         while (found == null && !pending.isEmpty()) {
@@ -189,7 +191,7 @@ final class CopyComparison {
     }
 
     /** Compares the two nodes of a place, and queues the pairs of their fields and elements. */
-    private @Nullable Difference compare(Place place) {
+    private @Nullable Difference compare(NodePair place) {
         Node actual = place.actual;
         Node expected = place.expected;
         // A lock or service has only its identity, which can be compared only in place.
@@ -237,7 +239,7 @@ final class CopyComparison {
                                 node.summary == null || array.elements.stream().anyMatch(each -> each.isOwn));
     }
 
-    private @Nullable Difference compareContents(Place place) {
+    private @Nullable Difference compareContents(NodePair place) {
         Node actual = place.actual;
         Node expected = place.expected;
         if (actual.fields.size() != expected.fields.size() || actual.elements.size() != expected.elements.size()) {
@@ -272,7 +274,7 @@ final class CopyComparison {
         return visited.add(pair);
     }
 
-    private @Nullable Difference compareIdentity(Place place) {
+    private @Nullable Difference compareIdentity(NodePair place) {
         if (!hasIdentity(place.actual) || !hasIdentity(place.expected)) {
             return null;
         }
@@ -295,7 +297,7 @@ final class CopyComparison {
         return node.object instanceof Marked || (node.isOwn && node.number != 0 && !(node.object instanceof Record));
     }
 
-    private static Place element(Place place, int index, Node expected) {
+    private static NodePair element(NodePair place, int index, Node expected) {
         Node actual = place.actual.elements.get(index);
         String step = place.actual.form == Form.MAP ? key(actual.fields.get(0).node()) : String.valueOf(index);
         return place.next("[" + step + "]", actual, expected, !isMutable(place.actual));
@@ -305,7 +307,8 @@ final class CopyComparison {
      * Pairs the elements of two unordered collections. Elements without a match are paired with each other last, so
      * that the comparison yields the path to their difference.
      */
-    private void pairElements(Place place) {
+    private void pairElements(NodePair place) {
+        // Pair by identity first, then by a unique hash, then by trial; actuals holds the indexes still unpaired.
         List<Integer> actuals = new ArrayList<>();
         List<Node> expected = pairByIdentity(place, actuals);
         Map<Integer, List<Node>> candidates = new HashMap<>();
@@ -324,7 +327,7 @@ final class CopyComparison {
             }
             if (alike.size() == 1 && !ambiguous.contains(hash)) {
                 pending.add(element(place, i, alike.remove(0)));
-            } else if (!takeMatch(place, i, alike)) {
+            } else if (!removeEqualCandidate(place, i, alike)) {
                 unmatched.add(i);
             }
         }
@@ -340,7 +343,7 @@ final class CopyComparison {
      * @param unpaired receives the indexes of the other actual elements
      * @return the other expected elements
      */
-    private List<Node> pairByIdentity(Place place, List<Integer> unpaired) {
+    private List<Node> pairByIdentity(NodePair place, List<Integer> unpaired) {
         Map<Object, Deque<Node>> known = inPlace ? new IdentityHashMap<>() : new HashMap<>();
         List<Node> others = new ArrayList<>();
         for (Node each : place.expected.elements) {
@@ -363,7 +366,7 @@ final class CopyComparison {
         return others;
     }
 
-    private @Nullable Object identity(Place collection, Node element) {
+    private @Nullable Object identity(NodePair collection, Node element) {
         Node key = keyOf(collection, element);
         if (inPlace) {
             return key.form == Form.VALUE ? null : key.object;
@@ -371,14 +374,14 @@ final class CopyComparison {
         return key.number == 0 ? null : key.number;
     }
 
-    private static Node keyOf(Place collection, Node element) {
+    private static Node keyOf(NodePair collection, Node element) {
         return collection.actual.form == Form.MAP ? element.fields.get(0).node() : element;
     }
 
     /** Removes the first candidate that equals an element in a trial comparison. Returns whether there was one. */
-    private boolean takeMatch(Place place, int index, List<Node> candidates) {
+    private boolean removeEqualCandidate(NodePair place, int index, List<Node> candidates) {
         for (ListIterator<Node> all = candidates.listIterator(); all.hasNext(); ) {
-            Place trial = element(place, index, all.next()).asGuess();
+            NodePair trial = element(place, index, all.next()).asGuess();
             if (new CopyComparison(inPlace, null, this).run(trial) == null) {
                 all.remove();
                 return true;
@@ -387,7 +390,7 @@ final class CopyComparison {
         return false;
     }
 
-    private int hash(Place collection, Node element) {
+    private int hash(NodePair collection, Node element) {
         return hash(keyOf(collection, element), HASH_DEPTH);
     }
 

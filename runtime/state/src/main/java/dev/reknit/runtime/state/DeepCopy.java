@@ -40,10 +40,13 @@ import org.jspecify.annotations.Nullable;
  * <p>It uses no mark, undo log, codec or serializer, so that their defects cannot hide each other. Collections are read
  * through their public methods, and other objects by reflection. A library class that defines its serialized form
  * usually keeps its contents in transient fields, so these are read, too.
+ *
+ * <p>The constructor builds a graph of {@link Node}s breadth-first: {@link #node} creates and queues the node of an
+ * object, and {@link #readOrMarkUnreadable} fills it, which queues the objects that it refers to.
  */
 final class DeepCopy {
 
-    private static final String OWN_COLLECTIONS = DeepCopy.class.getPackageName() + ".collections";
+    private static final String TRACKED_COLLECTIONS_PACKAGE = DeepCopy.class.getPackageName() + ".collections";
 
     private static final ClassValue<Layout> LAYOUTS = new ClassCache<>() {
         @Override
@@ -218,7 +221,7 @@ final class DeepCopy {
         rootSource = type.isArray() || TypeRules.isJdk(type) ? "" : LAYOUTS.get(type).source;
         top = node(root);
         while (!unread.isEmpty()) {
-            read(unread.remove());
+            readOrMarkUnreadable(unread.remove());
         }
     }
 
@@ -253,7 +256,7 @@ final class DeepCopy {
         return node;
     }
 
-    private void read(Node node) {
+    private void readOrMarkUnreadable(Node node) {
         try {
             read(node, Objects.requireNonNull(node.object));
         } catch (IllegalAccessException | RuntimeException | LinkageError unreadable) {
@@ -268,7 +271,7 @@ final class DeepCopy {
         Class<?> type = object.getClass();
         if (type.isArray()) {
             readArray(node, object);
-        } else if (TypeRules.isJdk(type) || type.getPackageName().equals(OWN_COLLECTIONS)) {
+        } else if (TypeRules.isJdk(type) || type.getPackageName().equals(TRACKED_COLLECTIONS_PACKAGE)) {
             if (!readCollection(node, object) && !readHolder(node, object)) {
                 value(node, JdkContents.of(object));
                 node.form = node.value == null ? Form.OPAQUE : Form.VALUE;
@@ -291,6 +294,7 @@ final class DeepCopy {
         }
     }
 
+    /** Reads the elements of a map or collection; returns false for any other object. */
     private boolean readCollection(Node node, Object object) {
         if (object instanceof Map<?, ?> map) {
             node.form = Form.MAP;
@@ -305,6 +309,7 @@ final class DeepCopy {
         return node.form != Form.OBJECT;
     }
 
+    /** Returns whether a queue is a priority queue, whose iteration order is unspecified. */
     private static boolean isHeap(Collection<?> queue) {
         for (Class<?> each = queue.getClass(); each != null; each = each.getSuperclass()) {
             if (each == DelayQueue.class || each.getName().contains("Priority")) {
@@ -320,6 +325,7 @@ final class DeepCopy {
         return entry;
     }
 
+    /** Reads a JDK object that only holds other values, such as an {@code Optional}; returns whether it has any. */
     private boolean readHolder(Node node, Object object) {
         if (object instanceof Optional<?> optional) {
             node.fields.add(new Member("value", true, node(optional.orElse(null))));

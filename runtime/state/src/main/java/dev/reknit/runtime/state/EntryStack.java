@@ -61,12 +61,10 @@ abstract class EntryStack {
 
     long[] numbers = NO_NUMBERS;
 
-    /**
-     * The cursor for writing or reading an entry, as a position in the references; the next field is the position in
-     * the numbers.
-     */
+    /** The cursor for writing or reading an entry: an index into {@link #references}. */
     private int referenceCount;
 
+    /** The same cursor, as an index into {@link #numbers}. */
     private int numberCount;
 
     /** The end of the last complete entry. */

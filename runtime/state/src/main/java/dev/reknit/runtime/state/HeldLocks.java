@@ -44,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Not thread-safe.
  *
+ * <p>A {@link Keeper} is the change tracker of one durable object. Other classes call the
+ * transaction a <i>unit</i>.
+ *
  * @hidden Internal; not part of the API.
  */
 public abstract class HeldLocks {
@@ -60,7 +63,7 @@ public abstract class HeldLocks {
                     + " transaction has only queried objects, mark those methods @Checkpointed(readOnly = true)";
 
     /** If more locks than this are held, their keepers are looked up in a set. */
-    private static final int FEW = 8;
+    private static final int MAX_LINEAR_SEARCH = 8;
 
     private final List<InstanceLock> locks = new ArrayList<>(4);
     private final Set<@Nullable Keeper> keepers = Collections.newSetFromMap(new IdentityHashMap<>(0));
@@ -73,8 +76,10 @@ public abstract class HeldLocks {
      */
     private final List<Object> retained = new ArrayList<>();
 
+    /** How long a call may wait for a lock; see {@link #setLockTimeoutIfAbsent}. */
     private long limitNanos;
-    private boolean hasLimit;
+    private boolean hasLockTimeout;
+    /** Why new calls are rejected; null while they are admitted. Set by {@link #refuseCalls}. */
     private @Nullable String refusal;
 
     /** Creates an instance that holds no locks. */
@@ -193,20 +198,22 @@ public abstract class HeldLocks {
      * call.
      */
     public final void delegateLimit() {
-        hasLimit = false;
+        hasLockTimeout = false;
     }
 
     /** Sets how long a call may wait for a lock, unless an enclosing call has already set that timeout. */
     final void setLockTimeoutIfAbsent(long nanos) {
-        if (!hasLimit) {
+        if (!hasLockTimeout) {
             limitNanos = nanos;
-            hasLimit = true;
+            hasLockTimeout = true;
         }
     }
 
     final long limitNanos() {
         return limitNanos;
     }
+
+    // ---- Acquiring locks
 
     /**
      * Locks the receiver, unless it is stateless, and the arguments that are durable or can be rolled back.
@@ -364,7 +371,7 @@ public abstract class HeldLocks {
 
     /** Returns whether this transaction holds the lock of a keeper's object. */
     final boolean holds(Keeper keeper) {
-        if (locks.size() > FEW) {
+        if (locks.size() > MAX_LINEAR_SEARCH) {
             while (indexedLocks < locks.size()) {
                 keepers.add(locks.get(indexedLocks++).keeper());
             }
@@ -381,6 +388,8 @@ public abstract class HeldLocks {
     final int lockCount() {
         return locks.size();
     }
+
+    // ---- Releasing locks
 
     /** Returns whether {@link #releaseSharedFrom} would release an object. */
     final boolean hasSharedFrom(int count) {
