@@ -49,6 +49,7 @@ public final class InstanceLock extends ReentrantLock {
                 Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
     }
 
+    /** Ends the entry by which a listener learns that a successful nested call was rolled back. */
     private static final Undo COMMITTED = new CommittedUndo();
 
     private static final AtomicReferenceFieldUpdater<InstanceLock, @Nullable HeldLocks> HOLDER =
@@ -61,7 +62,7 @@ public final class InstanceLock extends ReentrantLock {
      * The listener for changes; null if the object is not durable. Set before the object is published, or with the lock
      * held.
      */
-    private transient @Nullable CommitListener changes;
+    private transient @Nullable CommitListener commitListener;
 
     /** Counts acquisitions, so that an {@link UnlockedUse} notices overlapping calls. Written with the lock held. */
     private volatile int calls;
@@ -82,6 +83,8 @@ public final class InstanceLock extends ReentrantLock {
     private transient @Nullable Residence residence;
 
     private InstanceLock() {}
+
+    // ---- the residence, and the order of locks
 
     /** Returns the coordinator of calls across processes, or null unless several processes share the object. */
     public @Nullable Residence residence() {
@@ -114,6 +117,8 @@ public final class InstanceLock extends ReentrantLock {
         }
     }
 
+    // ---- rejecting changes
+
     /**
      * Rejects further changes: a call that changes the object is rolled back, and throws.
      *
@@ -126,7 +131,7 @@ public final class InstanceLock extends ReentrantLock {
             refusal = null;
             return;
         }
-        if (!await(/* breaksDeadlock= */ true)) {
+        if (!acquireOutsideCall(/* breaksDeadlock= */ true)) {
             throw new LockTimeoutException("An object cannot be closed, since it is held by " + holder
                     + ", which has not finished in time. Try again later, or raise its @Atomic(lockTimeout)");
         }
@@ -143,21 +148,23 @@ public final class InstanceLock extends ReentrantLock {
         return refusal;
     }
 
+    // ---- the listener, and its notifications
+
     /** Returns the listener for the object's changes, or null. */
     public @Nullable CommitListener listener() {
-        return changes;
+        return commitListener;
     }
 
     /** Returns the change tracker of the object's state, or null. */
     @Nullable
     Keeper keeper() {
-        CommitListener listener = changes;
+        CommitListener listener = commitListener;
         return listener == null ? null : listener.keeper();
     }
 
     /** Replaces the listener; null removes it. The caller holds the lock. */
     public void listener(@Nullable CommitListener listener) {
-        changes = listener;
+        commitListener = listener;
     }
 
     /**
@@ -167,7 +174,7 @@ public final class InstanceLock extends ReentrantLock {
      */
     @Deprecated
     public @Nullable Changes changes() {
-        return changes instanceof Changes listener ? listener : null;
+        return commitListener instanceof Changes listener ? listener : null;
     }
 
     /**
@@ -183,9 +190,12 @@ public final class InstanceLock extends ReentrantLock {
     /**
      * Notifies the listener that a scope on the object has succeeded, unless it is nested in another scope on the
      * object.
+     *
+     * @param depth the nesting depth of the scope; 0 for the outermost
+     * @param from the position in the log at which the scope opened
      */
     void committed(@Nullable Object self, UndoLog log, int depth, int from) {
-        CommitListener listener = changes;
+        CommitListener listener = commitListener;
         if (listener == null || log.mark() == from || log.unit() != null) {
             return; // Not durable, nothing logged, or in a transaction, which collects its changes when it ends.
         }
@@ -202,7 +212,7 @@ public final class InstanceLock extends ReentrantLock {
 
     /** Reports an untracked result of a call as {@linkplain CommitListener#handedOut exposed}. Does not throw. */
     public void returned(@Nullable Object result) {
-        CommitListener listener = changes;
+        CommitListener listener = commitListener;
         try {
             if (listener != null && result != null && CopyRules.isCopied(result)) {
                 listener.handedOut(result);
@@ -223,7 +233,7 @@ public final class InstanceLock extends ReentrantLock {
 
     /** Calls {@link CommitListener#leaving}. Does not throw, since the lock must be released in any case. */
     void leaving(Answer answer, @Nullable Site site) {
-        CommitListener listener = changes;
+        CommitListener listener = commitListener;
         try {
             if (listener != null && isHeldByCurrentThread()) {
                 listener.leaving(answer, site);
@@ -250,7 +260,7 @@ public final class InstanceLock extends ReentrantLock {
             return;
         }
         try {
-            log.begin(1, 0);
+            log.begin(1, 0); // An entry with one reference and no numbers.
             log.put(listener);
             log.end(COMMITTED);
         } catch (VirtualMachineError exhausted) {
@@ -276,6 +286,8 @@ public final class InstanceLock extends ReentrantLock {
         }
     }
 
+    // ---- finding the lock of an object
+
     /** Returns the lock of an object. Every call with the same object returns the same lock. */
     public static InstanceLock of(Object object) {
         if (object instanceof Tracked tracked) {
@@ -300,13 +312,15 @@ public final class InstanceLock extends ReentrantLock {
     @Internal
     public static @Nullable CommitListener listenerOf(@Nullable Object object) {
         InstanceLock lock = object instanceof Tracked tracked ? tracked.reknit$lock() : null;
-        return lock == null ? null : lock.changes;
+        return lock == null ? null : lock.commitListener;
     }
 
     @Internal
     public static boolean isDurable(@Nullable Object object) {
         return listenerOf(object) != null;
     }
+
+    // ---- acquiring the lock
 
     /**
      * Acquires the lock, which is reentrant. Returns without the lock if its owner is blocked on the object's monitor,
@@ -315,14 +329,14 @@ public final class InstanceLock extends ReentrantLock {
      * @throws CheckpointDeadlockException if waiting would deadlock; the lock is not acquired then
      */
     void enter(Object object, Site site) {
-        CommitListener listener = changes;
+        CommitListener listener = commitListener;
         if (listener != null && !isHeldByCurrentThread()) {
             listener.entering(site);
         }
         if (residence != null && !isHeldByCurrentThread()) {
             enterShared(residence, object, site);
         } else {
-            take(object, site);
+            acquireLocally(object, site);
         }
     }
 
@@ -330,7 +344,7 @@ public final class InstanceLock extends ReentrantLock {
     private void enterShared(Residence shared, Object object, Site site) {
         HeldLocks unit = HeldLocks.current();
         try {
-            shared.enter(unit == null ? -1 : unit.limitNanos(), () -> take(object, site));
+            shared.enter(unit == null ? -1 : unit.limitNanos(), () -> acquireLocally(object, site));
         } catch (Throwable failure) {
             leave(/* heldBefore= */ 0);
             throw failure;
@@ -343,13 +357,14 @@ public final class InstanceLock extends ReentrantLock {
      */
     void enterToRead(Object object, Site site) {
         if (residence != null && !isHeldByCurrentThread()) {
-            residence.enterToRead(() -> take(object, site));
+            residence.enterToRead(() -> acquireLocally(object, site));
         } else {
             enter(object, site);
         }
     }
 
-    private void take(Object object, Site site) {
+    /** Acquires the lock within this process, unless {@link LockWait} lets the call overtake the owner. */
+    private void acquireLocally(Object object, Site site) {
         if (!tryLock()) {
             new LockWait(this, object, site).enter();
         }
@@ -393,14 +408,14 @@ public final class InstanceLock extends ReentrantLock {
      * @return false if the lock was not released in time
      */
     public boolean await() {
-        return await(/* breaksDeadlock= */ false);
+        return acquireOutsideCall(/* breaksDeadlock= */ false);
     }
 
     /**
      * Acquires the lock. Only application threads break a deadlock by throwing; Reknit's own threads keep waiting until
      * an application thread has done so.
      */
-    private boolean await(boolean breaksDeadlock) {
+    private boolean acquireOutsideCall(boolean breaksDeadlock) {
         if (tryLock()) {
             return true;
         }
@@ -439,7 +454,7 @@ public final class InstanceLock extends ReentrantLock {
      */
     static final class HolderLimit {
         private final InstanceLock lock;
-        private @Nullable HeldLocks unit;
+        private @Nullable HeldLocks lastHolder;
         private long since;
 
         HolderLimit(InstanceLock lock) {
@@ -449,13 +464,15 @@ public final class InstanceLock extends ReentrantLock {
         /** Returns the nanoseconds that remain at the given time. */
         long left(long now) {
             HeldLocks currentHolder = lock.holder();
-            if (currentHolder != unit) {
-                unit = currentHolder;
+            if (currentHolder != lastHolder) {
+                lastHolder = currentHolder;
                 since = now;
             }
             return currentHolder == null ? Long.MAX_VALUE : since + currentHolder.limitNanos() - now;
         }
     }
+
+    // ---- the holder and the owner, and releasing the lock
 
     /** Returns the transaction that holds this lock until it ends, or null. */
     @Nullable

@@ -80,7 +80,7 @@ public abstract class Keeper {
     private static final AtomicLong HIGHEST_NUMBER = new AtomicLong();
 
     /** The keepers in use, by id. */
-    private static final Map<Long, Reference> ALL = new ConcurrentHashMap<>();
+    private static final Map<Long, Reference> BY_ID = new ConcurrentHashMap<>();
 
     private static final ReferenceQueue<Keeper> COLLECTED = new ReferenceQueue<>();
 
@@ -110,12 +110,12 @@ public abstract class Keeper {
 
     /**
      * Scrambles the numbers in marks, differently after each wraparound. The mark of an earlier keeper with this id
-     * then decodes to a number far beyond {@link #highest}, and is ignored.
+     * then decodes to a number far beyond {@link #highestNumber}, and is ignored.
      */
     private final long salt;
 
     /** The highest number that this keeper has assigned. */
-    private long highest;
+    private long highestNumber;
 
     /**
      * Caches the id of one keeper that no longer exists, so that its objects can be claimed without a lookup; 0 if no
@@ -129,14 +129,15 @@ public abstract class Keeper {
     /** Creates a keeper that tracks no objects. */
     protected Keeper() {
         for (Object each = COLLECTED.poll(); each != null; each = COLLECTED.poll()) {
-            ALL.remove(((Reference) each).id, each);
+            BY_ID.remove(((Reference) each).id, each);
         }
+        // Take the next id that is neither 0 nor in use.
         long next;
         do {
             next = LAST.incrementAndGet();
-        } while ((next & KEEPERS) == 0 || ALL.putIfAbsent(next & KEEPERS, new Reference(this, next & KEEPERS)) != null);
+        } while ((next & KEEPERS) == 0 || BY_ID.putIfAbsent(next & KEEPERS, new Reference(this, next & KEEPERS)) != null);
         id = next & KEEPERS;
-        if (next > KEEPERS) {
+        if (next > KEEPERS) { // The id is reused, so forget what is known about its earlier keeper.
             Orphans.setSearched(id, false);
         }
         salt = Long.reverse(next / (KEEPERS + 1)) >>> (Long.SIZE - NUMBER_BITS);
@@ -156,7 +157,7 @@ public abstract class Keeper {
         if (keeperId(claim) == id || !has(mark, SHARED)) {
             return numberIn(claim);
         }
-        synchronized (lock(object)) {
+        synchronized (markLock(object)) {
             return numberIn(keeps(object) ? ownersClaim(object) : Sharers.claim(object, id));
         }
     }
@@ -164,7 +165,7 @@ public abstract class Keeper {
     /** Returns the number in a claim; 0 if the claim has none, or this keeper cannot have issued it. */
     private long numberIn(long claim) {
         long number = (claim & NUMBER_MASK) ^ salt;
-        return keeperId(claim) == id && number != salt && number <= highest ? number : 0;
+        return keeperId(claim) == id && number != salt && number <= highestNumber ? number : 0;
     }
 
     /**
@@ -173,7 +174,7 @@ public abstract class Keeper {
      * @return false if another live keeper has numbered the object, or the mark cannot hold the number
      */
     public final boolean keep(Marked object, long number) {
-        return claim(object, number, /* takesOver= */ false);
+        return assignClaim(object, number, /* takesOver= */ false);
     }
 
     /**
@@ -181,26 +182,26 @@ public abstract class Keeper {
      * former owner becomes a sharer, unless it is closed.
      */
     public final boolean takeOver(Marked object, long number) {
-        return claim(object, number, allowsTakeover());
+        return assignClaim(object, number, allowsTakeover());
     }
 
-    private boolean claim(Marked object, long number, boolean takesOver) {
+    private boolean assignClaim(Marked object, long number, boolean takesOver) {
         long claim = id << NUMBER_BITS | (number == 0 ? 0 : number ^ salt);
         // A number whose scrambled bits are all 0 would read as "no number".
         if (number > NUMBER_MASK
                 || (number != 0 && (number == salt || (scrambled(object, claim) & NUMBER_MASK) == 0))) {
             return false;
         }
-        if (number > highest) {
-            highest = number;
+        if (number > highestNumber) {
+            highestNumber = number;
             if (number > HIGHEST_NUMBER.get()) {
                 HIGHEST_NUMBER.accumulateAndGet(number, Math::max);
             }
         }
-        if (object.reknit$mark() == watchedMark(object, claim, false)) {
+        if (object.reknit$mark() == watchedMark(object, claim, /* isShared= */ false)) {
             return true;
         }
-        synchronized (lock(object)) {
+        synchronized (markLock(object)) {
             long mark = object.reknit$mark();
             long former = scrambled(object, mark);
             boolean isShared = has(mark, SHARED);
@@ -230,6 +231,7 @@ public abstract class Keeper {
      */
     private @Nullable Keeper otherOwner(long claim) {
         long other = keeperId(claim);
+        // goneKeeperId is reliable only until the ids wrap around.
         if (other == id || (claim & NUMBER_MASK) == 0 || (other == goneKeeperId && LAST.get() <= KEEPERS)) {
             return null;
         }
@@ -253,7 +255,7 @@ public abstract class Keeper {
      * @return whether another keeper owns the object
      */
     public final boolean share(Marked object) {
-        synchronized (lock(object)) {
+        synchronized (markLock(object)) {
             long other = ownerId(object);
             if (other == id || find(other) == null) {
                 return false;
@@ -282,7 +284,7 @@ public abstract class Keeper {
         List<Keeper> all = sharersAndOwner(holder);
         all.add(this);
         boolean added = false;
-        synchronized (lock(part)) {
+        synchronized (markLock(part)) {
             for (Keeper each : all) {
                 if (!each.isClosed() && Sharers.claim(part, each.id) == 0) {
                     Sharers.add(part, each.id, each.id << NUMBER_BITS);
@@ -296,7 +298,7 @@ public abstract class Keeper {
 
     /** Releases an object that the state no longer refers to. If this keeper owns it, a sharer becomes the owner. */
     public final void release(Object part) {
-        synchronized (lock(part)) {
+        synchronized (markLock(part)) {
             boolean isShared = Sharers.remove(part, id);
             if (part instanceof Marked object) {
                 long mark = object.reknit$mark();
@@ -306,7 +308,7 @@ public abstract class Keeper {
                     mark = (mark & FLAGS & ~IN_FINAL_STATE) | scrambled(object, Sharers.claim(object, nextOwner));
                     isShared = Sharers.remove(object, nextOwner);
                 }
-                object.reknit$mark(isShared ? mark : unshared(object, mark));
+                object.reknit$mark(isShared ? mark : markWithoutSharers(object, mark));
             }
         }
     }
@@ -315,7 +317,7 @@ public abstract class Keeper {
      * Returns the mark for an object that has lost its last sharer. If its owner is gone, too, the object is no longer
      * watched, unless it was in the owner's final state: it may have moved on to the sharer.
      */
-    private static long unshared(Marked object, long mark) {
+    private static long markWithoutSharers(Marked object, long mark) {
         boolean isAbandoned =
                 (mark & (SHARED | IN_FINAL_STATE)) == SHARED && find(keeperId(scrambled(object, mark))) == null;
         return mark & ~(isAbandoned ? SHARED | WATCHED : SHARED);
@@ -333,10 +335,10 @@ public abstract class Keeper {
         if (!(object instanceof Marked marked && isShared(marked))) {
             return List.of();
         }
-        synchronized (lock(marked)) {
+        synchronized (markLock(marked)) {
             List<Keeper> open = Sharers.of(marked);
             if (open.isEmpty()) {
-                marked.reknit$mark(unshared(marked, marked.reknit$mark()));
+                marked.reknit$mark(markWithoutSharers(marked, marked.reknit$mark()));
             }
             return open;
         }
@@ -358,7 +360,7 @@ public abstract class Keeper {
 
     /** Returns the sharers of an object, and then its owner. */
     private static List<Keeper> sharersAndOwner(Object part) {
-        synchronized (lock(part)) {
+        synchronized (markLock(part)) {
             List<Keeper> all = new ArrayList<>(part instanceof Marked ? sharing(part) : Sharers.of(part));
             Keeper owner = of(part);
             if (owner != null) {
@@ -373,7 +375,7 @@ public abstract class Keeper {
     /** Restores the mark of a numbered object, if reflection has replaced it with the mark of another object. */
     static void restore(Marked object, long mark) {
         if (object.reknit$mark() != mark) {
-            synchronized (lock(object)) {
+            synchronized (markLock(object)) {
                 if (isNumbered(object, mark) && !isNumbered(object, object.reknit$mark())) {
                     object.reknit$mark(mark);
                 }
@@ -384,7 +386,7 @@ public abstract class Keeper {
     /** Returns the claim on a shared object of a keeper on whose state this thread has a call; 0 if there is none. */
     static long callersClaim(Marked object) {
         if (isShared(object)) {
-            synchronized (lock(object)) {
+            synchronized (markLock(object)) {
                 for (Keeper each : sharersAndOwner(object)) {
                     long claim = each.keeps(object) ? ownersClaim(object) : Sharers.claim(object, each.id);
                     if (each.numberIn(claim) != 0 && UndoLog.ofThread().isIn(each)) {
@@ -401,7 +403,7 @@ public abstract class Keeper {
      * that claim: another keeper may release or claim the object on another thread while its mark is being overwritten.
      */
     static void restoreClaim(Marked object, long claim) {
-        synchronized (lock(object)) {
+        synchronized (markLock(object)) {
             if (!isNumbered(object, object.reknit$mark())) {
                 boolean isShared = Sharers.remove(object, keeperId(claim));
                 object.reknit$mark(watchedMark(object, claim, isShared));
@@ -425,7 +427,7 @@ public abstract class Keeper {
      * the object may outlive the keeper.
      */
     public final void noteInFinalState(Marked object) {
-        synchronized (lock(object)) {
+        synchronized (markLock(object)) {
             if (keeps(object)) {
                 object.reknit$mark(object.reknit$mark() | IN_FINAL_STATE);
             }
@@ -447,7 +449,7 @@ public abstract class Keeper {
 
     /** Unregisters this keeper, so that other keepers may claim its objects. */
     public final void retire() {
-        ALL.computeIfPresent(id, (any, known) -> known.refersTo(this) ? null : known);
+        BY_ID.computeIfPresent(id, (any, known) -> known.refersTo(this) ? null : known);
     }
 
     /**
@@ -471,7 +473,7 @@ public abstract class Keeper {
     public static void written(Marked object) {
         Keeper owner;
         long mark;
-        synchronized (lock(object)) {
+        synchronized (markLock(object)) {
             mark = object.reknit$mark();
             if (!has(mark, WATCHED)) {
                 return;
@@ -498,6 +500,7 @@ public abstract class Keeper {
     /** Reports a write to an object whose keeper is gone, unless the object is known to have left the state. */
     private static void reportOrphan(Marked object, long mark) {
         long claim = scrambled(object, mark);
+        // The object was found in the final state, or it has a number and that state was never searched.
         if (wasIssued(claim)
                 && (has(mark, IN_FINAL_STATE)
                         || ((mark & NUMBER_MASK) != 0 && !Orphans.wasSearched(keeperId(claim))))) {
@@ -549,8 +552,8 @@ public abstract class Keeper {
     // ---- reports of exposed objects, which cannot report their own writes
 
     /**
-     * Reports that code outside a scope has obtained an untracked object from a holder: an array, a date, or an
-     * instance of a class that is not woven. Such an object cannot report its own changes.
+     * Reports an exposure: code outside a scope has obtained an untracked object, such as an array or a date, from the
+     * tracked <i>holder</i> that refers to it. Such an object cannot report its own changes.
      *
      * @param part the exposed object; null if it may be any object in the holder
      */
@@ -561,7 +564,7 @@ public abstract class Keeper {
         } else if (has(mark, REPORTS_EXPOSURE)) {
             Keeper keeper = of(holder);
             if (keeper == null || !keeper.handedOut(holder, part)) {
-                synchronized (lock(holder)) {
+                synchronized (markLock(holder)) {
                     holder.reknit$mark(holder.reknit$mark() & ~REPORTS_EXPOSURE);
                 }
             }
@@ -582,19 +585,20 @@ public abstract class Keeper {
      * durable object that contains the holder.
      */
     public static void reading(Marked holder, @Nullable Object part) {
-        if (mayBeForeign(holder) && !(part instanceof TrackedCollection) && CopyRules.isCopied(part)) {
+        if (mayBelongToOtherState(holder) && !(part instanceof TrackedCollection) && CopyRules.isCopied(part)) {
             reportIfForeign(holder, part);
         }
     }
 
     /** Like {@link #reading(Marked, Object)}, for all contents of the holder. */
     public static void reading(Marked holder) {
-        if (mayBeForeign(holder)) {
+        if (mayBelongToOtherState(holder)) {
             reportIfForeign(holder, null);
         }
     }
 
-    private static boolean mayBeForeign(Marked holder) {
+    /** A quick test: the holder reports exposure, and its owner is not the keeper of the running call. */
+    private static boolean mayBelongToOtherState(Marked holder) {
         long mark = holder.reknit$mark();
         return has(mark, REPORTS_EXPOSURE) && keeperId(scrambled(holder, mark)) != keeperId(UndoLog.newborn());
     }
@@ -619,7 +623,7 @@ public abstract class Keeper {
      * @param from the position of the first log entry to consider
      */
     static void committed(UndoLog log, int from) {
-        if (!ALL.isEmpty() && log.mark() > from) {
+        if (!BY_ID.isEmpty() && log.mark() > from) {
             ForeignWriteScan.reportCommitted(log, from);
         }
     }
@@ -631,7 +635,7 @@ public abstract class Keeper {
      * @return the notifications to run after the rollback
      */
     static List<Runnable> rollingBack(UndoLog log, int from) {
-        if (ALL.isEmpty() || log.mark() == from) {
+        if (BY_ID.isEmpty() || log.mark() == from) {
             return List.of();
         }
         try {
@@ -725,7 +729,7 @@ public abstract class Keeper {
 
     // ---- locking and decoding marks
 
-    private static Object lock(Object object) {
+    private static Object markLock(Object object) {
         return MARK_LOCKS[object.getClass().hashCode() & (MARK_LOCKS.length - 1)];
     }
 
@@ -766,7 +770,7 @@ public abstract class Keeper {
     }
 
     private static @Nullable Keeper find(long id) {
-        Reference reference = ALL.get(id);
+        Reference reference = BY_ID.get(id);
         return reference == null ? null : reference.get();
     }
 }

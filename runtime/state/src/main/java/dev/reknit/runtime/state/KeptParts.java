@@ -37,9 +37,12 @@ import org.jspecify.annotations.Nullable;
  * if one of its first elements is an untracked part, such as an array or date of the state.
  */
 final class KeptParts {
+    /** The bound of a search: the number of references that it follows. */
     private static final int MAX_REFERENCES = 128;
+    /** How many of the first elements of an oversized collection are tested. */
     private static final int SAMPLE = 16;
 
+    /** The collections whose iteration runs no application code. */
     private static final Set<Class<?>> PLAIN = Set.of(
             ArrayList.class,
             LinkedList.class,
@@ -61,8 +64,10 @@ final class KeptParts {
     };
 
     private final List<StateParts> states;
+    /** The queue of the breadth-first search, including the objects that have been visited. */
     private final List<Object> reached = new ArrayList<>();
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(MAX_REFERENCES));
+    /** How many more references the search may follow. */
     private int budget = MAX_REFERENCES;
 
     private KeptParts(List<StateParts> states) {
@@ -167,6 +172,7 @@ final class KeptParts {
         return !InstanceLock.isDurable(woven) && (isPart || Keeper.of(woven) == null);
     }
 
+    /** Queues the objects to which an object refers: its elements, its value, or its fields. */
     private void follow(Object object) {
         if (object instanceof Object[] array) {
             addAll(object, Arrays.asList(array));

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * caller overtakes it, and runs without the lock: the monitor keeps the two apart, as it would in unwoven code.
  */
 final class LockWait {
+    /** Serializes the searches for cycles, so that only one call of a cycle is rejected on arrival. */
     private static final Object CYCLE_SEARCH_LOCK = new Object();
 
     /** The delay before the first deadlock check. It doubles after each check. */
@@ -36,11 +37,13 @@ final class LockWait {
     private static final long FIRST_CHECK_WITH_MONITOR_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
 
     private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** The time after which a wait is reported, and a {@link #suspect} counts as deadlocked. */
     private static final long LONG_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final InstanceLock lock;
     private final Object object;
     private final Site site;
+    /** Whether this thread holds the object's monitor. */
     private final boolean hasMonitor;
 
     /** The thread's transaction; null outside a transaction. */
@@ -72,7 +75,7 @@ final class LockWait {
      */
     void enter() {
         if (unit != null) {
-            enter(unit);
+            enterInTransaction(unit);
         } else if (lock.residence() != null) {
             await(owner -> false); // Several processes share the object, so its commit needs the lock.
         } else if (!hasMonitor || !UndoLog.isThreadIn(lock)) {
@@ -81,7 +84,7 @@ final class LockWait {
         }
     }
 
-    private void enter(HeldLocks unit) {
+    private void enterInTransaction(HeldLocks unit) {
         try {
             boolean unused = await(owner -> false); // A transaction may roll back later, so it needs the lock.
             unit.waited(clock.nanoTime() - began);
@@ -104,20 +107,20 @@ final class LockWait {
     }
 
     /** A condition under which a call may proceed although another thread holds the lock. */
-    private interface Unless {
+    private interface Bypass {
         boolean applies(Thread owner);
     }
 
     /** Returns true if the lock was acquired, and false if the call may proceed without it. */
-    private boolean await(Unless unless) {
-        Waiter waiter = begin();
+    private boolean await(Bypass bypass) {
+        Waiter waiter = registerWaiter();
         boolean interrupted = false;
         long pause = hasMonitor ? FIRST_CHECK_WITH_MONITOR_NANOS : FIRST_CHECK_NANOS;
         boolean reported = false;
         long now = began;
         try {
             while (true) {
-                if (applies(unless)) {
+                if (mayBypass(bypass)) {
                     return false;
                 }
                 try {
@@ -128,8 +131,9 @@ final class LockWait {
                     interrupted = true;
                     continue;
                 }
+                // The lock is still held: check for a deadlock, then for the timeout, and report a long wait once.
                 List<String> cycle = confirmedCycle(waiter);
-                if (!cycle.isEmpty() && applies(unless)) {
+                if (!cycle.isEmpty() && mayBypass(bypass)) {
                     return false; // The cycle is only the owner waiting for this thread's monitor.
                 }
                 throwIfDeadlocked(cycle);
@@ -141,7 +145,7 @@ final class LockWait {
                 }
                 if (!reported && now - began >= LONG_WAIT_NANOS) {
                     reported = true;
-                    report(now - began);
+                    reportLongWait(now - began);
                 }
             }
         } finally {
@@ -157,12 +161,13 @@ final class LockWait {
         return unit == null ? limit.left(now) : began + unit.limitNanos() - now;
     }
 
-    private boolean applies(Unless unless) {
+    private boolean mayBypass(Bypass bypass) {
         Thread owner = lock.owner();
-        return owner != null && owner.getState() != Thread.State.RUNNABLE && unless.applies(owner);
+        return owner != null && owner.getState() != Thread.State.RUNNABLE && bypass.applies(owner);
     }
 
-    private Waiter begin() {
+    /** Registers this thread as waiting, and throws if that closes a cycle of object locks. */
+    private Waiter registerWaiter() {
         synchronized (CYCLE_SEARCH_LOCK) {
             Waiter waiter = Waiter.begin(lock::owner, () -> "in " + site + " waits for " + name());
             try {
@@ -193,7 +198,7 @@ final class LockWait {
 
     // ---- deadlocks
 
-    /** Searches twice, since a call that is still in {@link #begin} may be about to break the cycle itself. */
+    /** Searches twice, since a call that is still in {@link #registerWaiter} may be about to break the cycle itself. */
     private static List<String> confirmedCycle(Waiter waiter) {
         if (waiter.stableCycle().isEmpty()) {
             return List.of();
@@ -241,7 +246,7 @@ final class LockWait {
         return simple + "@" + Integer.toHexString(System.identityHashCode(object));
     }
 
-    private void report(long nanos) {
+    private void reportLongWait(long nanos) {
         Thread owner = lock.owner();
         if (owner != null) {
             Environment.current().publish(new Event.CallWaits(site, name(), describe(owner), nanos));

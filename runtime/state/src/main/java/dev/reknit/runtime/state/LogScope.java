@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Every rollback, also that for a rejected result, goes through {@link #undo}. That sets {@code undone}, so
- * {@link #end} reports no commit. A {@code depth} of 0 means the thread's outermost scope.
+ * {@link #end} reports no commit. A {@code depth} of 0 means the thread's outermost scope. A <i>unit</i> is a
+ * transaction, a <i>repeatable</i> scope is that of a journaled call, and {@code log.mark()} is the end of the log.
  */
 final class LogScope extends CopyingScope {
     /** Redundant entries are dropped if that takes a scan of at most this many references per dropped reference. */
@@ -46,7 +47,7 @@ final class LogScope extends CopyingScope {
     private long outerInitialMark;
 
     /** The number of references in nested scopes' entries that this scope's own entries make redundant. */
-    private int savedAgain;
+    private int redundantReferences;
 
     /** Whether the scope was rolled back. Entries added since then belong to the enclosing scope. */
     private boolean undone;
@@ -69,11 +70,11 @@ final class LogScope extends CopyingScope {
     /** The copies of objects that this scope has passed to code without barriers; null until there is one. */
     private @Nullable ScopeTouches touches;
 
-    /** Null except in verification mode. */
+    /** Checks that a rollback has restored the state; null except in verification mode. */
     @Nullable
     RollbackCheck check;
 
-    /** Null if this is the scope of a call. */
+    /** The savepoint that this scope implements; null if this is the scope of a call. */
     private @Nullable ScopeSavepoint savepoint;
 
     /** For a savepoint, the listener of the call in which it was set. */
@@ -116,7 +117,7 @@ final class LogScope extends CopyingScope {
             opening = true;
             copyRoots(plan, self, arguments);
             opening = false;
-            if (lock == null && arguments != null) {
+            if (lock == null && arguments != null) { // An atomic call.
                 copyAtomicArguments(self, arguments);
             }
             captureCaches(self, arguments);
@@ -127,7 +128,7 @@ final class LogScope extends CopyingScope {
         }
     }
 
-    /** Saves the transient fields of objects in a shared store. The log has a completion only if it uses one. */
+    /** Saves the transient fields of objects in a shared store, if the outermost call uses one. */
     private void captureCaches(@Nullable Object self, @Nullable Object @Nullable [] arguments) {
         if (log.completion != null) {
             caches().capture(self, arguments);
@@ -160,7 +161,7 @@ final class LogScope extends CopyingScope {
         isTimed = plan.timed() != null || (depth > 0 && log.scope(depth - 1).isTimed);
         startPosition = log.mark();
         arrayEntriesBefore = log.arrays().entryCount();
-        savedAgain = 0;
+        redundantReferences = 0;
         copied = null;
     }
 
@@ -276,11 +277,11 @@ final class LogScope extends CopyingScope {
         try {
             CheckpointPlan plan = Objects.requireNonNull(this.plan);
             if (plan.rejects().test(self, result)) {
-                restore(plan, null);
+                undoAndReport(plan, null);
             }
         } catch (Throwable failure) {
             // Another policy's result predicate threw. It will throw again in that policy, and fail the call.
-            restoreIfRequired(failure);
+            undoIfPlanSelects(failure);
         } finally {
             reportTouches();
             rejectForbiddenChanges();
@@ -290,12 +291,12 @@ final class LogScope extends CopyingScope {
 
     @Override
     public void succeeded(@Nullable Object result, HeldLocks unit) {
-        commit(unit, /* hasResult= */ true, result);
+        commitTransaction(unit, /* hasResult= */ true, result);
     }
 
     @Override
     public void committed(HeldLocks unit) {
-        commit(unit, /* hasResult= */ false, null);
+        commitTransaction(unit, /* hasResult= */ false, null);
     }
 
     @Override
@@ -304,7 +305,7 @@ final class LogScope extends CopyingScope {
         try {
             endInner();
             if (rejects(called, result)) {
-                restore(called, null);
+                undoAndReport(called, null);
                 return;
             }
             withTouches(ScopeTouches::report);
@@ -317,7 +318,7 @@ final class LogScope extends CopyingScope {
             committed = true;
         } catch (Throwable failure) {
             try {
-                restore(called, failure);
+                undoAndReport(called, failure);
             } catch (Throwable broken) {
                 RestoreFailure.attach(failure, broken);
             }
@@ -337,13 +338,13 @@ final class LogScope extends CopyingScope {
         return committed;
     }
 
-    private void commit(HeldLocks unit, boolean hasResult, @Nullable Object result) {
+    private void commitTransaction(HeldLocks unit, boolean hasResult, @Nullable Object result) {
         try {
             endInner();
             CheckpointPlan called = Objects.requireNonNull(plan);
             if (hasResult && rejects(called, result)) {
-                unit.takeBack();
-                restore(called, null);
+                unit.takeBack(); // Announces the rollback.
+                undoAndReport(called, null);
             } else {
                 if (touches != null) {
                     withTouches(ScopeTouches::report);
@@ -352,16 +353,14 @@ final class LogScope extends CopyingScope {
                 unit.commit(log);
             }
         } catch (Throwable failure) {
-            restoreIfRequired(failure);
+            undoIfPlanSelects(failure);
             throw failure;
         } finally {
             end();
         }
     }
 
-    /**
-     * A result predicate that throws counts as a rejection: it will throw again in its own policy, and fail the call.
-     */
+    /** A result predicate that throws counts as a rejection: it will throw again in its policy, and fail the call. */
     private boolean rejects(CheckpointPlan called, @Nullable Object result) {
         try {
             return called.rejects().test(self, result);
@@ -386,7 +385,7 @@ final class LogScope extends CopyingScope {
             CheckpointPlan called = Objects.requireNonNull(plan);
             IllegalStateException refused = new IllegalStateException(called.site() + " was rolled back: " + why);
             try {
-                restore(called, refused);
+                undoAndReport(called, refused);
             } finally {
                 end();
             }
@@ -408,7 +407,7 @@ final class LogScope extends CopyingScope {
     public void failed(Throwable failure) {
         try {
             endInner();
-            restoreIfRequired(failure);
+            undoIfPlanSelects(failure);
             reportTouches();
         } finally {
             end();
@@ -479,11 +478,11 @@ final class LogScope extends CopyingScope {
 
     // ---- rollback
 
-    private void restoreIfRequired(Throwable failure) {
+    private void undoIfPlanSelects(Throwable failure) {
         try {
             CheckpointPlan plan = Objects.requireNonNull(this.plan);
             if (plan.restoring().matches(failure)) {
-                restore(plan, failure);
+                undoAndReport(plan, failure);
             }
         } catch (Throwable broken) {
             // No memory or no stack left for restoring. An outer scope, if there is one, still restores everything.
@@ -491,7 +490,7 @@ final class LogScope extends CopyingScope {
         }
     }
 
-    private void restore(CheckpointPlan plan, @Nullable Throwable failure) {
+    private void undoAndReport(CheckpointPlan plan, @Nullable Throwable failure) {
         List<RestoreFailure> failures = new ArrayList<>(0);
         int restored = undo(failures, /* handsOver= */ true);
         if (check != null) {
@@ -528,45 +527,44 @@ final class LogScope extends CopyingScope {
      */
     private int undo(List<RestoreFailure> failures, boolean handsOver) {
         List<Touch> touched = touches == null ? List.of() : touchesToRestore();
-        Set<Object> known = copied;
+        Set<Object> copiedObjects = copied;
         copied = null;
-        List<GraphSnapshot> taken = new ArrayList<>(0);
+        List<GraphSnapshot> snapshots = new ArrayList<>(0);
         List<Runnable> compensating = compensations.prepare(log, startPosition, touched);
-        List<Runnable> reports = Keeper.rollingBack(log, startPosition);
+        List<Runnable> keeperNotifications = Keeper.rollingBack(log, startPosition);
         int restored;
         try {
-            restored = log.undoTo(startPosition, failures, taken, touched);
+            restored = log.undoTo(startPosition, failures, snapshots, touched);
         } finally {
-            reports.forEach(Runnable::run);
+            keeperNotifications.forEach(Runnable::run);
         }
         undone = true;
         if (touches != null && depth > 0) {
             withTouches(own -> own.rolledBack(touched));
             if (isCommitPoint()) {
-                // A touch made before a restored object was copied is needed only if handOverRestored() passes that
-                // copy to the enclosing scope.
-                touches().all().removeIf(each -> !each.reported && (known == null || !known.contains(each.object)));
+                // Keep an unreported touch only for an object whose copy handOverRestored() may pass on.
+                touches().all().removeIf(each -> !each.reported && (copiedObjects == null || !copiedObjects.contains(each.object)));
             }
         }
         log.rollback().runLogAgainTasks();
         if (depth > 0) {
-            log.scope(depth - 1).savedAgain = 0;
+            log.scope(depth - 1).redundantReferences = 0;
         }
-        if (known != null && depth > 0 && handsOver) {
-            handOverRestored(taken, known);
+        if (copiedObjects != null && depth > 0 && handsOver) {
+            handOverRestored(snapshots, copiedObjects);
         }
         compensating.forEach(Runnable::run);
         if (caches != null) {
             caches.rolledBack(restored > 0);
         }
         if (restored > 0 && log.completion != null) {
-            log.completion.rolledBack(this::isIdle);
+            log.completion.rolledBack(this::isUnusedByEnclosingCalls);
         }
         return restored;
     }
 
     /** Returns whether this scope is nested, and no enclosing call has the object as its receiver. */
-    private boolean isIdle(Object object) {
+    private boolean isUnusedByEnclosingCalls(Object object) {
         for (int i = 0; i < depth; i++) {
             if (log.scope(i).self == object) {
                 return false;
@@ -580,7 +578,7 @@ final class LogScope extends CopyingScope {
     /** Reports committed changes, passes entries and copies to the enclosing scope, and releases the lock. */
     private void end() {
         try {
-            report();
+            reportAndHandOver();
         } catch (Throwable failure) {
             if (depth == 0) {
                 close(); // No enclosing scope would release the lock.
@@ -590,15 +588,15 @@ final class LogScope extends CopyingScope {
         close();
     }
 
-    /** The part of {@link #end} that may need heap. */
-    private void report() {
+    /** The part of {@link #end} that may need heap: notifies the listeners, and updates the enclosing scope. */
+    private void reportAndHandOver() {
         if (plan != null && plan.timed() != null) {
             TimedScopes.ending(plan.timed(), this, undone);
         }
         InstanceLock held = lock;
         // After a nested journaled call, entries must be reported before handOver() can drop them.
-        boolean isInterim = depth > 0 && log.interim().isBetweenRepeatables();
-        if (isInterim && !undone) {
+        boolean followsJournaledCall = depth > 0 && log.interim().isBetweenRepeatables();
+        if (followsJournaledCall && !undone) {
             log.interim().beforeHandOver(this);
         }
         if (held != null && !undone) {
@@ -623,7 +621,7 @@ final class LogScope extends CopyingScope {
         if (depth > 0 && !undone) {
             handOver();
         }
-        if (isInterim) {
+        if (followsJournaledCall) {
             log.interim().ended(this, !undone);
         }
         if (depth > 0) {
@@ -691,13 +689,13 @@ final class LogScope extends CopyingScope {
                 outer.others().add(self);
             }
         }
-        Set<Object> known = copied;
-        boolean hasCopies = known != null || log.arrays().entryCount() != arrayEntriesBefore;
+        Set<Object> copiedObjects = copied;
+        boolean hasCopies = copiedObjects != null || log.arrays().entryCount() != arrayEntriesBefore;
         if (isWorthDropping(hasCopies)) {
             log.dropRedundant(startPosition, this);
         }
-        if (known != null) {
-            outer.addCopied(known);
+        if (copiedObjects != null) {
+            outer.addCopied(copiedObjects);
         }
     }
 
@@ -710,13 +708,13 @@ final class LogScope extends CopyingScope {
      */
     private boolean isWorthDropping(boolean hasCopies) {
         LogScope outer = log.scope(depth - 1);
-        int redundant = outer.savedAgain;
-        outer.savedAgain = 0;
+        int redundant = outer.redundantReferences;
+        outer.redundantReferences = 0;
         if (hasCopies || (long) redundant * MAX_SCAN_RATIO >= log.mark() - startPosition) {
             return hasCopies || redundant > 0;
         }
         if (depth > 1) {
-            log.scope(depth - 2).savedAgain += redundant;
+            log.scope(depth - 2).redundantReferences += redundant;
         }
         return false;
     }
@@ -755,7 +753,6 @@ final class LogScope extends CopyingScope {
         return outermost == null ? this : outermost;
     }
 
-    /** Marks this scope as that of a journaled call. */
     void beginRepeatable() {
         repeatable = true;
     }
@@ -778,10 +775,9 @@ final class LogScope extends CopyingScope {
 
     /** Notes that a nested scope has added a redundant entry with this many references. */
     void savedAgain(int references) {
-        savedAgain += references;
+        redundantReferences += references;
     }
 
-    /** Returns the epoch of the enclosing scope. */
     long outerEpoch() {
         return outerEpoch;
     }

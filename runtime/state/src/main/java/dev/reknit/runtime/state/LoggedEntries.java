@@ -84,6 +84,7 @@ final class LoggedEntries {
         into.set(fields, copied ? 0 : Digests.known(collections));
     }
 
+    /** Hashes one entry, without the trailing numbers that its {@code Undo} excludes from the hash. */
     private long digest(Undo undo, int first, int end, int firstNumber, int endOfNumbers) {
         @Nullable Object[] references = log.references;
         long digest = 0;
@@ -101,6 +102,7 @@ final class LoggedEntries {
         return Digest.mix(1, digest);
     }
 
+    /** Reports the locations that one entry has logged, so that their new values can be hashed. */
     private void reportWritten(Undo undo, int first, int end, int endOfNumbers, WrittenValues to) {
         @Nullable Object[] references = log.references;
         if (undo == FieldsUndo.FIELDS) {
@@ -147,7 +149,7 @@ final class LoggedEntries {
             if (undo == ArrayLog.ELEMENT) {
                 to.changedElement(Objects.requireNonNull(references[end - 2]), (int) numbers[endOfNumbers - 2]);
             } else if (undo.isAboutState) {
-                report(undo, first, end - 1, to);
+                reportChanged(undo, first, end - 1, to);
             }
             end = first;
             endOfNumbers = (int) start;
@@ -190,7 +192,8 @@ final class LoggedEntries {
         return holders;
     }
 
-    private void report(Undo undo, int first, int end, ChangedObjects to) {
+    /** Reports the object that one entry has changed, through the callback for that kind of entry. */
+    private void reportChanged(Undo undo, int first, int end, ChangedObjects to) {
         @Nullable Object[] references = log.references;
         Object changed =
                 undo.changed(first == end ? null : references[first], first == end ? null : references[end - 1]);

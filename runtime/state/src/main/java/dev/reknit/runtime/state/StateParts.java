@@ -37,10 +37,15 @@ public abstract class StateParts {
     /** The objects that checkpoints do not know, by identity; null until needed. */
     private @Nullable Cache<Object, Candidate> candidates;
 
+    /** The number of references that the last search visited. */
     private long searchCost;
+    /** Set by {@link #membership(Object)}, and reset by {@link #takeAssumedOutside}. */
     private boolean assumedOutside;
+    /** Set by {@link #markJoined}, and reset by {@link #takeJoined}. */
     private boolean joined;
+    /** The entry that {@link PartOwners} has for the parts of this state; null until {@link #own} is called. */
     private PartOwners.@Nullable Owners asOwner;
+    /** The calls that use a part without the lock, by part; null until needed. Guarded by its own monitor. */
     private volatile @Nullable Map<Object, UnlockedUse.Users> unlockedUsers;
 
     /** Whether an object belongs to a state. The constants are in increasing order of certainty that it belongs. */
@@ -50,6 +55,7 @@ public abstract class StateParts {
         PART
     }
 
+    /** What is known about an object that may be a part, and what its copies have cost so far. */
     private static final class Candidate {
         private Membership membership = Membership.UNKNOWN;
         /** A token for the call that first copied the object; null if none has. */
@@ -248,8 +254,8 @@ public abstract class StateParts {
                 candidate(part).membership = Membership.PART;
             }
         });
-        walk.from(root(), true);
-        removed.stream().filter(this::isKnown).forEach(each -> walk.from(each, true));
+        walk.from(root(), /* isPart= */ true);
+        removed.stream().filter(this::isKnown).forEach(each -> walk.from(each, /* isPart= */ true));
         searchCost = walk.work();
         for (Object each : wanted) {
             Candidate candidate = candidate(each);

@@ -50,6 +50,7 @@ public final class TouchLog {
 
     private TouchLog() {}
 
+    /** Returns whether a class and all its superclasses outside the JDK have the marker field. */
     private static boolean hasMarker(Class<?> type) throws NoSuchFieldException {
         Class<?> parent = GeneratedClasses.bean(type).getSuperclass();
         return GeneratedClasses.bean(type).getDeclaredField(MARKER).isSynthetic()
@@ -214,7 +215,7 @@ public final class TouchLog {
         };
     }
 
-    /** Also touches the function itself, since it is about to be called. */
+    /** Returns whether a function lacks barriers. Also touches the function, since it is about to be called. */
     private static boolean needsWrapper(Object code, @Nullable UndoLog log) {
         calling(code, log);
         return log != null && !hasBarriers(code) && code != Function.identity();

@@ -56,6 +56,7 @@ final class Touches {
      */
     private @Nullable Set<Object> searched;
 
+    /** The epoch for which {@code skipped} and {@code searched} are valid; 0 if they are unused. */
     private long skippedEpoch;
     private int nextSkipped;
 
@@ -65,7 +66,7 @@ final class Touches {
     private final Consumer<InstanceLock> addLockedState = lock -> addLockedState(lock.listener());
 
     /** Identifies the outermost call; null until it has touched something. */
-    private @Nullable Object call;
+    private @Nullable Object callToken;
 
     /** Whether the outermost call has handed work to another thread. */
     private boolean forked;
@@ -76,6 +77,8 @@ final class Touches {
     Touches(UndoLog log) {
         this.log = log;
     }
+
+    // ---- objects that need no further copy
 
     /** Notes that an object needs no copy in the innermost scope. */
     void skip(Object object) {
@@ -90,6 +93,7 @@ final class Touches {
         }
     }
 
+    /** Forgets which objects need no copy, and which holders were searched. */
     void clearSkipped() {
         searched = null;
         Arrays.fill(skipped, null);
@@ -103,6 +107,8 @@ final class Touches {
         }
         return false;
     }
+
+    // ---- touching
 
     /**
      * Returns the array behind a buffer, or the collection behind a stored view. Returns any other object unchanged.
@@ -121,17 +127,18 @@ final class Touches {
             return;
         }
         Role role = PartLayout.of(object).role();
+        // Containers and cursors matter only if the code can reach their contents, that is, at Depth.ALL.
         if (role == Role.IGNORED || (depth != Depth.ALL && (role == Role.CONTAINER || role == Role.CURSOR))) {
             return;
         }
         LogScope scope = log.scope(log.depth() - 1);
-        touchUnlocked(object, depth == Depth.ALL);
+        touchUnlocked(object, /* unwraps= */ depth == Depth.ALL);
         // A library object is copied with its internals, once in a scope.
         boolean withInternals =
                 depth != Depth.ALL && role == Role.UNWOVEN && Libraries.hasLibraryState(object.getClass());
         if ((depth == Depth.OBJECT || withInternals) && (isCopied(scope, object) || scope.hasTouched(object))) {
             skip(object);
-        } else if (findLockedStates() && mayLeadToPart(object, role, depth)) {
+        } else if (refreshLockedStates() && mayLeadToPart(object, role, depth)) {
             UndoLog paused = UndoLog.pause();
             try {
                 walk(scope, object, withInternals ? Depth.UNTRACKED : depth);
@@ -149,7 +156,7 @@ final class Touches {
         Object outer = Libraries.outerOf(view);
         if (outer != null
                 && (log.scope(log.depth() - 1).hasCopied(outer)
-                        || (findLockedStates() && StateParts.isKnown(lockedStates, outer)))) {
+                        || (refreshLockedStates() && StateParts.isKnown(lockedStates, outer)))) {
             log.copy(view);
         } else {
             touchKept(view);
@@ -169,7 +176,7 @@ final class Touches {
         if (!PartOwners.isUsed()
                 || object == null
                 || !Wrappers.mayHoldUntracked(object)
-                || !(findLockedStates() || log.unit() != null)
+                || !(refreshLockedStates() || log.unit() != null)
                 || StateParts.isKnown(lockedStates, object)
                 || isInJournaledCall()) {
             return;
@@ -213,9 +220,9 @@ final class Touches {
     /** Copies the parts to which an unwoven object or class has retained references. */
     void touchKept(Object holder) {
         if (!KeptParts.mayBeIn(holder)
-                || !findLockedStates()
+                || !refreshLockedStates()
                 || StateParts.isKnown(lockedStates, holder)
-                || !isFirstSearch(holder)) {
+                || !markSearched(holder)) {
             return;
         }
         List<Object> parts;
@@ -241,7 +248,8 @@ final class Touches {
         searched = null;
     }
 
-    private boolean isFirstSearch(Object holder) {
+    /** Notes that a holder is searched in this epoch. Returns false if it has been searched already. */
+    private boolean markSearched(Object holder) {
         resetIfNewEpoch();
         if (searched == null) {
             searched = Collections.newSetFromMap(new IdentityHashMap<>(2));
@@ -249,10 +257,14 @@ final class Touches {
         return searched.add(holder);
     }
 
+    // ---- work on other threads
+
+    /** Notes that the call hands work to another thread, whose writes this log does not receive. */
     void forking() {
         forked = true;
     }
 
+    /** Called before the call waits for another thread, which may be doing work that the call has forked. */
     void joining() {
         if (forked) {
             compareAllAtCommit();
@@ -261,7 +273,7 @@ final class Touches {
 
     /** Notes that the call may change any part without a touch. */
     void compareAllAtCommit() {
-        if (findLockedStates()) {
+        if (refreshLockedStates()) {
             for (StateParts each : lockedStates) {
                 // markJoined requests the full comparison, and returns true the first time.
                 if (each.markJoined() && each.size() >= EXPENSIVE) {
@@ -270,6 +282,8 @@ final class Touches {
             }
         }
     }
+
+    // ---- walking the state
 
     /** Returns false for objects that cannot lead to a part, so that calls on services and caches need no traversal. */
     private boolean mayLeadToPart(Object object, Role role, Depth depth) {
@@ -298,6 +312,7 @@ final class Touches {
         ScopeTouches touches = scope.touches();
         Set<Object> covered = touches.covered(lockedStates.size());
         copyCost = 0;
+        // Copy each visited part. Copies of uncertain objects count towards a search that decides their membership.
         PartWalk.Visitor copy = (part, layout, certain) -> {
             if (!isCopied(scope, part) && touches.add(part, layout, certain)) {
                 copyCost += Touch.size(part);
@@ -309,6 +324,7 @@ final class Touches {
         PartWalk walk = new PartWalk(lockedStates, depth, covered, copy);
         walk.from(object, /* isPart= */ false);
         long work = walk.work();
+        // Cover the whole state, if this walk has seen it anyway, or if a walk of all of it is needed or cheaper.
         if (covered.isEmpty()) {
             if (depth == Depth.ALL && hasSeenAllRoots(walk)) {
                 touches.cover(walk.seen(), lockedStates.size());
@@ -349,11 +365,13 @@ final class Touches {
                 .orElse("an unknown place");
     }
 
+    // ---- deciding whether an object is a part
+
     /** Counts the cost of copying an object that may not be a part, and searches the state once that is cheaper. */
     private void charge(LogScope scope, Object object) {
         for (StateParts each : lockedStates) {
-            if (each.membership(object) == Membership.UNKNOWN && each.charge(object, Touch.size(object), call())) {
-                each.search(new LoggedEntries(log).holders(scope.start()), List.of(object), call());
+            if (each.membership(object) == Membership.UNKNOWN && each.charge(object, Touch.size(object), callToken())) {
+                each.search(new LoggedEntries(log).holders(scope.start()), List.of(object), callToken());
             }
         }
     }
@@ -362,9 +380,10 @@ final class Touches {
     void resolve(LogScope scope) {
         List<Touch> uncertain = new ArrayList<>(scope.touches().all());
         uncertain.removeIf(each -> each.certain || !each.reported);
-        if (uncertain.isEmpty() || !findLockedStates()) {
+        if (uncertain.isEmpty() || !refreshLockedStates()) {
             return;
         }
+        // An object that the scope has copied for its rollback counts as a part. For the others, ask each state.
         uncertain.forEach(each -> each.certain = scope.hasCopied(each.object));
         for (StateParts owner : lockedStates) {
             List<Object> unknown = uncertain.stream()
@@ -372,29 +391,31 @@ final class Touches {
                     .map(each -> each.object)
                     .toList();
             if (!unknown.isEmpty()) {
-                owner.search(new LoggedEntries(log).holders(scope.start()), unknown, call());
+                owner.search(new LoggedEntries(log).holders(scope.start()), unknown, callToken());
             }
             uncertain.forEach(each -> each.certain |= owner.membership(each.object) == Membership.PART);
         }
     }
+
+    // ---- the running call
 
     /**
      * Returns whether this thread is within a call that is logged as a command. Calls that log effects do not count.
      */
     boolean isInJournaledCall() {
         return log.isInRepeatable()
-                || (log.depth() > 1 && findLockedStates() && lockedStates.get(0).isInJournaledCall());
+                || (log.depth() > 1 && refreshLockedStates() && lockedStates.get(0).isInJournaledCall());
     }
 
-    private Object call() {
-        if (call == null) {
-            call = new Object();
+    private Object callToken() {
+        if (callToken == null) {
+            callToken = new Object();
         }
-        return call;
+        return callToken;
     }
 
     /** Refills {@code lockedStates}, and returns whether there are any. */
-    private boolean findLockedStates() {
+    private boolean refreshLockedStates() {
         lockedStates.clear();
         HeldLocks unit = log.unit();
         if (unit != null) {
@@ -423,9 +444,9 @@ final class Touches {
             clearSkipped();
             skippedEpoch = 0;
         }
-        if (log.depth() == 0 && (call != null || !lockedStates.isEmpty())) {
+        if (log.depth() == 0 && (callToken != null || !lockedStates.isEmpty())) {
             lockedStates.clear();
-            call = null;
+            callToken = null;
         }
     }
 }

@@ -49,11 +49,16 @@ import org.jspecify.annotations.Nullable;
  * no log, and {@code busy} is set, so calls open no scope. After the outermost scope, {@link #close} empties the log,
  * and {@link #ended} releases a transaction's locks, commits to shared stores, and runs the deferred tasks.
  *
+ * <p>In method names, a <i>unit</i> is a transaction, and a <i>repeatable</i> call is a journaled call that recovery
+ * replays. {@link #mark()} is the position at the end of the log, whereas the mark of an object is its
+ * {@linkplain Marked ownership field}.
+ *
  * <p>Not thread-safe: each thread has its own log.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class UndoLog extends EntryStack {
+    /** The placeholder for threads that have no log yet. */
     private static final UndoLog NONE = new UndoLog(ScopeSlot.ofNobody());
     private static final ThreadLocal<UndoLog> LOGS = Unloading.threadLocal(() -> NONE);
 
@@ -72,7 +77,7 @@ public final class UndoLog extends EntryStack {
     private final ScopeIds epochs = new ScopeIds();
 
     /** A one-entry cache: the last class whose instances were found to need no copy. */
-    private @Nullable Class<?> notCopied;
+    private @Nullable Class<?> lastClassWithoutCopy;
 
     /** This thread's slot. It refers to this log while a scope is open, except during a rollback. */
     private final ScopeSlot slot;
@@ -87,7 +92,7 @@ public final class UndoLog extends EntryStack {
     private @Nullable HeldLocks unit;
 
     /** Receives the values that a {@linkplain #beginRepeatable replayable} call writes; null outside such a call. */
-    private @Nullable WrittenValues written;
+    private @Nullable WrittenValues writtenValues;
 
     /** The initial mark of objects that the replayable call creates. */
     private long replayableInitialMark;
@@ -99,7 +104,7 @@ public final class UndoLog extends EntryStack {
     private @Nullable UndoLog suspended;
 
     /** The number of further class initializers that are running within the initializer that this log serves. */
-    private int initializers;
+    private int nestedInitializers;
 
     /** Whether this is the temporary log of {@link #apart}. */
     private boolean isApart;
@@ -107,10 +112,7 @@ public final class UndoLog extends EntryStack {
     private final OpenScopes scopes = new OpenScopes(this);
     private final ArrayList<Runnable> deferred = new ArrayList<>(0);
 
-    /**
-     * The task that commits the outermost call's changes to shared stores; null unless that call has used an object of
-     * a shared store.
-     */
+    /** Commits the outermost call's changes to shared stores; null unless that call has used such a store. */
     Residence.@Nullable Completion completion;
 
     private final Rollback rollback = new Rollback();
@@ -189,11 +191,11 @@ public final class UndoLog extends EntryStack {
     public static void beginInitializer() {
         UndoLog log = LOGS.get();
         if (log.depth() > 0) {
-            UndoLog apart = new UndoLog(ScopeSlot.ofThread());
-            apart.suspended = log;
-            LOGS.set(apart);
+            UndoLog initializerLog = new UndoLog(ScopeSlot.ofThread());
+            initializerLog.suspended = log;
+            LOGS.set(initializerLog);
         } else if (log.suspended != null) {
-            log.initializers++;
+            log.nestedInitializers++;
         }
     }
 
@@ -201,7 +203,7 @@ public final class UndoLog extends EntryStack {
     public static void endInitializer() {
         UndoLog log = LOGS.get();
         UndoLog before = log.suspended;
-        if (before != null && log.initializers-- == 0) {
+        if (before != null && log.nestedInitializers-- == 0) {
             LOGS.set(before);
             before.slot.enter();
         }
@@ -265,13 +267,13 @@ public final class UndoLog extends EntryStack {
      * @param to receives the values that this thread adds to collections
      */
     public void beginRepeatable(WrittenValues to) {
-        written = to;
+        writtenValues = to;
         replayableInitialMark = initialMark;
         scopes.innermost().beginRepeatable();
     }
 
     boolean isInRepeatable() {
-        return written != null;
+        return writtenValues != null;
     }
 
     /** Marks the innermost scope as that of a journaled call that logs effects, up to {@link #endRedo}. */
@@ -300,7 +302,7 @@ public final class UndoLog extends EntryStack {
 
     /** Ends the period that {@link #beginRepeatable} began. */
     public void endRepeatable() {
-        written = null;
+        writtenValues = null;
     }
 
     /**
@@ -309,13 +311,13 @@ public final class UndoLog extends EntryStack {
      * whole object, because no earlier checkpoint contains it.
      */
     boolean repeatsWritesOf(Marked object) {
-        return written != null && object.reknit$mark() == replayableInitialMark;
+        return writtenValues != null && object.reknit$mark() == replayableInitialMark;
     }
 
     /** Returns the receiver of a replayable call's writes; null outside such a call, and while logging is paused. */
     public static @Nullable WrittenValues repeatable() {
         UndoLog log = current();
-        return log == null ? null : log.written;
+        return log == null ? null : log.writtenValues;
     }
 
     /** Records that an element, a key or a value is added to a collection. */
@@ -392,15 +394,15 @@ public final class UndoLog extends EntryStack {
         busy = true;
         rollback.begin(failures, taken);
         try {
-            int left = rollback.restore(touched, touched.size(), mark());
+            int touchesLeft = rollback.restore(touched, touched.size(), mark());
             while (mark() > toReferences) {
                 undoLast();
                 rollback.count();
-                left = rollback.restore(touched, left, mark());
+                touchesLeft = rollback.restore(touched, touchesLeft, mark());
             }
             rollback.rehashIfNeeded();
         } catch (VirtualMachineError exhausted) {
-            // The array usages may now refer to entries that are gone.
+            // The records of ArrayMarks may now refer to entries that are gone.
             keepsRedundant = true;
             throw exhausted;
         } finally {
@@ -504,7 +506,7 @@ public final class UndoLog extends EntryStack {
             slot.active = null;
             slot.patience = ScopeSlot.PATIENCE;
             keepsRedundant = false;
-            written = null;
+            writtenValues = null;
             redo = null;
             arrays.clear();
             interim.clear();
@@ -541,7 +543,7 @@ public final class UndoLog extends EntryStack {
                 && !InstanceLock.of(self).isHeldByCurrentThread();
     }
 
-    private void endUnit() {
+    private void endTransaction() {
         HeldLocks ended = unit;
         unit = null;
         if (ended != null) {
@@ -559,10 +561,7 @@ public final class UndoLog extends EntryStack {
         }
     }
 
-    /**
-     * Releases the lock of a call whose scope could not be opened. If that was the outermost call, also runs its
-     * completion.
-     */
+    /** Releases the lock of a call whose scope could not be opened. An outermost call also runs its completion. */
     void notOpened(InstanceLock lock, int heldBefore) {
         lock.leave(heldBefore);
         if (completion != null && unit == null && depth() == 0) {
@@ -580,24 +579,19 @@ public final class UndoLog extends EntryStack {
         deferred.add(task);
     }
 
-    /**
-     * Defers a task like {@link #afterwards}, in this thread's log. May be called just after the thread's last scope
-     * has closed.
-     */
+    /** Like {@link #afterwards}, in this thread's log. May be called just after its last scope has closed. */
     public static void afterScopes(Runnable task) {
         ofThread().afterwards(task);
     }
 
-    /**
-     * Runs the deferred tasks after the last scope has closed. The task that ends a transaction may add further tasks.
-     */
+    /** After the last scope: ends the transaction, commits to shared stores, and runs the deferred tasks. */
     void ended(boolean isRolledBack) {
-        Residence.Completion first = completion;
+        Residence.Completion sharedCommit = completion;
         try {
             completion = null;
-            endUnit(); // Before the deferred tasks, whose list needs heap.
-            if (first != null) {
-                first.complete(isRolledBack);
+            endTransaction(); // Before the deferred tasks, whose list needs heap.
+            if (sharedCommit != null) {
+                sharedCommit.complete(isRolledBack);
             }
         } finally {
             runDeferred();
@@ -605,6 +599,7 @@ public final class UndoLog extends EntryStack {
     }
 
     private void runDeferred() {
+        // A task may defer further tasks.
         while (!deferred.isEmpty()) {
             List<Runnable> tasks = List.copyOf(deferred);
             deferred.clear();
@@ -619,9 +614,7 @@ public final class UndoLog extends EntryStack {
         return scopes.depth() > 1 && scopes.epochOf(scopes.lastUpTo(scopeEpoch)) == scopeEpoch;
     }
 
-    /**
-     * Returns whether this thread is rolling back a call on a keeper's object. Its writes do not count as changes then.
-     */
+    /** Returns whether this thread is rolling back a call on a keeper's object. Its writes do not count then. */
     static boolean isRollingBack(Keeper keeper) {
         UndoLog log = LOGS.get();
         return log.busy && log.isIn(keeper);
@@ -745,7 +738,7 @@ public final class UndoLog extends EntryStack {
 
     /** Copies an object that woven code reads or a collection is about to return, if its type cannot be tracked. */
     public static void reach(@Nullable Object object, UndoLog log) {
-        if (object != null && object.getClass() != log.notCopied) {
+        if (object != null && object.getClass() != log.lastClassWithoutCopy) {
             log.copyIfUntracked(object);
         }
     }
@@ -757,7 +750,7 @@ public final class UndoLog extends EntryStack {
     public static void meet(@Nullable Object parameter, UndoLog log) {
         if (parameter != null) {
             LogScope innermost = log.scopes.innermost();
-            if (parameter.getClass() != log.notCopied && innermost.isCopiedByAnyEnclosing(parameter)) {
+            if (parameter.getClass() != log.lastClassWithoutCopy && innermost.isCopiedByAnyEnclosing(parameter)) {
                 innermost.copy(parameter);
             } else {
                 innermost.copyParts(parameter);
@@ -768,7 +761,7 @@ public final class UndoLog extends EntryStack {
     private void copyIfUntracked(Object object) {
         // A synchronized view of a tracked collection is copied only where the replay hash may depend on that copy.
         if (!CopyRules.isCopied(object)) {
-            notCopied = object.getClass();
+            lastClassWithoutCopy = object.getClass();
         } else if (SynchronizedViews.unwrap(object) == object || scopes.mayBeReplayed()) {
             copy(object);
         }

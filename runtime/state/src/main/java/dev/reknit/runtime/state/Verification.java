@@ -27,12 +27,13 @@ public final class Verification {
             ". Change the state only in woven code on the calling thread, or mark the field @Ephemeral if it is not state";
 
     /** The level that the system property sets; null if the property has an invalid value. */
-    private static final @Nullable Level OF_PROCESS = parse(System.getProperty(PROPERTY, "false"));
+    private static final @Nullable Level PROCESS_LEVEL = parse(System.getProperty(PROPERTY, "false"));
 
-    private static final Map<Environment, Level> OF_TESTS = new ConcurrentHashMap<>();
+    /** The levels that {@link #enable} has set, by environment. */
+    private static final Map<Environment, Level> LEVEL_OVERRIDES = new ConcurrentHashMap<>();
 
     /** Whether any environment has verification enabled. If none has, reading this flag is the only cost of a call. */
-    private static volatile boolean isEnabledAnywhere = OF_PROCESS != Level.OFF;
+    private static volatile boolean isEnabledAnywhere = PROCESS_LEVEL != Level.OFF;
 
     /** How much is checked. */
     public enum Level {
@@ -58,16 +59,18 @@ public final class Verification {
         };
     }
 
+    // ---- the level
+
     /** Sets the level of an environment, overriding the system property, until the returned binding is closed. */
     public static synchronized Environment.Binding enable(Environment environment, Level level) {
-        OF_TESTS.put(environment, level);
+        LEVEL_OVERRIDES.put(environment, level);
         isEnabledAnywhere = true;
         return () -> disable(environment);
     }
 
     private static synchronized void disable(Environment environment) {
-        OF_TESTS.remove(environment);
-        isEnabledAnywhere = OF_PROCESS != Level.OFF || !OF_TESTS.isEmpty();
+        LEVEL_OVERRIDES.remove(environment);
+        isEnabledAnywhere = PROCESS_LEVEL != Level.OFF || !LEVEL_OVERRIDES.isEmpty();
     }
 
     /**
@@ -88,13 +91,15 @@ public final class Verification {
     }
 
     private static Level level(Environment environment) {
-        Level level = OF_TESTS.getOrDefault(environment, OF_PROCESS);
+        Level level = LEVEL_OVERRIDES.getOrDefault(environment, PROCESS_LEVEL);
         if (level == null) {
             throw new IllegalArgumentException("The system property " + PROPERTY + " is \""
                     + System.getProperty(PROPERTY) + "\"; allowed: false, true, strict");
         }
         return level;
     }
+
+    // ---- commits and recovery
 
     /**
      * The decoded state of a durable object.
@@ -130,7 +135,7 @@ public final class Verification {
         CopyComparison.Difference found;
         UndoLog paused = UndoLog.pause();
         try {
-            DeepCopy live = new DeepCopy(root, null, numbers);
+            DeepCopy live = new DeepCopy(root, null, numbers); // With the live fields, not decoded ones.
             Decoded decoded = stored.apply(live.durables());
             found = CopyComparison.ofRestart(
                     live,
@@ -197,6 +202,8 @@ public final class Verification {
                         + ". Set @Checkpointed(recoverFinals = true), or mark the field @Ephemeral if it is not state",
                 null);
     }
+
+    // ---- rollbacks
 
     /** Copies an object before a call. */
     static DeepCopy copy(Object root) {

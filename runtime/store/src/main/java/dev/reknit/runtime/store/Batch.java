@@ -6,7 +6,11 @@ import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** Records that are written together, already in their on-disk format. Not thread-safe. */
+/**
+ * Records that are written together, already in their on-disk format. {@link #begin} empties the batch, {@link #add}
+ * fills it, and {@link #beginWriting} seals it. {@link #cut} then returns its bytes in pieces, until {@link
+ * #isWritten}. The number of a record is its position in the log. Not thread-safe.
+ */
 final class Batch {
     private static final int INITIAL_BYTES = 8 << 10;
 
@@ -72,7 +76,7 @@ final class Batch {
 
     /** Adds a record with unencoded data, and returns its number. */
     long add(int type, RecordWriter data) {
-        return add(type, 0, data);
+        return add(type, /* form= */ 0, data);
     }
 
     /**
@@ -117,9 +121,9 @@ final class Batch {
         if (isEncrypted) {
             buffer.position(buffer.position() + FileCipher.TAG);
         }
-        int place = (int) (next - first) + 1;
+        int ordinalInBatch = (int) (next - first) + 1;
         int endOfData = buffer.position();
-        Frame.head(buffer, at, next, place, type, isEncrypted ? form | Frame.ENCRYPTED : form);
+        Frame.head(buffer, at, next, ordinalInBatch, type, isEncrypted ? form | Frame.ENCRYPTED : form);
         // Zeroes the padding, for which the check above has reserved space.
         buffer.putLong(endOfData, 0).position(at + Frame.size(endOfData - at - Frame.HEADER));
     }
@@ -175,6 +179,7 @@ final class Batch {
      * buffer is empty if no record fits, or all have been written.
      */
     ByteBuffer cut(long room) {
+        // The buffer's limit is the end of the previous piece.
         int from = buffer.limit();
         buffer.limit(end);
         int to = from;

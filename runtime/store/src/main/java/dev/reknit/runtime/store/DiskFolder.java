@@ -35,6 +35,7 @@ public final class DiskFolder implements Folder {
 
     private final Path path;
     private final FolderLock lock;
+    /** Whether the warning that the file system cannot fsync a folder has been published. */
     private final AtomicBoolean reportedWeakSync = new AtomicBoolean();
 
     private DiskFolder(Path path, FolderLock lock) {
@@ -64,6 +65,7 @@ public final class DiskFolder implements Folder {
         }
     }
 
+    /** Durably creates a folder and its missing parents. */
     static void create(Path path) throws IOException {
         if (Files.isDirectory(path)) {
             return;
@@ -134,6 +136,7 @@ public final class DiskFolder implements Folder {
         lock.checkHeld();
     }
 
+    /** Opens a file. On POSIX systems, a new file gets permissions for its owner only. */
     static FileChannel openOwners(Path file, OpenOption... options) throws IOException {
         Set<OpenOption> all = Set.of(options);
         boolean isNew = all.contains(StandardOpenOption.CREATE_NEW)

@@ -24,12 +24,13 @@ final class FolderAccess implements DirectAccess {
     private final Folder folder;
     private final StoreEncryption secrets;
     /** The segments, by their first positions. */
-    private final NavigableMap<Long, Source> segments = new ConcurrentSkipListMap<>();
+    private final NavigableMap<Long, CursorPool> segments = new ConcurrentSkipListMap<>();
 
-    private final Map<Long, Source> snapshots = new ConcurrentHashMap<>();
+    private final Map<Long, CursorPool> snapshots = new ConcurrentHashMap<>();
     /** The ranges of lost records, from the first position of each to its last. */
     private final NavigableMap<Long, Long> lost = new ConcurrentSkipListMap<>();
 
+    /** The number of idle cursors in all pools. Each keeps a file open. */
     private final AtomicInteger idleFiles = new AtomicInteger();
 
     /**
@@ -41,8 +42,8 @@ final class FolderAccess implements DirectAccess {
     private volatile boolean keepsFilesOpen = true;
     private volatile Runnable newSegmentListener = () -> {};
 
-    /** One file, with its idle cursors. */
-    private final class Source {
+    /** The idle cursors of one segment or snapshot. For a segment, it also has the offsets of the records. */
+    private final class CursorPool {
         private final FileHeader.Kind kind;
         private final long number;
         private final Deque<RecordCursor> idle = new ArrayDeque<>(2);
@@ -52,7 +53,7 @@ final class FolderAccess implements DirectAccess {
         /** For a segment, the total size of all earlier segments, counted since the store was opened. */
         private long bytesBefore;
 
-        Source(FileHeader.Kind kind, long number, @Nullable SegmentOffsets offsets) {
+        CursorPool(FileHeader.Kind kind, long number, @Nullable SegmentOffsets offsets) {
             this.kind = kind;
             this.number = number;
             this.offsets = offsets;
@@ -84,6 +85,7 @@ final class FolderAccess implements DirectAccess {
         }
 
         synchronized void giveBack(RecordCursor cursor) {
+            // A file's first idle cursor may use the whole limit, and further ones only half of it.
             if (closed
                     || !keepsFilesOpen
                     || idleFiles.get() >= (idle.isEmpty() ? MAX_IDLE_FILES : MAX_IDLE_FILES / 2)) {
@@ -110,9 +112,10 @@ final class FolderAccess implements DirectAccess {
 
     /** Adds a segment. If no offsets are given, the first reader of the segment scans it to find them. */
     void addSegment(long first, @Nullable SegmentOffsets offsets) {
-        Source added = new Source(FileHeader.Kind.SEGMENT, first, offsets);
-        Map.Entry<Long, Source> floor = segments.floorEntry(first);
+        CursorPool added = new CursorPool(FileHeader.Kind.SEGMENT, first, offsets);
+        Map.Entry<Long, CursorPool> floor = segments.floorEntry(first);
         if (floor != null) {
+            // A replacement starts where its predecessor did; a new segment starts at the end of the previous one.
             added.bytesBefore = floor.getKey() == first
                     ? floor.getValue().bytesBefore
                     : floor.getValue().bytesUpTo(Long.MAX_VALUE);
@@ -139,7 +142,7 @@ final class FolderAccess implements DirectAccess {
 
     /** Deletes a segment, after closing its files. */
     void deleteSegment(long first) throws IOException {
-        addSegment(first, null);
+        addSegment(first, /* offsets= */ null); // Replacing the pool closes its cursors.
         folder.delete(Segments.name(first));
         close(segments.remove(first));
     }
@@ -163,11 +166,11 @@ final class FolderAccess implements DirectAccess {
     /** Closes all files. From now on, each read opens and closes its own. */
     void close() {
         keepsFilesOpen = false;
-        segments.values().forEach(Source::close);
-        snapshots.values().forEach(Source::close);
+        segments.values().forEach(CursorPool::close);
+        snapshots.values().forEach(CursorPool::close);
     }
 
-    private static void close(@Nullable Source source) {
+    private static void close(@Nullable CursorPool source) {
         if (source != null) {
             source.close();
         }
@@ -185,7 +188,7 @@ final class FolderAccess implements DirectAccess {
 
     private final class Ranges implements LogRanges {
         /** The closed cursors that still have a whole segment buffered in memory. */
-        private final Map<Source, RecordCursor> buffered = new HashMap<>();
+        private final Map<CursorPool, RecordCursor> buffered = new HashMap<>();
 
         private long bufferBytesLeft;
 
@@ -206,18 +209,18 @@ final class FolderAccess implements DirectAccess {
 
         /** Returns the position after the last one that was read. */
         private long readSegment(long from, long to, RecordReader reader) throws IOException {
-            Source source;
+            CursorPool source;
             SegmentOffsets offsets;
             RecordCursor cursor;
             replacing.readLock().lock();
             try {
-                Map.Entry<Long, Source> found = segments.floorEntry(from);
+                Map.Entry<Long, CursorPool> found = segments.floorEntry(from);
                 if (found == null) {
                     throw new IllegalArgumentException("position " + from + " was pruned from the log");
                 }
                 source = found.getValue();
                 offsets = source.offsets();
-                cursor = take(source, offsets.ceiling(Long.MAX_VALUE));
+                cursor = cursorFor(source, offsets.ceiling(Long.MAX_VALUE));
             } finally {
                 replacing.readLock().unlock();
             }
@@ -236,7 +239,7 @@ final class FolderAccess implements DirectAccess {
         /**
          * Returns a cursor for a segment, and buffers the segment up to the offset {@code end} if the limit permits.
          */
-        private RecordCursor take(Source source, int end) throws IOException {
+        private RecordCursor cursorFor(CursorPool source, int end) throws IOException {
             RecordCursor known = buffered.get(source);
             if (known != null) {
                 return known;
@@ -275,7 +278,7 @@ final class FolderAccess implements DirectAccess {
 
     @Override
     public long logBytesFrom(long position) {
-        Map.Entry<Long, Source> from = Objects.requireNonNullElse(segments.floorEntry(position), segments.firstEntry());
+        Map.Entry<Long, CursorPool> from = Objects.requireNonNullElse(segments.floorEntry(position), segments.firstEntry());
         return segments.lastEntry().getValue().bytesUpTo(Long.MAX_VALUE)
                 - from.getValue().bytesUpTo(position);
     }
@@ -330,17 +333,17 @@ final class FolderAccess implements DirectAccess {
         return folder.toString();
     }
 
-    private interface Seek {
+    private interface CursorAction {
         long offset(RecordCursor cursor) throws IOException;
     }
 
-    private long withCursor(Snapshot snapshot, Seek seek) {
-        Source source = snapshots.computeIfAbsent(
-                snapshot.number(), number -> new Source(FileHeader.Kind.SNAPSHOT, number, null));
+    private long withCursor(Snapshot snapshot, CursorAction action) {
+        CursorPool source = snapshots.computeIfAbsent(
+                snapshot.number(), number -> new CursorPool(FileHeader.Kind.SNAPSHOT, number, null));
         try {
             RecordCursor cursor = source.take();
             try {
-                return seek.offset(cursor);
+                return action.offset(cursor);
             } finally {
                 source.giveBack(cursor);
             }

@@ -40,21 +40,24 @@ import org.jspecify.annotations.Nullable;
 final class FolderLock {
     static final String NAME = "lock";
 
-    private static final int LONGEST_HOLDER = 512;
+    private static final int MAX_TEXT_BYTES = 512;
 
     /** The locked byte is far beyond the end of the file, because Windows blocks reads of locked ranges. */
     private static final long LOCKED_BYTE = Long.MAX_VALUE - 1;
 
+    /** The folders that this class has locked. */
     @GuardedBy("HELD")
     private static final Set<Path> HELD = new HashSet<>();
 
+    /** Channels that must stay open, since closing them would release a lock of another class loader. */
     @GuardedBy("HELD")
     private static final List<FileChannel> UNCLOSABLE = new ArrayList<>();
 
     private final Path folder;
     private final FileChannel channel;
     private final FolderHolder holder;
-    private final ByteBuffer written;
+    /** The description of this process, as it was written to the file. */
+    private final ByteBuffer ownText;
 
     @GuardedBy("HELD")
     private boolean released;
@@ -64,13 +67,13 @@ final class FolderLock {
     private @Nullable SeekingFile direct;
 
     @GuardedBy("this")
-    private final ByteBuffer directText = ByteBuffer.allocate(LONGEST_HOLDER);
+    private final ByteBuffer directText = ByteBuffer.allocate(MAX_TEXT_BYTES);
 
     private FolderLock(Path folder, FileChannel channel, FolderHolder holder) {
         this.folder = folder;
         this.channel = channel;
         this.holder = holder;
-        this.written = StandardCharsets.UTF_8.encode(holder.text()).asReadOnlyBuffer();
+        this.ownText = StandardCharsets.UTF_8.encode(holder.text()).asReadOnlyBuffer();
     }
 
     /** Takes the lock of a folder, given by its real path, or throws {@link StoreLockedException}. */
@@ -91,7 +94,7 @@ final class FolderLock {
             }
             FolderLock lock = new FolderLock(folder, channel, self);
             channel.truncate(0);
-            channel.write(lock.written.duplicate(), 0);
+            channel.write(lock.ownText.duplicate(), 0);
             HELD.add(folder);
             return lock;
         }
@@ -104,7 +107,7 @@ final class FolderLock {
                 return "this process";
             }
             try (FileChannel channel = FileChannel.open(folder.resolve(NAME), StandardOpenOption.READ)) {
-                @Nullable FileLock lock = channel.tryLock(LOCKED_BYTE, 1, true);
+                @Nullable FileLock lock = channel.tryLock(LOCKED_BYTE, 1, /* shared= */ true);
                 FolderHolder named = FolderHolder.parse(read(channel));
                 if (lock != null && !named.isAliveBeside(FolderHolder.ofThisProcess(identity(folder)))) {
                     return null;
@@ -119,7 +122,7 @@ final class FolderLock {
     @GuardedBy("HELD")
     private static boolean lock(FileChannel channel, Path folder) throws IOException {
         try {
-            @Nullable FileLock lock = channel.tryLock(LOCKED_BYTE, 1, false);
+            @Nullable FileLock lock = channel.tryLock(LOCKED_BYTE, 1, /* shared= */ false);
             return lock != null;
         } catch (OverlappingFileLockException e) {
             UNCLOSABLE.add(channel);
@@ -141,7 +144,7 @@ final class FolderLock {
     }
 
     private static ByteBuffer bytes(FileChannel channel) throws IOException {
-        ByteBuffer text = ByteBuffer.allocate(LONGEST_HOLDER);
+        ByteBuffer text = ByteBuffer.allocate(MAX_TEXT_BYTES);
         channel.read(text, 0);
         return text.flip();
     }
@@ -176,7 +179,7 @@ final class FolderLock {
     }
 
     private void checkHolder(ByteBuffer text) throws IOException {
-        if (!text.equals(written)) {
+        if (!text.equals(ownText)) {
             throw new IOException("the folder is open in another process now, "
                     + FolderHolder.parse(StandardCharsets.UTF_8.decode(text).toString())
                             .process() + ". This process had lost its lock, which happens if it reads the file " + NAME
@@ -210,7 +213,7 @@ final class FolderLock {
                 HELD.remove(folder);
                 try (channel;
                         SeekingFile alsoClosed = direct) {
-                    if (bytes(channel).equals(written)) {
+                    if (bytes(channel).equals(ownText)) {
                         channel.truncate(0);
                     }
                 }

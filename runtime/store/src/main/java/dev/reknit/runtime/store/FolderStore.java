@@ -84,11 +84,12 @@ public final class FolderStore implements Store {
             Snapshot newest = snapshots.newest();
             if (Log.isMissing(folder)) {
                 // Check the snapshot before a new log is created, so that a damaged store stays unchanged.
-                check(folder, newest, 0);
+                check(folder, newest, /* last= */ 0);
             }
             try {
                 log = Log.open(folder, settings.log(), 0, Reading.of(secrets), preparation, firstSegmentBytes);
             } catch (StoreCorruptException damaged) {
+                // Damage is harmless if it affects only records that compaction has already replaced.
                 if (!JournalRepair.discardCompactedDamage(folder, secrets)) {
                     throw damaged;
                 }

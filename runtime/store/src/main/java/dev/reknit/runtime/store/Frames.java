@@ -6,7 +6,11 @@ import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** Iterates over the records in one file. Not thread-safe. */
+/**
+ * Iterates over the records in one file, whose stored form {@link Frame} describes. {@link #next} advances to a record,
+ * which the accessors then describe. When it returns false, {@link #rest} classifies the remaining bytes, and {@link
+ * #nextIntact} can skip damage. The <i>sequence</i> of a record is its number. Not thread-safe.
+ */
 final class Frames {
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(4 << 10);
 
@@ -58,6 +62,7 @@ final class Frames {
         for (long offset = nextOffset; offset >= 0; offset = nextNonZero(offset + Long.BYTES)) {
             int header = load(offset, Frame.HEADER);
             long sequence = header < 0 ? 0 : Frame.sequence(buffer, header);
+            // Test the number before the checksum: the file cannot have more records than headers fit into it.
             if (sequence >= nextSequence
                     && sequence < limit
                     && sequence - nextSequence <= window.end() / Frame.HEADER
@@ -91,13 +96,13 @@ final class Frames {
         if (header < 0 || Frame.type(buffer, header) == 0) {
             return false;
         }
-        int claimed = Frame.length(buffer, header);
-        if (claimed < 0 || claimed > window.end() - offset - Frame.HEADER) {
+        int statedLength = Frame.length(buffer, header);
+        if (statedLength < 0 || statedLength > window.end() - offset - Frame.HEADER) {
             return false;
         }
-        at = load(offset, Frame.HEADER + claimed);
-        length = claimed;
-        return Frame.holds(view, at, salt, scratch);
+        at = load(offset, Frame.HEADER + statedLength);
+        length = statedLength;
+        return Frame.holds(view, at, salt, scratch); // Verifies the checksum.
     }
 
     /** Buffers a range of the file, and returns its index in the buffer; negative if it extends beyond the end. */

@@ -21,11 +21,23 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Groups and virtual threads still have to wake the writer, which takes a noticeable part of a fast fsync. While
  * records follow their acknowledgements within one fsync, the writer therefore polls for that long instead of parking.
+ *
+ * <p>A batch takes these steps:
+ *
+ * <ol>
+ *   <li>{@link #add} fills it. That method, {@link #await} and {@link #hasten} advance its deadline.
+ *   <li>{@link #swap} puts it <em>in flight</em>, for the writer in {@link #take}, or for a caller that claims it and
+ *       then fetches it by {@link #claimed}.
+ *   <li>{@link #written} reports its fsync.
+ *   <li>The writer calls {@link #finishTaken}, and a claimant {@link #finishClaimed}. A claimant that has failed calls
+ *       {@link #abandonClaimed} instead, and {@link #take} then returns the batch to the writer.
+ * </ol>
  */
 final class GroupCommitQueue {
     private static final long NEVER = Long.MAX_VALUE;
 
-    private static final long MAX_PATIENCE_NANOS = 200_000;
+    /** The upper limit of both {@link #maxWaitNanos} and {@link #maxPollNanos}. */
+    private static final long WAIT_LIMIT_NANOS = 200_000;
 
     /**
      * The number of attempts to take the lock before parking. The lock is usually held for under 100 ns, and parking
@@ -43,12 +55,13 @@ final class GroupCommitQueue {
     private static final int OVERFLOW_BYTES = 32 << 20;
 
     private final ReentrantLock lock = new ReentrantLock();
-    private final Condition work = lock.newCondition();
-    private final Condition room = lock.newCondition();
+    private final Condition workAvailable = lock.newCondition();
+    private final Condition roomAvailable = lock.newCondition();
     private final int maxBytes;
+    /** Tells whether the remote storage is unavailable. */
     private final BooleanSupplier outage;
 
-    /** Whether a record must be written immediately. */
+    /** Whether {@link #due} is 0. The polling writer reads this flag without the lock. */
     private volatile boolean urgent;
 
     /** The batch to which records are being appended. */
@@ -91,19 +104,17 @@ final class GroupCommitQueue {
 
     /** The shortest delay in the batch. A later record with an equal or longer delay cannot advance the deadline. */
     @GuardedBy("lock")
-    private long delay = NEVER;
+    private long shortestDelay = NEVER;
 
     private final long origin = System.nanoTime();
 
-    /**
-     * The number of records that threads wait for in the batch that is being filled. {@link #awaitedBefore} is the same
-     * count for the batch that the writer has taken.
-     */
+    /** The number of records that threads wait for in the batch that is being filled. */
     @GuardedBy("lock")
-    private int awaited;
+    private int awaitedFilling;
 
+    /** The same count for the batch that was put in flight last. */
     @GuardedBy("lock")
-    private int awaitedBefore;
+    private int awaitedInFlight;
 
     /**
      * The number of waiting threads in the last round. The batch is written as soon as this many threads have arrived.
@@ -139,6 +150,8 @@ final class GroupCommitQueue {
         one.begin(next);
     }
 
+    // ---- appending
+
     /**
      * Adds a record, and blocks while the batch is full.
      *
@@ -147,10 +160,10 @@ final class GroupCommitQueue {
      * @return the record's number; -1 if the queue is closed
      */
     long add(int type, RecordWriter data, long delayNanos, boolean awaited, Predicate<Batch> claimable) {
-        lock();
+        spinThenLock();
         try {
             while (filling.bytes() >= maxBytes && !closed && !mayOverflow()) {
-                room.awaitUninterruptibly();
+                roomAvailable.awaitUninterruptibly();
             }
             if (closed) {
                 return -1;
@@ -177,21 +190,24 @@ final class GroupCommitQueue {
         return outage.getAsBoolean() && filling.bytes() - maxBytes < OVERFLOW_BYTES;
     }
 
+    /** Wakes the threads that wait for space, since a full batch may grow during an outage. */
     void wakeForOutage() {
         lock.lock();
         try {
-            room.signalAll();
+            roomAvailable.signalAll();
         } finally {
             lock.unlock();
         }
     }
+
+    // ---- claims, and the end of a commit
 
     /**
      * Counts a waiting thread. Once all expected threads wait, this thread claims the batch, or the writer is woken.
      */
     @GuardedBy("lock")
     private void claimOrHasten(long delayNanos, Predicate<Batch> claimable) {
-        if (++awaited < expected) {
+        if (++awaitedFilling < expected) {
             hastenBy(Math.max(delayNanos, maxWaitNanos));
         } else if (expected > 1 || inFlight || closed || other.isOversized() || !claimable.test(filling)) {
             // Recycling an oversized batch allocates, and a caller must not fail once its record has been added.
@@ -222,7 +238,7 @@ final class GroupCommitQueue {
 
     /** Ends the successful commit of a claimed batch. */
     void finishClaimed() {
-        lock();
+        spinThenLock();
         try {
             claimant = null;
             inFlight = false;
@@ -242,7 +258,7 @@ final class GroupCommitQueue {
                 claimant = null;
                 claimFailure = cause;
                 alarm = 0;
-                work.signal();
+                workAvailable.signal();
             }
         } finally {
             lock.unlock();
@@ -255,7 +271,7 @@ final class GroupCommitQueue {
         return claimFailure;
     }
 
-    private void lock() {
+    private void spinThenLock() {
         for (int i = 0; i < LOCK_ATTEMPTS; i++) {
             if (lock.tryLock()) {
                 return;
@@ -265,6 +281,8 @@ final class GroupCommitQueue {
         lock.lock();
     }
 
+    // ---- deadlines
+
     /**
      * Notes that a thread now waits for a record that was added earlier. This has the same effect on the deadline as
      * adding an awaited record.
@@ -272,7 +290,7 @@ final class GroupCommitQueue {
      * @throws IllegalArgumentException if no record has that number
      */
     void await(long sequence, long delayNanos, Predicate<Batch> claimable) {
-        lock();
+        spinThenLock();
         try {
             if (sequence >= filling.next()) {
                 throw new IllegalArgumentException("position " + sequence
@@ -281,7 +299,7 @@ final class GroupCommitQueue {
             if (sequence >= untaken) {
                 claimOrHasten(delayNanos, claimable);
             } else {
-                awaitedBefore++;
+                awaitedInFlight++;
             }
         } finally {
             lock.unlock();
@@ -290,7 +308,7 @@ final class GroupCommitQueue {
 
     /** Requests that an earlier record is written immediately, without waiting for it. */
     void hasten(long sequence) {
-        lock();
+        spinThenLock();
         try {
             if (sequence >= untaken && sequence < filling.next()) {
                 hastenBy(0);
@@ -305,11 +323,11 @@ final class GroupCommitQueue {
      * wakes at their deadline, and may then find an empty batch.
      */
     void offer(Predicate<Batch> staging) {
-        lock();
+        spinThenLock();
         try {
             if (!closed && !filling.isEmpty() && staging.test(filling)) {
                 filling.begin(filling.next());
-                room.signalAll();
+                roomAvailable.signalAll();
             }
         } finally {
             lock.unlock();
@@ -322,8 +340,8 @@ final class GroupCommitQueue {
         if (filling.bytes() >= maxBytes) {
             delayNanos = 0;
         }
-        if (delayNanos < delay) {
-            delay = delayNanos;
+        if (delayNanos < shortestDelay) {
+            shortestDelay = delayNanos;
             long then = delayNanos == 0 ? 0 : System.nanoTime() - origin + delayNanos;
             if (then < due) {
                 due = then;
@@ -337,9 +355,11 @@ final class GroupCommitQueue {
     private void wakeWriterBy(long deadline) {
         if (deadline < alarm && !inFlight) {
             alarm = deadline;
-            work.signal();
+            workAvailable.signal();
         }
     }
+
+    // ---- the writer
 
     /**
      * Waits for the next batch, and recycles the previous one. Returns null after the last batch. Only the writer calls
@@ -358,7 +378,7 @@ final class GroupCommitQueue {
                 park();
             }
             idleNanos = System.nanoTime() - began;
-            if (filling.next() == untaken) {
+            if (filling.next() == untaken) { // No record is left to write.
                 return null;
             }
             swap();
@@ -378,13 +398,14 @@ final class GroupCommitQueue {
         untaken = taken.next();
         due = NEVER;
         urgent = false;
-        delay = NEVER;
-        awaitedBefore = awaited;
-        awaited = 0;
+        shortestDelay = NEVER;
+        awaitedInFlight = awaitedFilling;
+        awaitedFilling = 0;
         inFlight = true;
-        room.signalAll();
+        roomAvailable.signalAll();
     }
 
+    /** Spins briefly, and up to {@link #maxPollNanos} if the last batch arrived within that time. */
     private void poll(long began) {
         for (int i = 0; i < SPINS && !urgent; i++) {
             Thread.onSpinWait();
@@ -399,6 +420,7 @@ final class GroupCommitQueue {
         return due == 0 || due != NEVER && System.nanoTime() - origin >= due;
     }
 
+    /** Waits for a signal or the alarm. An alarm that has passed is first set to the current deadline. */
     @GuardedBy("lock")
     private void park() {
         long now = System.nanoTime() - origin;
@@ -406,11 +428,11 @@ final class GroupCommitQueue {
             alarm = inFlight ? NEVER : due;
         }
         if (alarm == NEVER) {
-            work.awaitUninterruptibly();
+            workAvailable.awaitUninterruptibly();
             return;
         }
         try {
-            work.await(alarm - now, TimeUnit.NANOSECONDS);
+            workAvailable.await(alarm - now, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             throw new AssertionError("the writer's thread cannot be interrupted", e);
         }
@@ -423,15 +445,17 @@ final class GroupCommitQueue {
      * @param nanos the duration of the fsync
      */
     void written(long nanos) {
-        maxPollNanos = Math.min(nanos, MAX_PATIENCE_NANOS);
+        maxPollNanos = Math.min(nanos, WAIT_LIMIT_NANOS);
         lock.lock();
         try {
-            maxWaitNanos = Math.min(nanos / 2, MAX_PATIENCE_NANOS);
-            expected = Math.max(1, awaitedBefore + awaited);
+            maxWaitNanos = Math.min(nanos / 2, WAIT_LIMIT_NANOS);
+            expected = Math.max(1, awaitedInFlight + awaitedFilling);
         } finally {
             lock.unlock();
         }
     }
+
+    // ---- closing
 
     /** Rejects further records. The queued ones are written, followed by the clean-shutdown marker. */
     void close() {
@@ -452,8 +476,8 @@ final class GroupCommitQueue {
                 filling.add(Frame.CLOSED, buffer -> {});
             }
             closed = true;
-            work.signalAll();
-            room.signalAll();
+            workAvailable.signalAll();
+            roomAvailable.signalAll();
         } finally {
             lock.unlock();
         }

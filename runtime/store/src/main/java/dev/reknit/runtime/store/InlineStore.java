@@ -42,9 +42,11 @@ public final class InlineStore implements Store {
     /** The position of the last appended record. Written under this object's monitor. */
     private volatile long appended;
 
+    /** The records that have been appended but not yet written; null if there are none. */
     @GuardedBy("this")
     private @Nullable Batch queued;
 
+    /** Whether a timer is pending, which will commit the records that nobody waits for. */
     @GuardedBy("this")
     private boolean isTimerScheduled;
 
@@ -178,7 +180,7 @@ public final class InlineStore implements Store {
             throw new IllegalArgumentException(
                     "position " + position + "; allowed: up to the last that was appended, " + appended);
         }
-        write(() -> {
+        runWrite(() -> {
             if (position > durable) {
                 Batch batch = takeQueued();
                 if (batch != null) {
@@ -200,7 +202,7 @@ public final class InlineStore implements Store {
     }
 
     /** Runs a write action, unless the store has failed. Throws only for an outage. */
-    private void write(IoThread.Action action) {
+    private void runWrite(IoThread.Action action) {
         writing.lock();
         try {
             if (!failure.isSet()) {
@@ -275,7 +277,7 @@ public final class InlineStore implements Store {
     public Snapshot writeSnapshot(long position, SnapshotWriter writer) {
         checkAvailable();
         awaitDurable(position);
-        write(segments::beginIfMissing);
+        runWrite(segments::beginIfMissing);
         checkNotFailed();
         return snapshots.write(position, writer);
     }
@@ -302,7 +304,7 @@ public final class InlineStore implements Store {
 
     @Override
     public void prune(long before) {
-        write(() -> segments.prune(before));
+        runWrite(() -> segments.prune(before));
     }
 
     @Override

@@ -49,7 +49,9 @@ final class JournalRepair {
     /** The ranges of records that were found nowhere, from the first position of each to its last. */
     private final NavigableMap<Long, Long> lost = new TreeMap<>();
 
+    /** The first positions of the segments that were rewritten, or would be if {@code writes} were true. */
     private final NavigableSet<Long> rewritten = new TreeSet<>();
+    /** False if the segment that was rewritten last is the newest, and does not show where its records end. */
     private boolean isEndKnown = true;
     /** The last position of the segment that was examined last. */
     private long last;
@@ -84,6 +86,7 @@ final class JournalRepair {
             if (!StoreLayout.isSegment(Segments.name(trial.present.last())) || hasLaterFormat(folder)) {
                 return false;
             }
+            // Try the repair first, and accept it only if packs cover all that it rewrites or loses.
             trial.run(0);
             if (trial.rewritten.isEmpty()
                     || trial.rewritten.last() > packed
@@ -169,6 +172,7 @@ final class JournalRepair {
 
     /** Repairs the journal. Unless {@code from} is 0, also extends the journal backwards to that position. */
     Repair.Journal run(long from) throws IOException {
+        // Determine the segments that the journal must contain, including those that are missing.
         JournalBounds.check(folder)
                 .forEach(each -> segments.add(Long.parseLong(each.file().replace(".log", ""))));
         if (segments.isEmpty()) {
@@ -178,6 +182,7 @@ final class JournalRepair {
         if (from != 0 && from < segments.first()) {
             segments.add(from);
         }
+        // Rewrite each damaged one. A successor from a copy may show that the segment itself is intact.
         for (Long first = segments.first(); first != null; first = segments.higher(first)) {
             if (!isIntact(first)) {
                 boolean isNewest = segments.higher(first) == null;
@@ -240,6 +245,7 @@ final class JournalRepair {
         return endsInZeros && (merge.size() > 0 || (header != null && header.id() == id));
     }
 
+    /** Merges the intact records of a segment and of its copies, with placeholders for the remaining ones. */
     private void rewrite(long first) throws IOException {
         Long following = segments.higher(first);
         try (SegmentMerge merge =
@@ -254,6 +260,7 @@ final class JournalRepair {
             }
             last = following != null || endsCleanly ? required : Math.max(merge.end(), snapshotPosition);
             isEndKnown = following != null || endsCleanly;
+            // Placeholders that do not fit go into a further segment, which the loop of run() rewrites next.
             if (last - merge.end() > MAX_PLACEHOLDERS) {
                 last = merge.end() + MAX_PLACEHOLDERS;
                 segments.add(last + 1);
@@ -277,6 +284,7 @@ final class JournalRepair {
         }
     }
 
+    /** Returns the header of a segment from the store or a copy, or a new one if none has a valid header. */
     private FileHeader headerFor(long first) throws IOException {
         for (Folder each : Stream.concat(Stream.of(folder), copies.stream()).toList()) {
             FileHeader header = header(each, first);

@@ -38,8 +38,10 @@ public final class Log implements AutoCloseable {
     private final long asyncDelayNanos;
     private final StoreEncryption secrets;
     private final GroupCommitQueue pending;
+    /** The threads that wait for records. Its {@code safe()} is the last durable position. */
     private final Waiters waiters;
     private final LogWriter writer;
+    /** Tells whether the calling thread may commit a batch itself, instead of the writer thread. */
     private final Predicate<Batch> claimable;
     private final Thread thread;
     private final FolderAccess access;
@@ -47,7 +49,7 @@ public final class Log implements AutoCloseable {
     private final @Nullable Flaw torn;
 
     /** The first positions of all segments. Pruning and erasure change the files under the lock of this object. */
-    private final ConcurrentSkipListSet<Long> firsts = new ConcurrentSkipListSet<>();
+    private final ConcurrentSkipListSet<Long> segmentStarts = new ConcurrentSkipListSet<>();
 
     private Log(
             Folder folder,
@@ -66,8 +68,8 @@ public final class Log implements AutoCloseable {
         this.asyncDelayNanos = settings.delayNanos(Durability.ASYNC);
         this.secrets = secrets;
         this.torn = found.torn();
-        firsts.addAll(found.firsts());
-        access.addSegment(firsts.last(), found.segment().offsets());
+        segmentStarts.addAll(found.firsts());
+        access.addSegment(segmentStarts.last(), found.segment().offsets());
         waiters = new Waiters(found.next() - 1, () -> outage() != null);
         int salt = Frame.salt(found.id());
         pending = new GroupCommitQueue(
@@ -88,7 +90,7 @@ public final class Log implements AutoCloseable {
                 bounds,
                 preparation,
                 (first, offsets) -> {
-                    firsts.add(first);
+                    segmentStarts.add(first);
                     access.segmentBegun(first, offsets);
                 });
         claimable = writer::isClaimable;
@@ -102,6 +104,8 @@ public final class Log implements AutoCloseable {
         }
         thread.start();
     }
+
+    // ---- opening
 
     /**
      * Opens the log like {@link #open(Folder, LogSettings, long, RecordReader)}, but without reading its records, and
@@ -162,6 +166,8 @@ public final class Log implements AutoCloseable {
         }
     }
 
+    // ---- appending
+
     /**
      * As {@link #append(int, RecordWriter, Durability)}, with the remaining bytes of a buffer, which is not changed.
      */
@@ -192,10 +198,10 @@ public final class Log implements AutoCloseable {
         long position = pending.add(
                 type, data, awaited ? settings.delayNanos(durability) : asyncDelayNanos, awaited, claimable);
         if (position < 0) {
-            throw ended();
+            throw closedOrFailed();
         }
         if (awaited) {
-            await(position);
+            commitClaimedAndWait(position);
         }
         return position;
     }
@@ -218,15 +224,16 @@ public final class Log implements AutoCloseable {
             if (durability != Durability.ASYNC) {
                 pending.await(position, settings.delayNanos(durability), claimable);
             }
-            await(position);
+            commitClaimedAndWait(position);
         }
     }
 
-    private void await(long position) {
+    /** Commits the batch that this thread has claimed, if any, and waits until the position is durable. */
+    private void commitClaimedAndWait(long position) {
         writer.commitClaimed();
         while (!waiters.await(position)) {
             if (waiters.isEnded()) {
-                throw ended();
+                throw closedOrFailed();
             }
             String outage = outage();
             if (outage != null) {
@@ -273,13 +280,15 @@ public final class Log implements AutoCloseable {
 
     /** Returns the first position that can be read, provided that the log has a record. */
     public long first() {
-        return firsts.first();
+        return segmentStarts.first();
     }
 
     /** Returns the torn write that was truncated when the log was opened; null if there was none. */
     public @Nullable Flaw torn() {
         return torn;
     }
+
+    // ---- reading, pruning and erasing
 
     /**
      * Reads the records that are durable now.
@@ -290,7 +299,7 @@ public final class Log implements AutoCloseable {
      * @throws StoreException if a file cannot be read
      */
     public void read(long from, RecordReader reader) {
-        LogReading.read(folder, firsts, durable(), new Reading(from, reader, secrets));
+        LogReading.read(folder, segmentStarts, durable(), new Reading(from, reader, secrets));
     }
 
     /**
@@ -300,15 +309,15 @@ public final class Log implements AutoCloseable {
      */
     public synchronized void prune(long before) {
         try {
-            Long oldestRetained = firsts.floor(before);
-            if (oldestRetained == null || oldestRetained.equals(firsts.first())) {
+            Long oldestRetained = segmentStarts.floor(before);
+            if (oldestRetained == null || oldestRetained.equals(segmentStarts.first())) {
                 return;
             }
             bounds.shrinkTo(oldestRetained);
             makeDeletionsDurable();
-            for (long first : firsts.headSet(oldestRetained)) {
+            for (long first : segmentStarts.headSet(oldestRetained)) {
                 access.deleteSegment(first);
-                firsts.remove(first);
+                segmentStarts.remove(first);
                 // Fsync each deletion: if a crash undid this one but kept the next, the log would have a gap.
                 folder.sync();
             }
@@ -328,14 +337,14 @@ public final class Log implements AutoCloseable {
         writer.turn();
         long position = pending.add(Frame.CLOSED, data -> {}, /* delayNanos= */ 0, /* awaited= */ true, claimable);
         if (position < 0) {
-            throw ended();
+            throw closedOrFailed();
         }
-        await(position);
+        commitClaimedAndWait(position);
         try {
             makeDeletionsDurable();
-            long last = firsts.last();
-            for (long first : firsts.headSet(last)) {
-                eraseIn(first, Objects.requireNonNull(firsts.higher(first)), eraser);
+            long last = segmentStarts.last();
+            for (long first : segmentStarts.headSet(last)) {
+                eraseIn(first, Objects.requireNonNull(segmentStarts.higher(first)), eraser);
             }
         } catch (IOException e) {
             throw new StoreException("Cannot erase records of the journal in " + folder + ": " + Advice.on(e) + ".", e);
@@ -364,12 +373,14 @@ public final class Log implements AutoCloseable {
         folder.sync();
     }
 
+    // ---- failure and closing
+
     /** Returns why the log has failed; null if it works or was closed. */
     public @Nullable StoreFailedException failure() {
         return writer.failure();
     }
 
-    private StoreException ended() {
+    private StoreException closedOrFailed() {
         StoreFailedException failure = failure();
         return failure == null
                 ? new StoreException("The journal in " + folder + " is closed.", null)

@@ -17,16 +17,27 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Waking this thread, and being woken by it, costs about half as much as a fast fsync. A caller that finds the
  * journal idle therefore commits a small batch itself. Only the writer thread begins a segment.
+ *
+ * <p>A batch is committed in one of four ways:
+ *
+ * <ul>
+ *   <li>{@link #commit}, on the writer thread, for a local folder.
+ *   <li>{@link #commitAfter}, on the writer thread, for a remote folder, which may have earlier staged records.
+ *   <li>{@link #commitClaimed}, on the thread of a caller that has claimed the batch.
+ *   <li>{@link #takeOver}, on the writer thread, after such a caller has failed.
+ * </ul>
  */
 final class LogWriter implements Runnable {
     /** The largest batch that a caller commits. Unlike the writer thread, a caller has to copy the batch. */
     private static final int MAX_DIRECT_BYTES = 32 << 10;
 
+    /** {@code Thread.isVirtual}; null if this Java version lacks it. */
     private static final @Nullable Method IS_VIRTUAL = findIsVirtual();
 
     private final Folder folder;
     private final LogSettings settings;
     private final StoreEncryption secrets;
+    /** The id of the log, which each segment has in its header. */
     private final long id;
     private final GroupCommitQueue pending;
     private final Waiters waiters;
@@ -37,7 +48,7 @@ final class LogWriter implements Runnable {
     /** The environment of the thread that opened the log. */
     private final Environment environment = Environment.current();
 
-    private final Runnable rousing = this::rouse;
+    private final Runnable earlyWakeUp = this::wakeEarly;
 
     /** The records that callers may commit in their own transactions; null unless the folder is remote. */
     private final @Nullable StagedRecords staged;
@@ -50,6 +61,7 @@ final class LogWriter implements Runnable {
     /** The position of the last record that was written, which may not be durable yet. */
     private long written;
 
+    /** The duration of the last fsync. */
     private long forceNanos;
 
     /** Whether the next batch is to begin a new segment. */
@@ -115,6 +127,8 @@ final class LogWriter implements Runnable {
         }
     }
 
+    // ---- commits by callers
+
     /**
      * Returns whether the current thread may commit a batch, while no other is in flight. The fsync of a virtual thread
      * would block its carrier, and a stack overflow within a commit would fail the log.
@@ -174,6 +188,8 @@ final class LogWriter implements Runnable {
         return true;
     }
 
+    // ---- staged records
+
     /** Commits the staged records, and then a batch. The batch shares their commit if it can be staged too. */
     private void commitAfter(StagedRecords earlier, Batch batch) throws IOException {
         boolean isStaged = batch.isEmpty() || (!wantsNewSegment && earlier.add(batch));
@@ -202,6 +218,8 @@ final class LogWriter implements Runnable {
         return tail != null && tail.position() >= position ? tail : null;
     }
 
+    // ---- writing a batch
+
     /**
      * Writes and fsyncs a batch. That usually takes one write and one fsync, plus one of each for every further segment
      * that the batch needs.
@@ -210,6 +228,7 @@ final class LogWriter implements Runnable {
         batch.beginWriting();
         while (!batch.isWritten()) {
             long before = batch.written();
+            // Write the records that fit. A requested new segment counts as no room in this one.
             segment.write(batch.cut(mayBeginSegment && takeNewSegmentRequest() ? 0 : segment.room()));
             written = batch.written();
             if (written > before) {
@@ -228,9 +247,9 @@ final class LogWriter implements Runnable {
      * the same name.
      */
     private boolean takeNewSegmentRequest() {
-        boolean is = wantsNewSegment && segment.end() > FileHeader.BYTES;
+        boolean isRequested = wantsNewSegment && segment.end() > FileHeader.BYTES;
         wantsNewSegment = false;
-        return is;
+        return isRequested;
     }
 
     /** Makes the next batch begin a new segment, so that all records that are durable now are in closed segments. */
@@ -240,12 +259,12 @@ final class LogWriter implements Runnable {
 
     private void force() throws IOException {
         long began = System.nanoTime();
-        segment.force(rousing);
+        segment.force(earlyWakeUp);
         forceNanos = System.nanoTime() - began;
     }
 
     /** Announces the end of an fsync ahead of its acknowledgement, so that a single waiting thread wakes early. */
-    private void rouse() {
+    private void wakeEarly() {
         waiters.soonUpTo(written);
     }
 
@@ -253,6 +272,8 @@ final class LogWriter implements Runnable {
         pending.written(forceNanos);
         waiters.durableUpTo(written);
     }
+
+    // ---- preallocating segments
 
     private void prepareNext() {
         if (prepared == null && segment.isHalfFull()) {
@@ -314,6 +335,8 @@ final class LogWriter implements Runnable {
             return null;
         }
     }
+
+    // ---- failing and closing
 
     /** Fails the log. A remote folder calls this from any thread. Needs no heap. */
     void fail(Throwable cause) {

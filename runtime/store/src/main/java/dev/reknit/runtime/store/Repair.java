@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * {@value #ASIDE}. A repair can be interrupted at any point and run again. A torn end of the log is not repaired here;
  * it is truncated when the store is next opened.
  *
+ * <p>That describes {@link #of}, whose effect {@link #plan} predicts. {@link #journal} is another kind of repair, which
+ * keeps the records after the damage: it rewrites segments from their intact records and from copies of the store.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class Repair {
@@ -60,6 +63,8 @@ public final class Repair {
      * @param files the segments that were rewritten
      */
     public record Journal(NavigableMap<Long, Long> lost, long last, boolean isEndKnown, List<String> files) {}
+
+    // ---- rewriting a journal, with the help of copies
 
     /**
      * Rewrites the damaged and missing segments of a journal, keeping every record that it or a copy has intact.
@@ -129,6 +134,8 @@ public final class Repair {
                 file, FileHeader.Kind.SNAPSHOT, Long.parseLong(name.replace(Snapshot.SUFFIX, "")));
     }
 
+    // ---- discarding damaged data
+
     /**
      * Returns the plan of {@link #of}, without changing anything.
      *
@@ -192,6 +199,7 @@ public final class Repair {
 
     private void repairLog(Verification found) throws IOException {
         RepairStep step = RepairStep.of(Verification.scans(folder, Reading.NOTHING), found.reach());
+        // Set aside the segments after the damage, the newest first.
         for (int i = step.behind().size() - 1; i >= 0; i--) {
             setAside(step.behind().get(i).name());
         }
@@ -213,8 +221,9 @@ public final class Repair {
      * always has a segment.
      */
     private void startOver(List<SegmentScan> useless, long next) throws IOException {
-        boolean replaced = !useless.isEmpty() && useless.get(useless.size() - 1).first() == next;
-        if (replaced) {
+        // The new segment may get the name of the last old one, which is then copied instead of renamed.
+        boolean overwritesLast = !useless.isEmpty() && useless.get(useless.size() - 1).first() == next;
+        if (overwritesLast) {
             String name = Segments.name(next);
             try (DataFile file = folder.open(name)) {
                 copy(file, unusedName(name + ASIDE));
@@ -224,7 +233,7 @@ public final class Repair {
         FileHeader header = header(useless, next);
         Segments.publish(folder, Segments.prepare(folder, (int) header.extent()), header, null)
                 .close();
-        for (SegmentScan each : replaced ? useless.subList(0, useless.size() - 1) : useless) {
+        for (SegmentScan each : overwritesLast ? useless.subList(0, useless.size() - 1) : useless) {
             setAside(each.name());
         }
     }
@@ -240,6 +249,7 @@ public final class Repair {
         return new FileHeader(FileHeader.Kind.SEGMENT, id, first, bytes, System.currentTimeMillis());
     }
 
+    /** Zeroes a segment after its last valid record, and keeps a copy of the original. */
     private void cutOff(SegmentScan cut) throws IOException {
         long bytes = Objects.requireNonNull(cut.header()).extent();
         try (DataFile file = folder.open(cut.name())) {

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Copies a store that may be in use, without taking its lock. Its owner creates and deletes files meanwhile, so the
- * copy is made in incremental passes, until no checkpoint is added or deleted during one. The copy then has every
- * record that was acknowledged when it began.
+ * copy is made in incremental passes, until no snapshot (checkpoint file) is added or deleted during one. The copy then
+ * has every record that was acknowledged when it began.
  *
  * <p>Segments get their headers last, so every reader rejects an unfinished copy as damaged.
  *
@@ -49,8 +49,10 @@ public final class StoreCopy {
     /** The offset up to which each segment has been copied. */
     private final Map<Long, Long> segments = new LinkedHashMap<>();
 
+    /** The header of each segment, which {@link #finish} writes. */
     private final Map<Long, ByteBuffer> headers = new HashMap<>();
 
+    /** The numbers of the snapshots that have been copied. */
     private final Set<Long> snapshots = new HashSet<>();
 
     private StoreCopy(Folder from, Folder to) {
@@ -99,25 +101,25 @@ public final class StoreCopy {
      * log extends to the position of each of them.
      */
     private boolean pass() throws IOException {
-        List<Long> checkpoints = Snapshots.numbers(from);
-        List<Long> firsts = Segments.in(from);
+        List<Long> snapshotNumbers = Snapshots.numbers(from);
+        List<Long> segmentStarts = Segments.in(from);
         try {
-            for (long each : checkpoints) {
+            for (long each : snapshotNumbers) {
                 if (!snapshots.contains(each)) {
                     String name = Segments.name(each, Snapshot.SUFFIX);
                     copyAll(name);
                     snapshots.add(each);
                 }
             }
-            for (int i = 0; i < firsts.size(); i++) {
-                copySegment(firsts.get(i), i == firsts.size() - 1);
+            for (int i = 0; i < segmentStarts.size(); i++) {
+                copySegment(segmentStarts.get(i), i == segmentStarts.size() - 1);
             }
         } catch (NoSuchFileException gone) {
             return false;
         }
-        return Snapshots.numbers(from).equals(checkpoints)
-                && Segments.in(from).containsAll(firsts)
-                && deleteObsolete(checkpoints, firsts);
+        return Snapshots.numbers(from).equals(snapshotNumbers)
+                && Segments.in(from).containsAll(segmentStarts)
+                && deleteObsolete(snapshotNumbers, segmentStarts);
     }
 
     private void copyAll(String name) throws IOException {
@@ -172,14 +174,14 @@ public final class StoreCopy {
     }
 
     /** Deletes from the copy the files that the store has deleted since the copy began. Always returns true. */
-    private boolean deleteObsolete(List<Long> checkpoints, List<Long> firsts) throws IOException {
+    private boolean deleteObsolete(List<Long> snapshotNumbers, List<Long> segmentStarts) throws IOException {
         for (long each : Snapshots.numbers(to)) {
-            if (!checkpoints.contains(each)) {
+            if (!snapshotNumbers.contains(each)) {
                 to.delete(Segments.name(each, Snapshot.SUFFIX));
             }
         }
         for (long each : Segments.in(to)) {
-            if (!firsts.contains(each)) {
+            if (!segmentStarts.contains(each)) {
                 to.delete(Segments.name(each));
                 segments.remove(each);
             }

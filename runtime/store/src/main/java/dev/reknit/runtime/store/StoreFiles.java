@@ -13,14 +13,18 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * File-level access to a store, for backups and shipping.
+ * File-level access to a store, for backups and shipping: copying a store that is in use, truncating or erasing its
+ * log, comparing copies of a segment, and inspecting a folder.
+ *
+ * <p>A store has two kinds of data files. <i>Snapshots</i> hold its checkpoints. <i>Segments</i> hold its log, which
+ * messages call the journal; each is named after the position of its first record.
  *
  * @hidden Internal; not part of the API.
  */
 public final class StoreFiles {
     /**
      * The maximum number of passes. Each pass copies only new data, and the last pass must end before the store's next
-     * checkpoint.
+     * snapshot.
      */
     private static final int MAX_PASSES = 500;
 
@@ -34,7 +38,8 @@ public final class StoreFiles {
      * @param next the number after that of its last record; 0 for a snapshot
      */
     public record Part(String name, long bytes, long end, long next) {
-        private boolean isWhole() {
+        /** Returns whether the records fill the file, so that it cannot grow. */
+        private boolean isComplete() {
             return end == bytes;
         }
     }
@@ -46,9 +51,11 @@ public final class StoreFiles {
         void take(Part part, DataFile file) throws IOException;
     }
 
+    // ---- copying a store that is in use
+
     /**
      * Copies a store that may be in use, without its lock. The application creates and deletes files meanwhile, so
-     * passes repeat until no checkpoint is added or deleted during one. The copy then has all data that was
+     * passes repeat until no snapshot is added or deleted during one. The copy then has all data that was
      * acknowledged when it began.
      *
      * @return the files that form a consistent store; any other copied files are obsolete
@@ -57,7 +64,7 @@ public final class StoreFiles {
     public static List<Part> read(Folder folder, Taker taker) throws IOException {
         Map<String, Part> taken = new HashMap<>();
         for (int pass = 0; pass < MAX_PASSES; pass++) {
-            List<Part> parts = pass(folder, taken, taker);
+            List<Part> parts = copyPass(folder, taken, taker);
             if (parts != null) {
                 return parts;
             }
@@ -70,24 +77,24 @@ public final class StoreFiles {
 
     /**
      * Makes one pass; returns null if a file was created or deleted meanwhile. Once the end of the log is fixed,
-     * changes to checkpoints no longer matter, since the log before that end is immutable.
+     * changes to snapshots no longer matter, since the log before that end is immutable.
      */
-    private static @Nullable List<Part> pass(Folder folder, Map<String, Part> taken, Taker taker) throws IOException {
+    private static @Nullable List<Part> copyPass(Folder folder, Map<String, Part> taken, Taker taker) throws IOException {
         List<Part> parts = new ArrayList<>();
         try {
             List<Long> snapshots = Snapshots.numbers(folder);
             for (long each : snapshots) {
-                parts.add(take(folder, Snapshot.file(each), null, 0, taken, taker));
+                parts.add(copyIfChanged(folder, Snapshot.file(each), /* last= */ null, /* next= */ 0, taken, taker));
             }
-            List<Long> firsts = Segments.in(folder);
-            SegmentScan last = firsts.isEmpty() ? null : StoreCopy.last(folder, firsts.get(firsts.size() - 1));
+            List<Long> segmentStarts = Segments.in(folder);
+            SegmentScan last = segmentStarts.isEmpty() ? null : StoreCopy.last(folder, segmentStarts.get(segmentStarts.size() - 1));
             if (!Snapshots.numbers(folder).equals(snapshots)) {
                 return null;
             }
-            for (int i = 0; i < firsts.size(); i++) {
-                boolean isLast = i == firsts.size() - 1;
-                long next = isLast ? 0 : firsts.get(i + 1);
-                parts.add(take(folder, Segments.name(firsts.get(i)), isLast ? last : null, next, taken, taker));
+            for (int i = 0; i < segmentStarts.size(); i++) {
+                boolean isLast = i == segmentStarts.size() - 1;
+                long next = isLast ? 0 : segmentStarts.get(i + 1);
+                parts.add(copyIfChanged(folder, Segments.name(segmentStarts.get(i)), isLast ? last : null, next, taken, taker));
             }
             return parts;
         } catch (NoSuchFileException gone) {
@@ -99,11 +106,11 @@ public final class StoreFiles {
      * Passes a file to the taker, unless it is unchanged since an earlier pass. {@code last} is the scan of the file if
      * it is the newest segment, and otherwise null.
      */
-    private static Part take(
+    private static Part copyIfChanged(
             Folder folder, String name, @Nullable SegmentScan last, long next, Map<String, Part> taken, Taker taker)
             throws IOException {
         Part known = taken.get(name);
-        if (known != null && known.isWhole()) {
+        if (known != null && known.isComplete()) {
             return known;
         }
         try (DataFile file = folder.open(name)) {
@@ -118,6 +125,8 @@ public final class StoreFiles {
         }
     }
 
+    // ---- truncating and erasing the log
+
     /**
      * Returns a view of a store whose log is truncated after a position. Snapshots are unchanged.
      *
@@ -129,8 +138,8 @@ public final class StoreFiles {
 
     /** As {@link #until(Folder, long)}, and also hides the given files. */
     public static Folder until(Folder folder, long position, Set<String> without) throws IOException {
-        NavigableSet<Long> firsts = new TreeSet<>(Segments.in(folder));
-        Long last = firsts.floor(position);
+        NavigableSet<Long> segmentStarts = new TreeSet<>(Segments.in(folder));
+        Long last = segmentStarts.floor(position);
         if (last == null) {
             throw new IOException("its journal has no position " + position);
         }
@@ -154,12 +163,12 @@ public final class StoreFiles {
      */
     public static void erase(Folder folder, long from, @Nullable KeyProvider keys, RecordEraser eraser)
             throws IOException {
-        List<Long> firsts = Segments.in(folder);
-        for (int i = 0; i < firsts.size(); i++) {
-            long first = firsts.get(i);
-            boolean isLast = i == firsts.size() - 1;
+        List<Long> segmentStarts = Segments.in(folder);
+        for (int i = 0; i < segmentStarts.size(); i++) {
+            long first = segmentStarts.get(i);
+            boolean isLast = i == segmentStarts.size() - 1;
             long following =
-                    isLast ? SegmentScan.of(folder, first, 0, Reading.NOTHING).next() : firsts.get(i + 1);
+                    isLast ? SegmentScan.of(folder, first, 0, Reading.NOTHING).next() : segmentStarts.get(i + 1);
             if (following > from) {
                 RecordEraser later =
                         (position, type, data) -> position < from ? null : eraser.remains(position, type, data);
@@ -168,13 +177,15 @@ public final class StoreFiles {
         }
     }
 
+    // ---- comparing copies of a segment
+
     /**
      * Returns whether a later copy of a segment contains all records of an earlier one, apart from erasures.
      *
      * @param first the number in the segment's name
      */
     public static boolean goesOn(DataFile earlier, DataFile later, long first) throws IOException {
-        return RecordComparison.continues(earlier, later, first, true);
+        return RecordComparison.continues(earlier, later, first, /* allowsErasure= */ true);
     }
 
     /**
@@ -182,12 +193,13 @@ public final class StoreFiles {
      * indistinguishable from an erased one.
      */
     public static boolean continuesExactly(DataFile earlier, DataFile later, long first) throws IOException {
-        return RecordComparison.continues(earlier, later, first, false);
+        return RecordComparison.continues(earlier, later, first, /* allowsErasure= */ false);
     }
 
     /**
-     * Returns the number of bytes by which a segment has shrunk since a copy was made, because marks have replaced lost
-     * records. Returns 0 if the copy differs in any other way than by having those records and lacking later ones.
+     * Returns by how many bytes a repair has shortened the part of a segment that an earlier copy covers. A repair
+     * replaces each lost record with a placeholder. Returns 0 unless every record of the copy is, in the segment,
+     * either unchanged or such a placeholder.
      *
      * @param end the end of the segment's durable records
      * @param copyEnd the number of bytes that were copied
@@ -198,11 +210,13 @@ public final class StoreFiles {
         return RecordComparison.lostBytes(segment, end, copy, copyEnd, first);
     }
 
+    // ---- inspecting a folder
+
     /** Returns whether the last record of a log is the mark of a clean close. */
     public static boolean endsWithClose(Folder folder) throws IOException {
-        List<Long> firsts = Segments.in(folder);
+        List<Long> segmentStarts = Segments.in(folder);
         SegmentScan last =
-                firsts.isEmpty() ? null : SegmentScan.of(folder, firsts.get(firsts.size() - 1), 0, Reading.NOTHING);
+                segmentStarts.isEmpty() ? null : SegmentScan.of(folder, segmentStarts.get(segmentStarts.size() - 1), 0, Reading.NOTHING);
         return last != null && last.next() > last.first() && last.closed();
     }
 
@@ -229,6 +243,7 @@ public final class StoreFiles {
         long last = Collections.max(Segments.in(folder));
         try (DataFile file = folder.open(Segments.name(last))) {
             FileHeader header = header(file, last);
+            // A store's first segment may be deliberately small; its size then says nothing about later segments.
             return new FolderStoreSettings(
                     last == 1 && header.extent() == FolderStore.SMALL_SEGMENT
                             ? LogSettings.DEFAULTS
@@ -258,7 +273,7 @@ public final class StoreFiles {
         return header;
     }
 
-    /** A view of a folder with a truncated log. */
+    /** A view of a folder whose log ends at the offset {@code end} of the segment that starts at {@code last}. */
     private static final class LogPrefix extends ReadFolder {
         private final Folder folder;
         private final long last;

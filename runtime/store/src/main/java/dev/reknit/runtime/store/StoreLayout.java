@@ -75,6 +75,8 @@ public final class StoreLayout {
         void prune(Folder store, StoreSettings settings) throws IOException;
     }
 
+    // ---- kinds of file
+
     /** Returns whether a file holds data, and so belongs into every copy of the store. */
     public static boolean isData(String name) {
         return isSegment(name) || kind(name) == FileHeader.Kind.SNAPSHOT;
@@ -92,6 +94,8 @@ public final class StoreLayout {
     public static boolean isBounds(String name) {
         return JournalBounds.isName(name);
     }
+
+    // ---- the bounds of the journal
 
     /** Returns a flaw for each end of the journal that is missing. The store may be in use. */
     public static List<Flaw> checkBounds(Folder folder) throws IOException {
@@ -126,6 +130,8 @@ public final class StoreLayout {
     public static String prunedBefore(Folder folder) throws IOException {
         return Segments.name(RecoveryStart.prunedBefore(folder));
     }
+
+    // ---- recognizing and identifying a store
 
     /** Returns whether a file belongs to the store: its data, and the bookkeeping that copies leave out. */
     public static boolean isOwn(String name) {
@@ -192,6 +198,8 @@ public final class StoreLayout {
         CopyId.set(folder, id);
     }
 
+    // ---- encryption
+
     /** Returns the names of a store's data files by the ids of their keys; unencrypted files have the empty id. */
     public static SortedMap<String, List<String>> filesByKey(Folder folder) throws IOException {
         return KeyChange.filesByKey(folder);
@@ -238,6 +246,8 @@ public final class StoreLayout {
         return FileHeader.readCorrected(
                 file, Objects.requireNonNull(kind(name)), Long.parseLong(name.substring(0, name.indexOf('.'))));
     }
+
+    // ---- verification
 
     /**
      * Verifies every checksum of an immutable file of a store or a backup repository. Needs no keys.

@@ -23,7 +23,7 @@ public final class StoreView implements Store {
     private final Folder folder;
     private final StoreEncryption secrets;
     private final Snapshots snapshots;
-    private final NavigableSet<Long> firsts;
+    private final NavigableSet<Long> segmentStarts;
     private final FolderAccess access;
     /** The last position before the first flaw. */
     private final long last;
@@ -35,19 +35,19 @@ public final class StoreView implements Store {
     private StoreView(
             Folder folder,
             StoreEncryption secrets,
-            NavigableSet<Long> firsts,
+            NavigableSet<Long> segmentStarts,
             long last,
             @Nullable Flaw flaw,
             @Nullable StoreException why) {
         this.folder = folder;
         this.secrets = secrets;
         this.snapshots = Snapshots.view(folder, secrets);
-        this.firsts = firsts;
+        this.segmentStarts = segmentStarts;
         this.last = last;
         this.flaw = flaw;
         this.why = why;
         access = new FolderAccess(folder, secrets);
-        firsts.forEach(each -> access.addSegment(each, null));
+        segmentStarts.forEach(each -> access.addSegment(each, /* offsets= */ null));
         access.close(); // A view need not be closed, so it keeps no file open.
     }
 
@@ -86,13 +86,14 @@ public final class StoreView implements Store {
             List<SegmentScan> scans = scans(folder);
             long last = 0;
             Flaw flaw = null;
+            // The readable log ends within the first segment that has a flaw.
             for (SegmentScan each : scans) {
                 last = flaw == null ? each.next() - 1 : last;
                 flaw = flaw == null ? each.flaw() : flaw;
             }
-            NavigableSet<Long> firsts =
+            NavigableSet<Long> segmentStarts =
                     scans.stream().map(SegmentScan::first).collect(Collectors.toCollection(TreeSet::new));
-            StoreView view = new StoreView(folder, secrets, firsts, last, flaw, why);
+            StoreView view = new StoreView(folder, secrets, segmentStarts, last, flaw, why);
             scans.forEach(each -> view.access.noteLost(each.offsets()));
             return view;
         } catch (IOException e) {
@@ -136,7 +137,7 @@ public final class StoreView implements Store {
 
     @Override
     public long first() {
-        return firsts.isEmpty() ? 1 : firsts.first();
+        return segmentStarts.isEmpty() ? 1 : segmentStarts.first();
     }
 
     @Override
@@ -146,16 +147,16 @@ public final class StoreView implements Store {
 
     @Override
     public void read(long from, RecordReader reader) {
-        if (!firsts.isEmpty()) {
-            LogReading.read(folder, firsts, last, new Reading(from, reader, secrets));
+        if (!segmentStarts.isEmpty()) {
+            LogReading.read(folder, segmentStarts, last, new Reading(from, reader, secrets));
         }
     }
 
     /** Reads every segment up to its first flaw, including the segments after a damaged one. */
     public void readAll(RecordReader reader) {
         try {
-            for (long first : firsts) {
-                Long following = firsts.higher(first);
+            for (long first : segmentStarts) {
+                Long following = segmentStarts.higher(first);
                 SegmentScan unused = SegmentScan.of(
                         folder, first, following == null ? 0 : following, new Reading(first, reader, secrets));
             }

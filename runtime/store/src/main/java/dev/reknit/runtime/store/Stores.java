@@ -31,6 +31,17 @@ import org.jspecify.annotations.Nullable;
  * it. The application's stores stay open until shutdown. Thread-safe.
  */
 public final class Stores implements AutoCloseable, ClosedOnShutdown {
+    // A name refers to one of three kinds of store, each with its own map:
+    // - ordinary (the map "open"): named() opens it from the configuration, or bind() supplies it. The stores of single
+    //   objects of a shared store are registered here too, by add() and addMovable();
+    // - shared by several processes: shared() opens it;
+    // - replicated: replicated() opens it.
+    //
+    // The stores end in one of three ways:
+    // - close() runs the beforeClosing tasks, and closes all stores. A later request opens a store again;
+    // - shutdown() does the same, but a bound name must be bound again before its next use;
+    // - end(), which the JVM's shutdown hook calls, runs the atEnd tasks and Store.end(), and leaves the stores open.
+
     /** The name of the store that is used where none is named. */
     public static final String DEFAULT = "default";
 
@@ -50,10 +61,12 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     /** The results of {@link #shared(String, ClassLoader)}, by name; empty for a store that is not shared. */
     private final Map<String, Optional<SharedStore>> shared = new HashMap<>();
 
+    /** The setting {@code onFailure} of each shared store, which applies to the stores of its objects. */
     private final Map<String, OnFailure> sharedOnFailure = new ConcurrentHashMap<>();
     /** The setting {@code joinTransactions} of each store. */
-    private final Map<String, Boolean> joining = new ConcurrentHashMap<>();
+    private final Map<String, Boolean> joinsByName = new ConcurrentHashMap<>();
 
+    /** The results of {@link #replicated(String, ClassLoader)}, by name; empty for a store that is not replicated. */
     private final Map<String, Optional<ReplicatedStore>> replicated = new HashMap<>();
     private final List<Runnable> beforeClosing = new ArrayList<>();
     private final List<Runnable> atEnd = new ArrayList<>();
@@ -66,7 +79,9 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      */
     private final Set<String> toBindAgain = new HashSet<>();
 
+    /** Set by {@link #redirect}; null unless a test has replaced the configured stores. */
     private volatile @Nullable Function<StoreSettings, @Nullable Path> redirection;
+    /** The JVM's shutdown hook; null while none is registered. Only the system environment has one. */
     private @Nullable ExitHook hook;
     private volatile boolean closedAtEnd;
 
@@ -79,6 +94,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     public static Stores of(Environment environment) {
         return environment.part(Stores.class, Stores::new);
     }
+
+    // ---- ordinary stores
 
     /** As {@link #named(String, ClassLoader)}, without {@code reknit.properties} on any class path. */
     public Store named(String name) {
@@ -94,7 +111,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      */
     public synchronized Store named(String name, @Nullable ClassLoader loader) {
         Store known = open.get(name);
-        return known != null ? known : add(name, opened(name, prepared(name, loader)));
+        return known != null ? known : register(name, openPrepared(name, prepareOpening(name, loader)));
     }
 
     /**
@@ -105,11 +122,11 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      */
     public synchronized boolean openIfExists(String name, @Nullable ClassLoader loader) {
         if (!open.containsKey(name)) {
-            Opening opening = prepared(name, loader);
+            Opening opening = prepareOpening(name, loader);
             if (!opening.provider.exists(opening.settings)) {
                 return false;
             }
-            add(name, opened(name, opening));
+            register(name, openPrepared(name, opening));
         }
         return true;
     }
@@ -130,8 +147,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         environment.configuration().checkReadable("store " + name, loader);
         StoreSettings settings = settings(name, loader);
         OnFailure onFailure = settings.choice(ON_FAILURE, OnFailure.FAIL);
-        joining.put(name, settings.flag(JOIN, false));
-        add(name, new NamedStore(name, decorated(store, settings), onFailure, environment));
+        joinsByName.put(name, settings.flag(JOIN, false));
+        register(name, new NamedStore(name, decorated(store, settings), onFailure, environment));
         LeaseRegistry.of(environment)
                 .storeBound(name, store.files() instanceof RemoteFolder remote ? remote::openLocks : null);
         bound.add(name);
@@ -156,7 +173,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      * Lets the decorators validate their settings for a shared store, which they do not wrap. Closes the store on
      * failure.
      */
-    private static void passOver(StoreSettings settings, Runnable close) {
+    private static void validateWithoutDecorating(StoreSettings settings, Runnable close) {
         try {
             decorators(settings).forEach(each -> each.passOver(settings));
         } catch (RuntimeException refused) {
@@ -181,7 +198,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         return found;
     }
 
-    private Store add(String name, Store store) {
+    private Store register(String name, Store store) {
         assert Thread.holdsLock(this);
         open.put(name, store);
         addHook();
@@ -207,6 +224,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         }
     }
 
+    // ---- shared and replicated stores
+
     /**
      * Returns the store with a name, if several processes share it.
      *
@@ -224,7 +243,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
             Map<String, StoreProvider> providers = providers(loader);
             StoreSettings settings = settingsToOpen(name, providers, loader);
             known = Optional.ofNullable(provider(providers, settings).share(settings));
-            known.ifPresent(each -> passOver(settings, each::close));
+            known.ifPresent(each -> validateWithoutDecorating(settings, each::close));
             known.ifPresent(each -> addHook());
             shared.put(name, known);
         }
@@ -245,7 +264,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
             Map<String, StoreProvider> providers = providers(loader);
             StoreSettings settings = settingsToOpen(name, providers, loader);
             known = Optional.ofNullable(provider(providers, settings).replicate(settings));
-            known.ifPresent(each -> passOver(settings, each::close));
+            known.ifPresent(each -> validateWithoutDecorating(settings, each::close));
             if (known.isPresent() && joinsTransactions(name)) {
                 known.get().close();
                 throw settings.refused(JOIN, "a cluster cannot commit with a database. Remove the property");
@@ -268,7 +287,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
                 name, any -> settings(name, loader).choice(ON_FAILURE, OnFailure.FAIL));
         NamedStore named = new NamedStore(objectStoreName, store, onFailure, environment);
         synchronized (this) {
-            return add(objectStoreName, named);
+            return register(objectStoreName, named);
         }
     }
 
@@ -279,7 +298,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      * @hidden Internal; not part of the API.
      */
     public synchronized Store addMovable(String objectStoreName, Store store) {
-        return add(objectStoreName, movable(objectStoreName, store));
+        return register(objectStoreName, movable(objectStoreName, store));
     }
 
     /**
@@ -299,9 +318,11 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
             bound.remove(name);
         }
         if (store != null) {
-            attempt(StoreCode.STORE_CLOSE_FAILED, "store " + name, store::close);
+            runAndLogFailure(StoreCode.STORE_CLOSE_FAILED, "store " + name, store::close);
         }
     }
+
+    // ---- opening a store from its settings
 
     private static StoreProvider provider(Map<String, StoreProvider> providers, StoreSettings settings) {
         StoreProvider provider = providers.get(settings.text(TYPE, FolderStoreProvider.TYPE));
@@ -317,7 +338,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     /** A store that is about to be opened, with valid settings. */
     private record Opening(StoreProvider provider, StoreSettings settings, OnFailure onFailure) {}
 
-    private Opening prepared(String name, @Nullable ClassLoader loader) {
+    /** Selects the provider, validates the settings, and lets the decorators prepare the opening. */
+    private Opening prepareOpening(String name, @Nullable ClassLoader loader) {
         Map<String, StoreProvider> providers = providers(loader);
         StoreSettings settings = settingsToOpen(name, providers, loader);
         StoreProvider provider = provider(providers, settings);
@@ -332,7 +354,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         return new Opening(provider, settings, onFailure);
     }
 
-    private Store opened(String name, Opening opening) {
+    /** Opens a store. If that fails and {@code onFailure} allows it, opens the store for reading only. */
+    private Store openPrepared(String name, Opening opening) {
         StoreProvider provider = opening.provider;
         StoreSettings settings = opening.settings;
         OnFailure onFailure = opening.onFailure;
@@ -350,6 +373,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         }
     }
 
+    /** Checks that a name may be opened, notes whether it joins transactions, and returns its settings. */
     private StoreSettings settingsToOpen(
             String name, Map<String, StoreProvider> providers, @Nullable ClassLoader loader) {
         if (toBindAgain.contains(name)) {
@@ -361,13 +385,15 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         if (redirection == null) {
             unusedSettings.opening(name, loader);
         }
-        joining.put(name, settings.flag(JOIN, false));
+        joinsByName.put(name, settings.flag(JOIN, false));
         return settings;
     }
 
     private StoreSettings settings(String name, Map<String, StoreProvider> providers, @Nullable ClassLoader loader) {
         return new StoreSettings(name, "", words(providers), loader, configuration(name, loader));
     }
+
+    // ---- settings
 
     /**
      * Replaces configured stores with plain folder stores that have no backups or shipping, to isolate a test.
@@ -379,6 +405,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         redirection = folders;
     }
 
+    /** Returns the configuration for a store, which has only a folder if the store is redirected. */
     private Configuration configuration(String name, @Nullable ClassLoader loader) {
         unusedSettings.used(name, loader);
         Configuration configured = environment.configuration();
@@ -451,7 +478,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      */
     @Internal
     public boolean joinsTransactions(String name) {
-        return joining.getOrDefault(name, false);
+        return joinsByName.getOrDefault(name, false);
     }
 
     /**
@@ -462,6 +489,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     public StoreSettings settings(String name, @Nullable ClassLoader loader) {
         return settings(name, providers(loader), loader);
     }
+
+    // ---- the open stores
 
     /**
      * Retains the log of an open store from a position on, until a backup has copied it.
@@ -478,6 +507,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     public synchronized Map<String, Store> open() {
         return new LinkedHashMap<>(open);
     }
+
+    // ---- closing
 
     /**
      * Registers a task that runs each time before the stores are closed. Tasks run in the order of registration, and
@@ -503,13 +534,13 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     public void close() {
         unusedSettings.report();
         for (Runnable each : tasks(beforeClosing)) {
-            attempt(StoreCode.STORE_SHUTDOWN_TASK_FAILED, "stores", each);
+            runAndLogFailure(StoreCode.STORE_SHUTDOWN_TASK_FAILED, "stores", each);
         }
         for (Map.Entry<String, Store> each : removeOpen().entrySet()) {
-            attempt(StoreCode.STORE_CLOSE_FAILED, "store " + each.getKey(), each.getValue()::close);
+            runAndLogFailure(StoreCode.STORE_CLOSE_FAILED, "store " + each.getKey(), each.getValue()::close);
         }
-        removeShared().forEach(each -> attempt(StoreCode.STORE_CLOSE_FAILED, "shared store", each::close));
-        removeReplicated().forEach(each -> attempt(StoreCode.STORE_CLOSE_FAILED, "replicated store", each::close));
+        removeShared().forEach(each -> runAndLogFailure(StoreCode.STORE_CLOSE_FAILED, "shared store", each::close));
+        removeReplicated().forEach(each -> runAndLogFailure(StoreCode.STORE_CLOSE_FAILED, "replicated store", each::close));
         removeHook();
     }
 
@@ -535,9 +566,9 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     public void end() {
         unusedSettings.report();
         for (Runnable each : tasks(atEnd)) {
-            attempt(StoreCode.STORE_SHUTDOWN_TASK_FAILED, "stores", each);
+            runAndLogFailure(StoreCode.STORE_SHUTDOWN_TASK_FAILED, "stores", each);
         }
-        open().forEach((name, store) -> attempt(StoreCode.STORE_CLOSE_FAILED, "store " + name, store::end));
+        open().forEach((name, store) -> runAndLogFailure(StoreCode.STORE_CLOSE_FAILED, "store " + name, store::end));
     }
 
     /**
@@ -592,7 +623,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         return all;
     }
 
-    private static void attempt(StoreCode code, String where, Runnable task) {
+    private static void runAndLogFailure(StoreCode code, String where, Runnable task) {
         try {
             task.run();
         } catch (RuntimeException | Error e) {

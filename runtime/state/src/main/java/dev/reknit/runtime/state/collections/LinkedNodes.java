@@ -93,7 +93,7 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
     void set(Node<E> node, E item) {
         UndoLog log = UndoLog.current();
         if (log != null) {
-            log.begin(3, 0);
+            log.begin(3, 0); // Three references and no numbers.
             log.put(this);
             log.put(node);
             log.put(node.item);
@@ -146,7 +146,7 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
     private @Nullable UndoLog saveRun(Node<E> left, @Nullable Node<E> first, @Nullable Node<E> last, Node<E> right) {
         UndoLog log = UndoLog.current();
         if (log != null) {
-            log.begin(5, 1);
+            log.begin(5, 1); // Five references and one number.
             log.put(this);
             log.put(left);
             log.put(first);
@@ -158,6 +158,7 @@ final class LinkedNodes<E extends @Nullable Object> extends SpliceSource {
         return log;
     }
 
+    /** Puts the run from first to last, which are null if it is empty, between two neighbours. */
     private void replaceRun(Node<E> left, @Nullable Node<E> first, @Nullable Node<E> last, Node<E> right, int newSize) {
         if (first == null || last == null) {
             join(left, right);

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * a {@linkplain SpliceSource splice}, so that a store can save only the changed slots.
  */
 final class LoggedHeap<E> extends SpliceSource {
-    private static final Undo PLACE = new PlaceUndo();
+    private static final Undo SLOT_UNDO = new SlotUndo();
     private static final Undo ALL = new AllUndo();
 
     private final Marked collection;
@@ -224,15 +224,17 @@ final class LoggedHeap<E> extends SpliceSource {
         return comparator != null ? comparator.compare(one, other) : ((Comparable<? super E>) one).compareTo(other);
     }
 
+    // ---- logging and rollback
+
     private void setSlot(int index, @Nullable Object element) {
         UndoLog log = UndoLog.current();
         if (log != null) {
-            log.begin(2, 2);
+            log.begin(2, 2); // Two references and two numbers.
             log.put(this);
             log.put(array[index]);
             log.put((long) index);
             log.put((long) size);
-            log.end(PLACE);
+            log.end(SLOT_UNDO);
         }
         array[index] = element;
         if (index < size) { // An appended slot is reported by offer.
@@ -243,7 +245,7 @@ final class LoggedHeap<E> extends SpliceSource {
     private void saveAll() {
         UndoLog log = UndoLog.current();
         if (log != null && size > 0) {
-            log.begin(2, 0);
+            log.begin(2, 0); // Two references and no numbers.
             log.put(this);
             log.put(toArray());
             log.end(ALL);
@@ -280,7 +282,7 @@ final class LoggedHeap<E> extends SpliceSource {
         reportChangeAtUnknownIndex();
     }
 
-    private static final class PlaceUndo extends CollectionUndo {
+    private static final class SlotUndo extends CollectionUndo {
         @Override
         protected void undo(UndoLog log) {
             int size = (int) log.takeNumber();

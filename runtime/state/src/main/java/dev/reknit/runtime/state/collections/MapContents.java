@@ -49,7 +49,9 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
      */
     private boolean unstableIfReplayable;
 
+    /** Whether a key that cannot log its own changes has been inserted. */
     private boolean untrackedKeys;
+    /** Whether such a value has been inserted. */
     private boolean untrackedValues;
 
     /** Whether any of the four flags above is set, so that a read of a plain map tests only one field. */
@@ -122,10 +124,10 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
             if (stable && !copied) {
                 lastPlainKeyClass = key.getClass();
             } else {
-                boolean isValue = !stable && KeyTypes.isRecordOfValues(key);
-                unstableIfReplayable |= isValue;
-                unstable |= !stable && !isValue;
-                untrackedKeys |= copied && !isValue;
+                boolean isValueRecord = !stable && KeyTypes.isRecordOfValues(key);
+                unstableIfReplayable |= isValueRecord;
+                unstable |= !stable && !isValueRecord;
+                untrackedKeys |= copied && !isValueRecord;
                 tracksReturned = true;
             }
         }
@@ -248,7 +250,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
         if (tracksReturned) {
             UndoLog log = UndoLog.current();
             if (log != null) {
-                trackReturnedKeys(log);
+                trackKeysInScope(log);
             } else if (untrackedKeys) {
                 Keeper.met(collection()); // Notifies the keeper that any untracked object in here may now be changed.
             }
@@ -261,7 +263,7 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
         if (tracksReturned) {
             UndoLog log = UndoLog.current();
             if (log != null) {
-                trackReturnedValues(log);
+                trackValuesInScope(log);
             } else if (untrackedValues) {
                 Keeper.met(collection());
             }
@@ -274,33 +276,33 @@ abstract class MapContents<K extends @Nullable Object, V extends @Nullable Objec
         if (tracksReturned) {
             UndoLog log = UndoLog.current();
             if (log != null) {
-                trackReturnedKeys(log);
-                trackReturnedValues(log);
+                trackKeysInScope(log);
+                trackValuesInScope(log);
             } else {
                 Keeper.met(collection());
             }
         }
     }
 
-    private void trackReturnedKeys(UndoLog log) {
+    private void trackKeysInScope(UndoLog log) {
         if (hasUnstableKeys()) {
             copyWholeMap(log);
         } else if (untrackedKeys) {
-            copyForRollback(keys(), log);
+            copyEachForRollback(keys(), log);
             Keeper.reading(collection()); // Notifies the keeper if no open call is on its durable object.
         }
     }
 
-    private void trackReturnedValues(UndoLog log) {
+    private void trackValuesInScope(UndoLog log) {
         if (hasUnstableKeys()) {
             copyWholeMap(log);
         } else if (untrackedValues) {
-            copyForRollback(values(), log);
+            copyEachForRollback(values(), log);
             Keeper.reading(collection()); // Notifies the keeper if no open call is on its durable object.
         }
     }
 
-    private static void copyForRollback(@Nullable Object[] all, UndoLog log) {
+    private static void copyEachForRollback(@Nullable Object[] all, UndoLog log) {
         for (Object each : all) {
             UndoLog.reach(each, log);
         }

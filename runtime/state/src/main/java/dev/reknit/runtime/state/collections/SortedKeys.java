@@ -99,16 +99,16 @@ final class SortedKeys<E> extends AbstractSet<E> implements NavigableSet<E>, Tra
 
     @Override
     public @Nullable E pollFirst() {
-        return view.isEmpty() ? null : polled(view.first(), /* first= */ true);
+        return view.isEmpty() ? null : pollLogged(view.first(), /* first= */ true);
     }
 
     @Override
     public @Nullable E pollLast() {
-        return view.isEmpty() ? null : polled(view.last(), /* first= */ false);
+        return view.isEmpty() ? null : pollLogged(view.last(), /* first= */ false);
     }
 
     /** Logs and removes {@code next}, which the caller has found at the first or last position. */
-    private @Nullable E polled(E next, boolean first) {
+    private @Nullable E pollLogged(E next, boolean first) {
         UndoLog log = UndoLog.current();
         contents.saveBeforeChange(next, log);
         E polled = first ? view.pollFirst() : view.pollLast();

@@ -59,6 +59,7 @@ public final class SpliceRecorder {
     /** The size that the collection must have if no change was missed. For a bit set, it counts 64-bit words. */
     private int size;
 
+    /** Whether a change was missed. Any thread may set this flag, and it is never cleared. */
     private volatile boolean invalid;
 
     /**
@@ -70,6 +71,8 @@ public final class SpliceRecorder {
     private SpliceRecorder(InstanceLock lock) {
         this.lock = new WeakReference<>(lock);
     }
+
+    // ---- used by the store
 
     /**
      * Starts to record a collection, replacing any earlier recorder.
@@ -194,14 +197,14 @@ public final class SpliceRecorder {
     }
 
     private void readFromNearerEnd(Deque<?> deque, int index, int count, Consumer<@Nullable Object> to) {
-        int behind = size - index - count;
-        if (count == 1 && behind == 0) {
+        int elementsAfter = size - index - count;
+        if (count == 1 && elementsAfter == 0) {
             to.accept(deque.getLast());
             return;
         }
-        boolean backwards = behind < index;
+        boolean backwards = elementsAfter < index;
         Iterator<?> all = backwards ? deque.descendingIterator() : deque.iterator();
-        for (int i = Math.min(index, behind); i > 0; i--) {
+        for (int i = Math.min(index, elementsAfter); i > 0; i--) {
             all.next();
         }
         @Nullable Object[] range = new @Nullable Object[count];
@@ -212,6 +215,8 @@ public final class SpliceRecorder {
             to.accept(each);
         }
     }
+
+    // ---- used by the collection
 
     /** Returns whether this thread can record a change. */
     boolean canRecord() {

@@ -31,8 +31,10 @@ import org.jspecify.annotations.Nullable;
  * crash.
  */
 public final class StagedFolder implements Folder {
+    /** The name of the file with the steps of an unfinished commit. */
     private static final String STEPS = "0".repeat(20) + ".log";
-    private static final String ASIDE = ".damaged";
+    /** The suffix of a discarded file that is kept. */
+    private static final String KEPT_SUFFIX = ".damaged";
     /** The prefix of a discarded file that is deleted once the commit has finished. */
     private static final String REPLACED = StoreLayout.STAGED + "replaced-";
 
@@ -48,6 +50,7 @@ public final class StagedFolder implements Folder {
     /** The files of this view, by name. */
     private final SortedMap<String, Source> files = new TreeMap<>();
 
+    /** The number of staged files so far, which makes their names unique. */
     @GuardedBy("this")
     private int created;
 
@@ -78,21 +81,21 @@ public final class StagedFolder implements Folder {
         this.staging = staging;
         deleteStaged(staging);
         for (String each : store.list()) {
-            if (!isStaged(each) && !each.endsWith(SmallFiles.UNFINISHED)) {
+            if (!isStagedName(each) && !each.endsWith(SmallFiles.UNFINISHED)) {
                 original.add(each);
                 files.put(each, new Source(store, each, each));
             }
         }
     }
 
-    private static boolean isStaged(String name) {
+    private static boolean isStagedName(String name) {
         return name.startsWith(StoreLayout.STAGED) && name.endsWith(SmallFiles.UNFINISHED);
     }
 
     /** Deletes all staged files. Must not be called while a commit is unfinished. */
     public static void deleteStaged(Folder staging) throws IOException {
         for (String each : staging.list()) {
-            if (isStaged(each)) {
+            if (isStagedName(each)) {
                 staging.delete(each);
             }
         }
@@ -103,7 +106,7 @@ public final class StagedFolder implements Folder {
      * commit.
      */
     public synchronized void link(String name, Folder copy) throws IOException {
-        discard(files.put(name, new Source(copy, name, null)));
+        deleteIfStaged(files.put(name, new Source(copy, name, null)));
     }
 
     /** Returns the data files of the store that are deleted or replaced. */
@@ -139,14 +142,16 @@ public final class StagedFolder implements Folder {
         List<String> setAside = new ArrayList<>();
         // Each line is one rename: the old name, a space, and the new name.
         StringBuilder steps = new StringBuilder();
+        // Plan to move the discarded files aside.
         for (String each : discarded()) {
-            String aside = keepsDiscarded ? each + ASIDE : REPLACED + each;
+            String aside = keepsDiscarded ? each + KEPT_SUFFIX : REPLACED + each;
             for (int i = 2; keepsDiscarded && original.contains(aside); i++) {
-                aside = each + ASIDE + i;
+                aside = each + KEPT_SUFFIX + i;
             }
             setAside.add(aside);
             steps.append(each).append(' ').append(aside).append('\n');
         }
+        // Make the new and changed files durable in the staging folder, and plan their renames.
         for (Map.Entry<String, Source> each : files.entrySet()) {
             Source source = each.getValue();
             if ((isData(each.getKey()) || StoreLayout.HISTORY.contains(each.getKey()))
@@ -159,6 +164,7 @@ public final class StagedFolder implements Folder {
             }
         }
         store.sync();
+        // Write the plan, which is the commit point, and carry it out.
         byte[] text = steps.toString().getBytes(StandardCharsets.UTF_8);
         SmallFiles.replace(
                 store,
@@ -200,7 +206,7 @@ public final class StagedFolder implements Folder {
             for (String each : steps) {
                 String from = each.substring(0, each.indexOf(' '));
                 String to = each.substring(each.indexOf(' ') + 1);
-                if (isStaged(from) == ofStaged && present.contains(from) && (ofStaged || !present.contains(to))) {
+                if (isStagedName(from) == ofStaged && present.contains(from) && (ofStaged || !present.contains(to))) {
                     store.rename(from, to);
                     if (!ofStaged && !to.startsWith(REPLACED)) {
                         Environment.current().publish(StoreCode.REPAIR_FILE_QUARANTINED.at(store, from, to));
@@ -258,6 +264,7 @@ public final class StagedFolder implements Folder {
         return source;
     }
 
+    /** Copies a file into the staging folder, unless it is already there. */
     private synchronized void stage(Source source) throws IOException {
         if (source.isStaged) {
             return;
@@ -279,16 +286,16 @@ public final class StagedFolder implements Folder {
     public synchronized void rename(String from, String to) throws IOException {
         Source source = source(from);
         files.remove(from);
-        discard(files.put(to, source));
+        deleteIfStaged(files.put(to, source));
     }
 
     @Override
     public synchronized void delete(String name) throws IOException {
-        discard(source(name));
+        deleteIfStaged(source(name));
         files.remove(name);
     }
 
-    private void discard(@Nullable Source source) throws IOException {
+    private void deleteIfStaged(@Nullable Source source) throws IOException {
         if (source != null && source.isStaged) {
             staging.delete(source.name);
         }
