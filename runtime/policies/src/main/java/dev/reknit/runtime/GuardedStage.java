@@ -17,15 +17,21 @@ import org.jspecify.annotations.Nullable;
  * attempt, because the method's code may be waiting for that. Once it is done, no further attempt starts. Attempts run
  * with the environment, context and deadline of the call.
  *
+ * <p>The call is in one <i>step</i> at a time: an attempt ({@link #follow}), the wait for an admission
+ * ({@link #await}), or a delay ({@link #after}). The driver ends the call with {@link #succeed} or {@link #fail}. The
+ * inherited {@code cancel} and {@code complete} methods are for the caller, and also end the current step.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class GuardedStage extends DependentStage<Object> {
     private final Runnable onAbandoned;
     private final CapturedContext carried;
     // The current step of the call: a delay, an attempt, or the wait for an admission. Guarded by this.
-    private @Nullable Cancellable waiting;
-    private @Nullable CompletionStage<?> running;
-    private @Nullable CompletionStage<?> admission;
+    private @Nullable Cancellable currentDelay;
+    private @Nullable CompletionStage<?> currentAttempt;
+    private @Nullable CompletionStage<?> currentAdmission;
+
+    /** The latest attempt that was passed to {@link #watches}; null if there is none. */
     private volatile @Nullable FutureStage lastFuture;
 
     /** Creates the stage of a call. */
@@ -65,16 +71,17 @@ public final class GuardedStage extends DependentStage<Object> {
      */
     public boolean follow(
             CompletionStage<?> stage, BiConsumer<@Nullable Object, @Nullable Throwable> outcome, Runnable next) {
-        running(stage, /* admitting= */ null);
+        beginStep(stage, /* admitting= */ null);
         return handOver(stage, outcome, next);
     }
 
     /** Like {@link #follow}, for the stage of an admission. */
     boolean await(CompletionStage<?> stage, BiConsumer<@Nullable Object, @Nullable Throwable> outcome, Runnable next) {
-        running(/* attempt= */ null, stage);
+        beginStep(/* attempt= */ null, stage);
         return handOver(stage, outcome, next);
     }
 
+    /** Observes a stage. Returns true if it has completed already; otherwise its completion resumes the call. */
     private boolean handOver(
             CompletionStage<?> stage, BiConsumer<@Nullable Object, @Nullable Throwable> outcome, Runnable next) {
         Handover handover = new Handover();
@@ -89,25 +96,25 @@ public final class GuardedStage extends DependentStage<Object> {
 
     /** Continues the call after a delay, on a thread of the scheduler. */
     void after(Scheduler scheduler, long nanos, Runnable next) {
-        AtomicBoolean over = new AtomicBoolean();
+        AtomicBoolean delayEnded = new AtomicBoolean();
         Cancellable wait;
         synchronized (this) {
-            running = null;
-            admission = null;
+            currentAttempt = null;
+            currentAdmission = null;
             // Scheduled under the lock. Otherwise a task that starts at once could register its attempt before this
             // method stores the timer, and a cancellation would miss that attempt.
             Cancellable timer = scheduler.schedule(nanos, () -> {
-                if (!over.getAndSet(true)) {
+                if (!delayEnded.getAndSet(true)) {
                     resume(next);
                 }
             });
             wait = () -> {
                 timer.cancel();
-                if (!over.getAndSet(true)) {
+                if (!delayEnded.getAndSet(true)) {
                     onAbandoned.run();
                 }
             };
-            waiting = over.get() ? waiting : wait;
+            currentDelay = delayEnded.get() ? currentDelay : wait;
         }
         if (isCancelled()) {
             wait.cancel();
@@ -137,6 +144,7 @@ public final class GuardedStage extends DependentStage<Object> {
         }
     }
 
+    /** Throws the cause if the attempt's own future threw it unwrapped; otherwise returns the exception. */
     private ExecutionException asInAttempt(ExecutionException failed) {
         FutureStage attempt = lastFuture;
         if (attempt != null) {
@@ -182,11 +190,12 @@ public final class GuardedStage extends DependentStage<Object> {
         return completed;
     }
 
-    private void running(@Nullable CompletionStage<?> attempt, @Nullable CompletionStage<?> admitting) {
+    /** Records the current step, and cancels it if the caller has cancelled this stage meanwhile. */
+    private void beginStep(@Nullable CompletionStage<?> attempt, @Nullable CompletionStage<?> admitting) {
         synchronized (this) {
-            waiting = null;
-            running = attempt;
-            admission = admitting;
+            currentDelay = null;
+            currentAttempt = attempt;
+            currentAdmission = admitting;
         }
         if (isCancelled()) {
             Stages.cancel(attempt, true);
@@ -202,9 +211,9 @@ public final class GuardedStage extends DependentStage<Object> {
         CompletionStage<?> attempt;
         CompletionStage<?> admitting;
         synchronized (this) {
-            wait = waiting;
-            attempt = running;
-            admitting = admission;
+            wait = currentDelay;
+            attempt = currentAttempt;
+            admitting = currentAdmission;
         }
         if (wait != null) {
             wait.cancel();
@@ -213,6 +222,7 @@ public final class GuardedStage extends DependentStage<Object> {
         endAttempt.accept(attempt);
     }
 
+    /** Runs the next step in the call's context, or {@code onAbandoned} if this stage is done. */
     private void resume(Runnable next) {
         Runnable step = isDone() ? onAbandoned : next;
         try {

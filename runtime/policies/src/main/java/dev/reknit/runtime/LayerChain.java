@@ -15,9 +15,21 @@ import org.jspecify.annotations.Nullable;
  * The state machine of one call. An attempt passes the layers inward through {@link Layer#before}, and its outcome
  * passes them outward through {@link Layer#after}. The chain returns the next {@link Step} to a driver; it has no
  * threads and never waits. Used by one thread at a time.
+ *
+ * <p>Layers are indexed from the outermost, 0. The first attempt began on the fast path, so the driver starts with
+ * {@link #firstFailed} or {@link #firstReturned}. Each {@link Step} says how it continues. Two loops do the work:
+ *
+ * <ul>
+ *   <li>{@link #admit} moves inward. It ends with {@code ATTEMPT}, pauses with {@code ADMISSION}, or turns outward if a
+ *       layer rejects the attempt or supplies the result.
+ *   <li>{@link #settle} moves outward. It ends with {@code DONE}, pauses with {@code AWAIT}, or returns {@code WAIT} if
+ *       a layer asks for another attempt, which then moves inward from that layer.
+ * </ul>
+ *
+ * <p>{@link #cancelled} ends the call at any step.
  */
 final class LayerChain {
-    private static final int NOBODY = -1;
+    private static final int NO_LAYER = -1;
 
     private final Run run;
     private final Plan plan;
@@ -30,20 +42,23 @@ final class LayerChain {
     private final int firstLeft;
 
     /** The index of the current layer. Attempts are made inside the last layer. */
-    private int at;
+    private int current;
 
     /** The innermost layer that has admitted the attempt and has not received its outcome. */
-    private int entered;
+    private int innermostEntered;
 
-    /** The layer that has abandoned the running attempt. */
-    private volatile int abandonedBy = NOBODY;
+    /**
+     * The layer that has abandoned the running attempt, and at which the outcome starts outward; or {@link #NO_LAYER}.
+     */
+    private volatile int abandonedBy = NO_LAYER;
 
     /** The failure that a layer has replaced with a stage; null while there is no such stage. */
     private @Nullable Throwable replaced;
 
-    /** The stage that must complete before the layer at {@link #at} admits the attempt. */
+    /** The stage that must complete before the layer at {@link #current} admits the attempt. */
     private @Nullable CompletionStage<?> admission;
 
+    /** The delay of the latest {@link Step#WAIT}. */
     private long waitNanos;
 
     /** Set by {@link #skipAttempt}, during {@link Layer#before}. */
@@ -64,9 +79,9 @@ final class LayerChain {
         ATTEMPT,
         /** Wait for {@link #admission()}, then call {@link #admitted} or {@link #rejected}. */
         ADMISSION,
-        /** Wait {@link #waitNanos()}, then proceed. */
+        /** Wait {@link #waitNanos()}, then call {@link #proceed}, or {@link #interrupted} if the wait is cut short. */
         WAIT,
-        /** Wait for the stage that is the run's current value, then continue passing the outcome outward. */
+        /** Wait for the stage that is the run's current value, then call {@link #answered}. */
         AWAIT,
         /** Hand the outcome to the caller. */
         DONE
@@ -81,16 +96,16 @@ final class LayerChain {
         this.run = run;
         this.plan = way.plan();
         this.layers = plan.around(run, way, tickets);
-        this.firstNotEntered = first(Admission.NOT_ENTERED, way, tickets);
-        this.firstLeft = first(Admission.LEFT, way, tickets);
-        this.at = layers.length - 1;
-        this.entered = Math.min(firstNotEntered, firstLeft) - 1;
+        this.firstNotEntered = outermostWith(Admission.NOT_ENTERED, way, tickets);
+        this.firstLeft = outermostWith(Admission.LEFT, way, tickets);
+        this.current = layers.length - 1;
+        this.innermostEntered = Math.min(firstNotEntered, firstLeft) - 1;
         this.ofCallersTransaction =
-                ContainerTransactions.OPEN.isEmpty() || !plan.callsAgain() ? null : joined(run, body);
+                ContainerTransactions.OPEN.isEmpty() || !plan.callsAgain() ? null : joinedTransactions(run, body);
     }
 
     /** Returns the value of {@link #ofCallersTransaction}, combined from the transactions of all containers. */
-    private static @Nullable Predicate<Throwable> joined(Run run, @Nullable Attempt body) {
+    private static @Nullable Predicate<Throwable> joinedTransactions(Run run, @Nullable Attempt body) {
         Predicate<Throwable> any = null;
         for (ContainerTransactions each : ContainerTransactions.OPEN) {
             Predicate<Throwable> own = each.joinedBy(run.self(), run.method().method(), body);
@@ -102,7 +117,7 @@ final class LayerChain {
     }
 
     /** Returns the outermost layer whose admission has the given ticket; the number of layers if none has. */
-    private int first(long ticket, Way way, long @Nullable [] tickets) {
+    private int outermostWith(long ticket, Way way, long @Nullable [] tickets) {
         int layer = 0;
         while (layer < layers.length && way.ticket(layer, tickets) != ticket) {
             layer++;
@@ -110,9 +125,11 @@ final class LayerChain {
         return layer;
     }
 
+    // ---- the running attempt
+
     /** Wraps an attempt in the {@link Layer#within} of all layers. */
     Invoker within(Invoker plain) {
-        entered = layers.length - 1;
+        innermostEntered = layers.length - 1;
         Invoker attempt = plain;
         for (int i = layers.length - 1; i >= 0; i--) {
             attempt = layers[i].within(attempt);
@@ -175,27 +192,31 @@ final class LayerChain {
         return admission;
     }
 
+    // ---- outward: passing an outcome to the layers
+
     /** Handles a first attempt that threw, was rejected, or took the detour. */
     Step firstFailed(Throwable outcome) {
         if (outcome instanceof Detour) {
             run.attempts().prepare();
             return admit(firstNotEntered);
         }
+        // If an admission was not passed, it has thrown the failure, and the body has not run.
         if (firstNotEntered < layers.length) {
             run.reject(outcome);
             rejected = true;
         } else {
             run.fail(outcome);
         }
-        at = Math.min(firstNotEntered, firstLeft) - 1;
+        current = Math.min(firstNotEntered, firstLeft) - 1;
         return settle();
     }
 
     /** Handles a first attempt that returned. */
     Step firstReturned(@Nullable Object result) {
         run.succeed(result);
-        at = Math.min(firstNotEntered, firstLeft) - 1;
+        current = Math.min(firstNotEntered, firstLeft) - 1;
         if (areLeft()) {
+            // The layers that were left on the fast path do not see the result, so count their success here.
             plan.successes(firstLeft).forEach(Counter::increment);
         }
         return settle();
@@ -203,8 +224,8 @@ final class LayerChain {
 
     /** Passes the outcome of an attempt to the layers, from the innermost outward. */
     Step ended() {
-        at = abandonedBy == NOBODY ? layers.length - 1 : abandonedBy;
-        abandonedBy = NOBODY;
+        current = abandonedBy == NO_LAYER ? layers.length - 1 : abandonedBy;
+        abandonedBy = NO_LAYER;
         rejected = false;
         return settle();
     }
@@ -215,28 +236,29 @@ final class LayerChain {
         if (failure != null && !rejected && FailureMatcher.isCausedByPolicy(failure)) {
             notifyAdmissions(failure);
         }
-        while (at >= 0) {
+        while (current >= 0) {
             Throwable before = run.failure();
-            entered = at - 1;
+            innermostEntered = current - 1;
+            // No layer may act on such a failure; each only releases what it holds.
             if (before instanceof UnguardedFailure || mustPassOn(before)) {
-                leave(layers[at--]);
+                leaveWithoutOutcome(layers[current--]);
                 continue;
             }
             // The work that continues after the value, such as the rest of a stream. It keeps the permits, and is
             // cancelled if a layer does not pass the value on.
             CompletableFuture<?> rest = run.rest(run.value());
             long decision =
-                    rest != null && layers[at].holdsPermit() ? holdPermitUntil(layers[at], rest) : decide(layers[at]);
+                    rest != null && layers[current].holdsPermit() ? holdPermitUntil(layers[current], rest) : decide(layers[current]);
             if (rest != null && (decision != Layer.PASS || run.failure() != null)) {
                 rest.cancel(true);
             }
             // The layer asks for another attempt after this many nanoseconds.
             if (decision >= 0) {
-                entered = at;
+                innermostEntered = current;
                 waitNanos = decision;
                 return Step.WAIT;
             }
-            at--;
+            current--;
             if (decision == Layer.AWAIT && run.method().asynchronous()) {
                 replaced = before;
                 return Step.AWAIT;
@@ -267,7 +289,7 @@ final class LayerChain {
                 && failure != null
                 && !rejected
                 && run.durableAttempts() == null
-                && plan.callsAgain(at)
+                && plan.callsAgain(current)
                 && ofCallersTransaction.test(failure);
     }
 
@@ -281,6 +303,7 @@ final class LayerChain {
         return settle();
     }
 
+    /** Passes the outcome on, but lets the layer release its permit only when a stage has completed. */
     private static long holdPermitUntil(Layer layer, CompletableFuture<?> until) {
         Runnable end = layer.abandoned();
         if (end != null) {
@@ -303,29 +326,31 @@ final class LayerChain {
         }
     }
 
+    // ---- inward: admitting an attempt
+
     /** Admits the next attempt after a delay. */
     Step proceed() {
         if (waitNanos > 0 && run.isStopped()) {
             return interrupted();
         }
-        if (plan.isRetry(at)) {
+        if (plan.isRetry(current)) {
             run.beforeRetry();
         }
-        return admit(at + 1);
+        return admit(current + 1);
     }
 
     /** Asks the layers for admission, from an index inward. */
     private Step admit(int from) {
-        for (at = from; at < layers.length; at++) {
-            entered = at - 1;
+        for (current = from; current < layers.length; current++) {
+            innermostEntered = current - 1;
             try {
-                admission = layers[at].before();
+                admission = layers[current].before();
             } catch (Throwable rejection) {
                 return rejected(rejection);
             }
             if (skipsAttempt) {
                 skipsAttempt = false;
-                at--;
+                current--;
                 return settle();
             }
             if (admission != null) {
@@ -333,14 +358,14 @@ final class LayerChain {
                 return Step.ADMISSION;
             }
         }
-        entered = layers.length - 1;
+        innermostEntered = layers.length - 1;
         return Step.ATTEMPT;
     }
 
     /** Passes a pending admission through {@link Layer#waiting} of the outer layers. */
     private CompletionStage<?> waiting(CompletionStage<?> entrance) {
         CompletionStage<?> followed = entrance;
-        for (int i = at - 1; i >= 0; i--) {
+        for (int i = current - 1; i >= 0; i--) {
             followed = layers[i].waiting(followed);
         }
         return followed;
@@ -367,7 +392,7 @@ final class LayerChain {
     /** Continues inward after the current layer's {@link #admission()} has completed. */
     Step admitted() {
         admission = null;
-        return admit(at + 1);
+        return admit(current + 1);
     }
 
     /** Passes a rejection by the current layer outward. */
@@ -375,18 +400,20 @@ final class LayerChain {
         if (admission != null) {
             admission = null;
             // An outer layer may have stopped waiting just as this layer admitted the attempt.
-            leave(layers[at]);
+            leaveWithoutOutcome(layers[current]);
         }
         run.reject(rejection);
         rejected = true;
-        at--;
+        current--;
         return settle();
     }
 
+    // ---- ending early
+
     /** Passes the last outcome outward after the delay was interrupted. */
     Step interrupted() {
-        layers[at].interrupted();
-        at--;
+        layers[current].interrupted();
+        current--;
         return settle();
     }
 
@@ -396,16 +423,16 @@ final class LayerChain {
      */
     void cancelled() {
         run.cancelled();
-        int passed = admission == null ? entered : at;
+        int passed = admission == null ? innermostEntered : current;
         admission = null;
-        int from = abandonedBy == NOBODY ? passed : Math.min(passed, abandonedBy);
-        entered = -1;
+        int from = abandonedBy == NO_LAYER ? passed : Math.min(passed, abandonedBy);
+        innermostEntered = -1;
         for (int i = from; i >= 0; i--) {
-            leave(layers[i]);
+            leaveWithoutOutcome(layers[i]);
         }
     }
 
-    private static void leave(Layer layer) {
+    private static void leaveWithoutOutcome(Layer layer) {
         Runnable end = layer.abandoned();
         if (end != null) {
             end.run();

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  *       {@linkplain CarriedAttributes#needsPrefix need a prefix};
  *   <li>or its name is that of the policy followed by that of the attribute, as in {@code retryDelay}.
  * </ul>
+ *
+ * <p>{@link Resilient} is a special case: it stands for several policy annotations, its <i>parts</i>, which
+ * {@link ResilientPolicies} creates. A part applies only if that annotation is neither written nor carried.
  */
 final class MetaAnnotations {
     private static final String ALIAS = "AliasFor";
@@ -147,24 +150,27 @@ final class MetaAnnotations {
     /** Returns the attribute of a carried annotation that an attribute of its carrier sets; null for none. */
     private static @Nullable String targetAttribute(
             Method attribute, Class<? extends Annotation> carried, Annotation[] siblings) {
+        // The rules of the class comment, by priority. First, an explicit alias.
         for (Annotation each : attribute.getDeclaredAnnotations()) {
             if (each.annotationType().getSimpleName().equals(ALIAS)) {
-                return alias(each, attribute.getName(), carried);
+                return aliasedAttribute(each, attribute.getName(), carried);
             }
         }
+        // Second, the policy's name as a prefix.
         String policy = carried.getSimpleName();
         String prefix = policy.substring(0, 1).toLowerCase(Locale.ROOT) + policy.substring(1);
         String name = attribute.getName();
         if (name.startsWith(prefix) && name.length() > prefix.length()) {
             String rest = name.substring(prefix.length());
             String own = rest.substring(0, 1).toLowerCase(Locale.ROOT) + rest.substring(1);
-            if (has(carried, own, attribute.getReturnType())) {
+            if (hasAttribute(carried, own, attribute.getReturnType())) {
                 return own;
             }
         }
+        // Third, the same name and type, if that leaves only this one among the annotations on the carrier.
         List<Class<?>> matching = new ArrayList<>();
         for (Annotation each : siblings) {
-            if (has(each.annotationType(), name, attribute.getReturnType())
+            if (hasAttribute(each.annotationType(), name, attribute.getReturnType())
                     && !CarriedAttributes.needsPrefix(each.annotationType().getName(), name)) {
                 matching.add(each.annotationType());
             }
@@ -176,7 +182,7 @@ final class MetaAnnotations {
     }
 
     /** Returns the attribute that an {@code @AliasFor} names; null if it refers to another annotation. */
-    private static @Nullable String alias(Annotation alias, String name, Class<? extends Annotation> carried) {
+    private static @Nullable String aliasedAttribute(Annotation alias, String name, Class<? extends Annotation> carried) {
         Map<String, Object> values = new HashMap<>();
         for (Method each : alias.annotationType().getDeclaredMethods()) {
             values.put(each.getName(), SyntheticAnnotation.read(each, alias));
@@ -184,6 +190,7 @@ final class MetaAnnotations {
         if (values.get("annotation") != carried) {
             return null;
         }
+        // Spring calls the target "attribute" or "value", and Micronaut "member". By default, it has the same name.
         for (String each : List.of("attribute", "member", "value")) {
             if (values.get(each) instanceof String given && !given.isEmpty()) {
                 return given;
@@ -192,7 +199,7 @@ final class MetaAnnotations {
         return name;
     }
 
-    private static boolean has(Class<?> annotation, String attribute, Class<?> type) {
+    private static boolean hasAttribute(Class<?> annotation, String attribute, Class<?> type) {
         for (Method each : annotation.getDeclaredMethods()) {
             if (each.getName().equals(attribute) && each.getReturnType() == type) {
                 return true;

@@ -35,36 +35,38 @@ import org.jspecify.annotations.Nullable;
  */
 final class PlanBuilder {
     private final Guarded method;
-    private final @Nullable Class<?> type;
+    private final @Nullable Class<?> receiverClass;
     private final Environment environment;
     private final PlanContext context;
+
+    /** The settings that override the annotations; null to use them as written. */
     private final @Nullable Overrides configured;
 
     /** The annotations as configured, by simple name. */
     private final Map<String, Annotation> effective = new LinkedHashMap<>();
 
     private PlanBuilder(
-            Guarded method, @Nullable Class<?> type, Environment environment, @Nullable Overrides configured) {
+            Guarded method, @Nullable Class<?> receiverClass, Environment environment, @Nullable Overrides configured) {
         this.method = method;
-        this.type = type;
+        this.receiverClass = receiverClass;
         this.environment = environment;
-        this.context = context(method, type, environment);
+        this.context = context(method, receiverClass, environment);
         this.configured = configured;
     }
 
     /**
      * Builds a plan, without activating it.
      *
-     * @param type the receiver's class; null for a static method
+     * @param receiverClass the receiver's class; null for a static method
      * @param configured the settings that override the annotations; null to use them as written
      * @throws IllegalArgumentException if an annotation has a value that is not allowed
      */
-    static Plan link(Guarded method, @Nullable Class<?> type, Environment environment, @Nullable Overrides configured) {
-        return new PlanBuilder(method, type, environment, configured).build();
+    static Plan link(Guarded method, @Nullable Class<?> receiverClass, Environment environment, @Nullable Overrides configured) {
+        return new PlanBuilder(method, receiverClass, environment, configured).build();
     }
 
-    static PlanContext context(Guarded method, @Nullable Class<?> type, Environment environment) {
-        return new PlanContext(method, method.bean(type), environment);
+    static PlanContext context(Guarded method, @Nullable Class<?> receiverClass, Environment environment) {
+        return new PlanContext(method, method.bean(receiverClass), environment);
     }
 
     /** Returns whether a method is a workflow or a step. */
@@ -95,17 +97,19 @@ final class PlanBuilder {
         if (configured != null) {
             selectConfiguration(configured);
         }
-        Set<String> leftToOverrides = method.leftToOverrides(type);
+        // Create the policies, except those that are left to an overriding method of the receiver's class.
+        Set<String> leftToOverrides = method.leftToOverrides(receiverClass);
         Map<String, Policy> byName = createAll(factories, leftToOverrides);
-        List<String> standard = method.order(List.copyOf(byName.keySet()));
+        // Sort them, outermost first.
+        List<String> defaultOrder = method.order(List.copyOf(byName.keySet()));
         List<Policy> policies = new ArrayList<>();
         List<Annotation> annotations = new ArrayList<>();
-        for (String each : configured == null ? standard : configured.order(standard)) {
+        for (String each : configured == null ? defaultOrder : configured.order(defaultOrder)) {
             policies.add(Objects.requireNonNull(byName.get(each)));
             annotations.add(Objects.requireNonNull(effective.get(each)));
         }
-        // The weaver has checked a method's annotations as written, except for the use of its key. A guard has no such
-        // check, and always has a key parameter.
+        // Report policies that can never act. The weaver has checked a method's annotations as written, except for the
+        // use of its key. A guard (a policy chain around a lambda) has no such check, and always has a key parameter.
         if (method.keyParameter() >= 0
                 || (configured != null && (configured.isUsed() || !(method instanceof GuardedMethod)))) {
             IdlePolicies.report(method, annotations, environment, overrides());
@@ -152,7 +156,7 @@ final class PlanBuilder {
     private List<String> dropped(Resilient resilient, Retry retry) {
         List<String> dropped = new ArrayList<>(ResilientParts.OF_WHOLE_CALL);
         dropped.retainAll(SyntheticAnnotation.explicit(resilient));
-        dropped.removeAll(new Explicit(method, retry).get());
+        dropped.removeAll(new WrittenAttributes(method, retry).get());
         return dropped;
     }
 
@@ -204,15 +208,15 @@ final class PlanBuilder {
     private void selectConfiguration(Overrides configured) {
         boolean mayBeNamed = mayNameConfiguration(method, context.bean());
         Configured named = mayBeNamed ? method.annotation(Configured.class) : null;
-        boolean own = named != null && method.isOfMethod(Configured.class);
-        for (Class<?> each = context.bean(); mayBeNamed && !own && each != null; each = each.getSuperclass()) {
+        boolean onMethod = named != null && method.isOfMethod(Configured.class);
+        for (Class<?> each = context.bean(); mayBeNamed && !onMethod && each != null; each = each.getSuperclass()) {
             Configured ofClass = MetaAnnotations.by(each, Configured.class);
             if (ofClass != null) {
                 named = ofClass;
                 break;
             }
         }
-        Optional<String> problem = configured.select(named == null ? "" : named.value(), own);
+        Optional<String> problem = configured.select(named == null ? "" : named.value(), onMethod);
         if (problem.isPresent()) {
             environment
                     .configuration()
@@ -261,11 +265,13 @@ final class PlanBuilder {
             return null;
         }
         effective.put(name, annotation);
+        // Options are values that the policy needs besides the attributes of its annotation. They come from settings,
+        // from being a part of @Resilient, and from a retry that was created earlier.
         Map<String, Object> options = configured == null
                 ? Map.of()
-                : configured.options(written, method.isOfMethod(factory.annotation()), new Explicit(method, written));
+                : configured.options(written, method.isOfMethod(factory.annotation()), new WrittenAttributes(method, written));
         if (method.mentions(MetaAnnotations.RESILIENT)
-                && new Explicit(method, written).get().contains(ResilientParts.MARKER)) {
+                && new WrittenAttributes(method, written).get().contains(ResilientParts.MARKER)) {
             options = new HashMap<>(options);
             options.put(ResilientParts.MARKER, true);
         }
@@ -279,11 +285,11 @@ final class PlanBuilder {
     private <A extends Annotation> @Nullable A asConfigured(A written) {
         return configured == null
                 ? written
-                : configured.apply(written, method.isOfMethod(written.annotationType()), new Explicit(method, written));
+                : configured.apply(written, method.isOfMethod(written.annotationType()), new WrittenAttributes(method, written));
     }
 
     /** Supplies the names of the attributes that are written in an annotation. */
-    private record Explicit(Guarded method, Annotation written) implements Supplier<Set<String>> {
+    private record WrittenAttributes(Guarded method, Annotation written) implements Supplier<Set<String>> {
         @Override
         public Set<String> get() {
             return method instanceof GuardedMethod
@@ -294,6 +300,7 @@ final class PlanBuilder {
         }
     }
 
+    /** Builds the rules that say which outcomes are failures, and whether the call is idempotent. */
     private Classification classification() {
         Retry retryWithAnswers =
                 effective.get("Retry") instanceof Retry retry && retry.answers().length > 0 ? retry : null;
@@ -315,6 +322,7 @@ final class PlanBuilder {
         return classification;
     }
 
+    /** Returns false only if neither the code nor a setting names an annotation. */
     private boolean mayHave(String qualifier) {
         return method.mentions(qualifier) || (configured != null && configured.mayMention(qualifier));
     }
@@ -330,6 +338,7 @@ final class PlanBuilder {
         return configured == null ? null : configured.unwritten(annotation);
     }
 
+    /** Lets the workflow engine add its policies. Without an engine, a step gets none, and a workflow fails. */
     private void addWorkflow(List<Policy> policies) {
         List<WorkflowPolicies> engines =
                 Parts.of(WorkflowPolicies.class, method.site().owner().getClassLoader());

@@ -35,6 +35,7 @@ public final class PolicySettings<A extends Annotation> {
     /** The lambdas, by attribute and then by the name that represents the lambda in the annotation. */
     private final Map<String, Map<String, Object>> lambdas;
 
+    /** The name given to {@link #importedAs}; null if there is none. */
     private final @Nullable String importedName;
 
     private PolicySettings(
@@ -75,43 +76,43 @@ public final class PolicySettings<A extends Annotation> {
 
     /** Sets an {@code int} attribute. */
     public PolicySettings<A> with(ToIntFunction<? super A> attribute, int value) {
-        return set(name(attribute::applyAsInt), value);
+        return set(attributeName(attribute::applyAsInt), value);
     }
 
     /** Sets a {@code long} attribute. */
     public PolicySettings<A> with(ToLongFunction<? super A> attribute, long value) {
-        return set(name(attribute::applyAsLong), value);
+        return set(attributeName(attribute::applyAsLong), value);
     }
 
     /** Sets a {@code double} attribute. */
     public PolicySettings<A> with(ToDoubleFunction<? super A> attribute, double value) {
-        return set(name(attribute::applyAsDouble), value);
+        return set(attributeName(attribute::applyAsDouble), value);
     }
 
     /** Sets a {@code boolean} attribute. */
     public PolicySettings<A> with(Predicate<? super A> attribute, boolean value) {
-        return set(name(attribute::test), value);
+        return set(attributeName(attribute::test), value);
     }
 
     /** Sets a string attribute. */
     public PolicySettings<A> with(Function<? super A, String> attribute, String value) {
-        return set(name(attribute::apply), value);
+        return set(attributeName(attribute::apply), value);
     }
 
     /** Sets an enum attribute. */
     public <E extends Enum<E>> PolicySettings<A> with(Function<? super A, E> attribute, E value) {
-        return set(name(attribute::apply), value);
+        return set(attributeName(attribute::apply), value);
     }
 
     /** Sets a class attribute. */
     public <T> PolicySettings<A> with(Function<? super A, Class<? extends T>> attribute, Class<? extends T> value) {
-        return set(name(attribute::apply), value);
+        return set(attributeName(attribute::apply), value);
     }
 
     /** Sets an array attribute, such as a list of exceptions. */
     @SafeVarargs
     public final <V> PolicySettings<A> with(Function<? super A, V[]> attribute, V... values) {
-        String name = name(attribute::apply);
+        String name = attributeName(attribute::apply);
         Object elements = Array.newInstance(attribute(name).getReturnType().getComponentType(), values.length);
         for (int i = 0; i < values.length; i++) {
             Array.set(elements, i, values[i]);
@@ -121,32 +122,32 @@ public final class PolicySettings<A extends Annotation> {
 
     /** Sets a predicate on results in place of a method name, such as for {@code Retry::on}. */
     public <R> PolicySettings<A> test(Function<? super A, String> attribute, Predicate<R> test) {
-        String name = name(attribute::apply);
-        return bind(name, Map.of(LAMBDA, test)).set(name, LAMBDA);
+        String name = attributeName(attribute::apply);
+        return withLambdas(name, Map.of(LAMBDA, test)).set(name, LAMBDA);
     }
 
     /** Sets a predicate on the exceptions or results of one type, such as for {@code Classify::failIf}. */
     public <T> PolicySettings<A> test(Function<? super A, String> attribute, Class<T> type, Predicate<? super T> test) {
-        String name = name(attribute::apply);
+        String name = attributeName(attribute::apply);
         OutcomePredicate.Overload typed =
                 new OutcomePredicate.Overload(type, (self, outcome) -> test.test(type.cast(outcome)));
-        return bind(name, Map.of(LAMBDA, typed)).set(name, LAMBDA);
+        return withLambdas(name, Map.of(LAMBDA, typed)).set(name, LAMBDA);
     }
 
     /** Sets a fallback in place of a method name, such as for {@code Fallback::fallbackMethod}. */
     public PolicySettings<A> answer(Function<? super A, String> attribute, Answer answer) {
-        String name = name(attribute::apply);
-        return bind(name, Map.of(LAMBDA, answer)).set(name, LAMBDA);
+        String name = attributeName(attribute::apply);
+        return withLambdas(name, Map.of(LAMBDA, answer)).set(name, LAMBDA);
     }
 
     /** Sets alternates in place of method names, such as for {@code Redundant::alternates}. */
     public PolicySettings<A> instead(Function<? super A, String[]> attribute, Callable<?>... alternates) {
-        String name = name(attribute::apply);
+        String name = attributeName(attribute::apply);
         Map<String, Object> named = new LinkedHashMap<>();
         for (Callable<?> each : alternates) {
             named.put("alternate " + (named.size() + 1), each);
         }
-        return bind(name, named).set(name, named.keySet().toArray(String[]::new));
+        return withLambdas(name, named).set(name, named.keySet().toArray(String[]::new));
     }
 
     /** Selects another library's settings by a name other than the policy's own. */
@@ -161,6 +162,7 @@ public final class PolicySettings<A extends Annotation> {
     }
 
     boolean isResilient() {
+        // The name is compared first, so that Resilient is loaded only if it is used.
         return type.getSimpleName().equals(MetaAnnotations.RESILIENT) && type == Resilient.class;
     }
 
@@ -189,14 +191,16 @@ public final class PolicySettings<A extends Annotation> {
         return new PolicySettings<>(type, more, lambdas, importedName);
     }
 
-    private PolicySettings<A> bind(String attribute, Map<String, Object> named) {
+    private PolicySettings<A> withLambdas(String attribute, Map<String, Object> named) {
         Map<String, Map<String, Object>> more = new LinkedHashMap<>(lambdas);
         more.put(attribute, named);
         return new PolicySettings<>(type, values, more, importedName);
     }
 
-    /** Returns the name of the attribute that a method reference calls. */
-    private String name(AttributeReference<A> attribute) {
+    /**
+     * Returns the name of the attribute that a method reference calls, by applying it to a proxy that records the call.
+     */
+    private String attributeName(AttributeReference<A> attribute) {
         String[] asked = new String[1];
         Object recorder =
                 Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {

@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  * {@link Run}, and the same drivers and {@link DeferredResult}s handle the rest. The pool is the only {@link Layer} of
  * such a call. Immutable.
  *
+ * <p>A <i>pool</i> is a redundant field, and its <i>members</i> are the instances that it calls. The pool makes the
+ * first attempt itself, and continues here with {@link #failed} or {@link #returned} if necessary. Alternatively, it
+ * leaves the whole call to {@link #start} or {@link #defer(Supplier)}.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class PooledMethod implements Guarded {
@@ -36,8 +40,13 @@ public final class PooledMethod implements Guarded {
     private final @Nullable DeferredResult<?> deferred;
     private final Way way;
     private final FirstAttempts firstAttempts;
+
+    /** The faults that a test injects; null if there are none. */
     private final FaultInjection.@Nullable MemberFaults faults;
 
+    /**
+     * Whether the implementation in a class of members, or the class that declares it, has {@code @Idempotent(false)}.
+     */
     private final ClassValue<Boolean> nonIdempotent = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> member) {
@@ -69,7 +78,7 @@ public final class PooledMethod implements Guarded {
         this.deferred = DeferredResults.of(method);
         Classification classification = Classification.of(
                 this, field.qualifier(Classify.class, method), field.qualifier(Idempotent.class, method));
-        this.way = Way.ofPool(this, environment, new Plan(List.of(new OfCall()), classification));
+        this.way = Way.ofPool(this, environment, new Plan(List.of(new PoolPolicy()), classification));
         this.firstAttempts = new FirstAttempts(Repeats.nameOf(this), classification.effect());
         if (classification.effect() != FirstAttempts.Effect.NONE) {
             FastPaths.useMarks();
@@ -189,6 +198,8 @@ public final class PooledMethod implements Guarded {
         return field.predicates(name, method);
     }
 
+    // ---- the method as a Guarded
+
     @Override
     public Method method() {
         return method;
@@ -279,7 +290,7 @@ public final class PooledMethod implements Guarded {
     }
 
     /** Takes the layer from the call, since each object of the class has its own members. */
-    private static final class OfCall implements Policy {
+    private static final class PoolPolicy implements Policy {
         @Override
         public String name() {
             return "Redundant";

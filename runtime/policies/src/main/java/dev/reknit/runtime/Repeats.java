@@ -21,9 +21,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For the second condition, a non-idempotent call <i>marks</i> the attempts that enclose it ({@link CallMarks}). It
  * does so before it runs, and retracts the mark if it turns out to be safe to repeat.
+ *
+ * <p>Each attempt calls {@code beginAttempt}, which sets the mark. Before another attempt, a policy asks
+ * {@link #permits}. Finally, {@link #end} keeps or retracts the mark. The <i>condition</i> is the {@link Repeat} of the
+ * outcome's verdict; {@code ALWAYS} claims that the call was not executed, which is checked here against redirects and
+ * the client's retries.
  */
 final class Repeats {
-    private static final String DECLARE = "declare @Idempotent if executing the call twice is safe";
+    private static final String DECLARE_IDEMPOTENT = "declare @Idempotent if executing the call twice is safe";
 
     private final Run run;
     private final Classification classification;
@@ -40,7 +45,7 @@ final class Repeats {
      * Whether this call's idempotency was examined before an attempt, to decide whether to mark the enclosing calls.
      * The call's result may later correct that decision.
      */
-    private volatile boolean examined;
+    private volatile boolean idempotencyExamined;
 
     /**
      * Whether an attempt was rejected, because another attempt of an enclosing call had started a non-idempotent call.
@@ -95,11 +100,12 @@ final class Repeats {
             refused = true;
             throw new RefusedCallException(run.method().site()
                     + " is not known to be idempotent, and another attempt of an enclosing call has already started such"
-                    + " a call; " + DECLARE + ", or remove the enclosing hedge or retry");
+                    + " a call; " + DECLARE_IDEMPOTENT + ", or remove the enclosing hedge or retry");
         }
         return encloses ? marks.beginAttempt() : AttemptMark.Binding.NONE;
     }
 
+    /** Returns whether the next attempt must mark the enclosing calls, because it may not be idempotent. */
     private boolean marksEnclosing(@Nullable Object callee) {
         if (classification.effect() == Effect.NONE) {
             return false;
@@ -107,7 +113,7 @@ final class Repeats {
         if (firstAttempts != null && firstAttempts.marksUnseen()) {
             return true;
         }
-        examined = true;
+        idempotencyExamined = true;
         return idempotency(callee, null) != Idempotency.IDEMPOTENT;
     }
 
@@ -154,6 +160,7 @@ final class Repeats {
 
     /** Checks the first condition, which concerns this call itself; returns null if it holds. */
     private @Nullable Objection ownObjection(Repeat condition, @Nullable Object callee, @Nullable Object outcome) {
+        // Without classification settings, a call may be repeated unless the condition demands a declaration.
         boolean byDefault = classification == Classification.DEFAULT && condition != Repeat.IF_DECLARED_IDEMPOTENT;
         if ((byDefault || classification.isDeclaredIdempotent()) && !isNonIdempotentMember(callee)) {
             return null;
@@ -162,7 +169,7 @@ final class Repeats {
             if (mayFollowRedirect(outcome, callee)) {
                 return new Objection(
                         "the status may be that of a redirect's target, after the request was executed",
-                        "turn off the client's redirects, and set Classify.connectsOnce; or " + DECLARE);
+                        "turn off the client's redirects, and set Classify.connectsOnce; or " + DECLARE_IDEMPOTENT);
             }
             return outcome instanceof Throwable failure && !provesNotSent(failure, callee)
                     ? new Objection(
@@ -180,7 +187,7 @@ final class Repeats {
                     case IDEMPOTENT -> "the outcome shows a request that may not be idempotent";
                     case UNKNOWN, NO_REQUEST -> "the HTTP method is not visible";
                 },
-                DECLARE);
+                DECLARE_IDEMPOTENT);
     }
 
     /** Checks the second condition, which concerns the calls within this one; returns null if it holds. */
@@ -188,6 +195,8 @@ final class Repeats {
         if (!encloses) {
             return null;
         }
+        // A call on another thread may not have set its mark yet, so without a mark the class files are searched for
+        // one.
         String inner = marks.executed();
         if (inner == null
                 && condition != Repeat.ALWAYS
@@ -199,7 +208,7 @@ final class Repeats {
                 ? null
                 : new Objection(
                         "it calls " + inner + ", which is not known to be idempotent",
-                        "move that call out of the method, or " + DECLARE);
+                        "move that call out of the method, or " + DECLARE_IDEMPOTENT);
     }
 
     /**
@@ -225,6 +234,9 @@ final class Repeats {
                 && !new UndeclaredCall(run, callee).followsNoRedirects();
     }
 
+    /**
+     * Returns whether a failure to connect is safe to repeat: no request can have been sent, or the call is idempotent.
+     */
     private boolean provesNotSent(Throwable failure, @Nullable Object callee) {
         List<List<Throwable>> chains = classification.unconfirmedConnections(run.self(), failure);
         return chains.isEmpty()
@@ -256,11 +268,14 @@ final class Repeats {
         marks.end();
         Throwable failure = run.failure();
         boolean mayBeUnsafe = classification != Classification.DEFAULT || isNonIdempotentMember(member);
+        // The marks stay as they are if the attempt was refused, if the call cannot be unsafe, or if it has returned an
+        // answer and no decision about its idempotency is left to correct.
         if (refused
                 || !mayBeUnsafe
-                || (failure == null && !examined && run.verdict().isAnswer())) {
+                || (failure == null && !idempotencyExamined && run.verdict().isAnswer())) {
             return;
         }
+        // Judge the call as if it were to be repeated. NEVER says nothing about safety, so idempotency decides then.
         Repeat condition = run.verdict().repeat() == Repeat.NEVER
                 ? Repeat.IF_IDEMPOTENT
                 : run.verdict().repeat();

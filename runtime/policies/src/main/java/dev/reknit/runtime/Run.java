@@ -36,9 +36,16 @@ public final class Run {
     private final Way way;
     private final @Nullable Object self;
     private @Nullable Object[] arguments;
+
+    /** Decides on the next step of the call. */
     private final LayerChain layers;
+
+    /** Makes the attempts. */
     private final AttemptRunner attempts;
+
+    /** Decides whether another attempt is safe. */
     private final Repeats repeats;
+
     private final CallMemory memory;
 
     /** Identifies the container's current start, so that the call notices when that container stops. */
@@ -55,13 +62,16 @@ public final class Run {
     /** Whether the latest attempt ended before the body ran. */
     private boolean notStarted;
 
+    /** Whether a fallback was used; set by its layer, for meters and traces. */
     private boolean fallback;
+
+    /** Set by {@link #end}. */
     private boolean over;
 
     // ---- results
 
     /** The closeable results of this call; null until an attempt returns such a result. */
-    private volatile @Nullable OpenResults open;
+    private volatile @Nullable OpenResults closeableResults;
 
     /** Whether the outcome is final, so that results that arrive from now on no longer reach the caller. */
     private volatile boolean delivered;
@@ -80,11 +90,11 @@ public final class Run {
     /** The spans of this call; null unless calls are traced. */
     private final @Nullable CallTrace trace;
 
-    /** See {@link #timedFor()}. */
+    /** The sampling weight of this call's durations; 0 if it is not timed. */
     private final int timedFor;
 
     /** Whether the meters have counted the end of this call. */
-    private boolean counted;
+    private boolean endCounted;
 
     // ---- values that one layer provides for another
 
@@ -92,7 +102,7 @@ public final class Run {
     private volatile @Nullable UnfinishedWork unfinishedWork;
 
     /** Counts the attempts in this call's bulkhead; null if it has none. */
-    private @Nullable IntSupplier running;
+    private @Nullable IntSupplier runningInBulkhead;
 
     /** The recorded attempts; null unless this call is a step of a workflow. */
     private @Nullable DurableAttempts durableAttempts;
@@ -121,6 +131,7 @@ public final class Run {
         this.trace = way.plan().isEmpty() || method.isPooled() || environment.tracing() == null
                 ? null
                 : CallTrace.begin(environment, method.site());
+        // A call has begun on the fast path unless its way detours, or it is a pooled call without a first attempt.
         this.repeats = new Repeats(this, way, /* entered= */ !way.detours() && (tickets != null || !method.isPooled()));
         this.layers = new LayerChain(this, way, tickets, body);
         this.memory = new CallMemory(self, method.method());
@@ -142,6 +153,7 @@ public final class Run {
     public Verdict verdict() {
         if (verdict == null) {
             verdict = classification().verdict(self, value, failure);
+            // As in Resilience4j, a retry does not wait for the rate limit's next permit.
             if (!way.plan().awaitsPermits()
                     && failure != null
                     && FailureMatcher.isCausedBy(failure, RateLimitException.class)) {
@@ -180,6 +192,7 @@ public final class Run {
     void reject(Throwable rejection) {
         notStarted();
         fail(rejection);
+        // The body has not run, so another attempt is safe even if the call is not idempotent.
         if (verdict().repeat() != Repeat.NEVER) {
             verdict = verdict().with(Repeat.ALWAYS);
         }
@@ -295,7 +308,7 @@ public final class Run {
         over = true;
         repeats.end();
         closeDiscarded();
-        if (trace != null && !counted) {
+        if (trace != null && !endCounted) {
             trace.ended(failure, fallback);
         }
         count(failure == null);
@@ -304,7 +317,7 @@ public final class Run {
     /** Counts a call that the caller has cancelled, once its work has ended. */
     void cancelled() {
         attempts.ended();
-        if (trace != null && !counted) {
+        if (trace != null && !endCounted) {
             trace.cancelled();
         }
         count(false);
@@ -320,8 +333,8 @@ public final class Run {
     }
 
     private void count(boolean returned) {
-        if (!counted) {
-            counted = true;
+        if (!endCounted) {
+            endCounted = true;
             way.ended(returned, fallback);
         }
     }
@@ -341,6 +354,7 @@ public final class Run {
         if (resource != null) {
             OpenResults results = openResults();
             results.add(result, resource);
+            // A late result, such as that of an abandoned attempt, has nobody else to close it.
             if (delivered) {
                 results.closeExcept(value, failure);
             }
@@ -364,7 +378,7 @@ public final class Run {
      * @hidden Internal; not part of the API.
      */
     public void handOver(Throwable received) {
-        OpenResults results = open;
+        OpenResults results = closeableResults;
         if (results != null) {
             results.handOver(received);
         }
@@ -372,7 +386,7 @@ public final class Run {
 
     /** Frees the connections that earlier attempts hold. */
     void beforeRetry() {
-        OpenResults results = open;
+        OpenResults results = closeableResults;
         if (results != null) {
             results.closeUnique();
         }
@@ -380,15 +394,15 @@ public final class Run {
 
     private void closeDiscarded() {
         delivered = true;
-        OpenResults results = open;
+        OpenResults results = closeableResults;
         if (results != null) {
             results.closeExcept(value, failure);
         }
     }
 
     private synchronized OpenResults openResults() {
-        OpenResults results = open == null ? new OpenResults(this) : open;
-        open = results;
+        OpenResults results = closeableResults == null ? new OpenResults(this) : closeableResults;
+        closeableResults = results;
         return results;
     }
 
@@ -498,13 +512,13 @@ public final class Run {
     /** Returns how many attempts are running in this call's bulkhead; 0 if it has none. */
     @Internal
     public int runningAttempts() {
-        return running == null ? 0 : running.getAsInt();
+        return runningInBulkhead == null ? 0 : runningInBulkhead.getAsInt();
     }
 
     /** Sets the source of {@link #runningAttempts()}. */
     @Internal
     public void runningAttempts(IntSupplier count) {
-        running = count;
+        runningInBulkhead = count;
     }
 
     /**

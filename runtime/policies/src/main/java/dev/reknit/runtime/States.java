@@ -21,18 +21,22 @@ import org.jspecify.annotations.Nullable;
  * The state of policies that outlives a plan: breakers, permits, windows. The state of a method lives
  * {@linkplain PerClass as long as its class}, and named state as long as the environment. Thread-safe.
  *
+ * <p>A state is identified by its type, and either by a member of a class (the <i>bean</i>) or by a name alone. A
+ * method also has a {@link MethodStatus}, which is kept separately.
+ *
  * @apiNote SPI, for authors of extensions.
  */
 public final class States {
     /** A likely leak is reported each time the number of guards in one class reaches a multiple of this value. */
-    private static final int MANY = 1_000;
+    private static final int MANY_GUARDS = 1_000;
 
     /** The states of fields and stores, which last as long as their objects. */
-    private final Table lasting;
+    private final Table ofFieldsAndStores;
 
     /** The states of policies, which {@link #switchTo} replaces. */
     private volatile Table ofPolicies;
 
+    /** The statuses of methods, by class and member. */
     private final PerClass<Map<String, MethodStatus>> methods;
 
     /** The classes that have state, since a {@link PerClass} cannot list them. */
@@ -44,7 +48,7 @@ public final class States {
      * @param isSystem whether it belongs to the system environment
      */
     States(boolean isSystem) {
-        lasting = new Table(isSystem);
+        ofFieldsAndStores = new Table(isSystem);
         ofPolicies = new Table(isSystem);
         methods = maps(isSystem);
     }
@@ -76,7 +80,7 @@ public final class States {
     }
 
     private List<Table> tables() {
-        return List.of(ofPolicies, lasting);
+        return List.of(ofPolicies, ofFieldsAndStores);
     }
 
     /** The name of a state within its class, or among named ones. */
@@ -108,6 +112,7 @@ public final class States {
         }
     }
 
+    /** Returns the state of a method's policy, creating it on first use. */
     <S> S of(Class<?> bean, String method, Class<S> type, Supplier<S> make) {
         return of(ofPolicies, bean, method, type, make);
     }
@@ -115,14 +120,14 @@ public final class States {
     private <S> S of(Table table, Class<?> bean, String method, Class<S> type, Supplier<S> make) {
         Map<Key, Object> states = table.byClass.get(bean);
         if (states.isEmpty()) {
-            remember(bean);
+            registerClass(bean);
         }
         return type.cast(states.computeIfAbsent(new Key(method, type), any -> make.get()));
     }
 
     /** Returns the state of a field, creating it on first use. */
     public <S> S ofField(Site field, Class<S> type, Supplier<S> make) {
-        return of(lasting, field.owner(), field.member(), type, make);
+        return of(ofFieldsAndStores, field.owner(), field.member(), type, make);
     }
 
     /**
@@ -132,19 +137,19 @@ public final class States {
     MethodStatus method(Class<?> bean, Guarded method, Environment environment) {
         Map<String, MethodStatus> known = methods.get(bean);
         if (known.isEmpty()) {
-            remember(bean);
+            registerClass(bean);
         }
         MethodStatus existing = known.get(method.site().member());
         if (existing != null) {
             return existing;
         }
         MethodStatus created = new MethodStatus(bean, method, environment);
-        MethodStatus made =
+        MethodStatus stored =
                 Objects.requireNonNullElse(known.putIfAbsent(method.site().member(), created), created);
-        if (known.size() % MANY == 0 && method instanceof GuardedLambda) {
+        if (known.size() % MANY_GUARDS == 0 && method instanceof GuardedLambda) {
             environment.publish(new ManyGuards(method.site(), known.size()));
         }
-        return made;
+        return stored;
     }
 
     /**
@@ -163,6 +168,7 @@ public final class States {
         return found;
     }
 
+    /** Returns the state that policies share under a name, creating it on first use. */
     <S> S named(String name, Class<S> type, Supplier<S> make) {
         return type.cast(ofPolicies.byName.computeIfAbsent(new Key(name, type), any -> make.get()));
     }
@@ -175,19 +181,19 @@ public final class States {
     <S> S getOrPut(@Nullable Class<?> bean, String name, Class<S> type, S initial) {
         Map<Key, Object> states = bean == null ? ofPolicies.byName : ofPolicies.byClass.get(bean);
         if (bean != null && states.isEmpty()) {
-            remember(bean);
+            registerClass(bean);
         }
         return type.cast(Objects.requireNonNullElse(states.putIfAbsent(new Key(name, type), initial), initial));
     }
 
     /** Replaces named state, such as that of a reopened store. */
     public <S> void replaceNamed(String name, Class<S> type, S state) {
-        lasting.byName.put(new Key(name, type), state);
+        ofFieldsAndStores.byName.put(new Key(name, type), state);
     }
 
     /** Removes named state, unless it has been replaced. */
     public <S> void removeNamed(String name, Class<S> type, S state) {
-        lasting.byName.remove(new Key(name, type), state);
+        ofFieldsAndStores.byName.remove(new Key(name, type), state);
     }
 
     /** Discards all named states and those of a loader's classes, and returns the names of both. */
@@ -244,32 +250,33 @@ public final class States {
     }
 
     /** Returns the results of a function for all states, except for null results. */
-    private <S> List<Entry<S>> select(BiFunction<Key, Object, @Nullable S> as) {
+    private <S> List<Entry<S>> select(BiFunction<Key, Object, @Nullable S> selector) {
         List<Entry<S>> found = new ArrayList<>();
         for (WeakReference<Class<?>> each : classes) {
             Class<?> bean = each.get();
             if (bean != null) {
-                tables().forEach(table -> collect(Optional.of(bean), table.byClass.get(bean), as, found));
+                tables().forEach(table -> collect(Optional.of(bean), table.byClass.get(bean), selector, found));
             }
         }
-        tables().forEach(table -> collect(Optional.empty(), table.byName, as, found));
+        tables().forEach(table -> collect(Optional.empty(), table.byName, selector, found));
         return found;
     }
 
     private static <S> void collect(
             Optional<Class<?>> bean,
             Map<Key, Object> states,
-            BiFunction<Key, Object, @Nullable S> as,
+            BiFunction<Key, Object, @Nullable S> selector,
             List<Entry<S>> into) {
         states.forEach((key, state) -> {
-            S selected = as.apply(key, state);
+            S selected = selector.apply(key, state);
             if (selected != null) {
                 into.add(new Entry<>(bean, key.name, selected));
             }
         });
     }
 
-    private synchronized void remember(Class<?> bean) {
+    /** Adds a class to {@link #classes} unless it is there, and drops the unloaded classes that the search passes. */
+    private synchronized void registerClass(Class<?> bean) {
         for (WeakReference<Class<?>> each : classes) {
             if (each.refersTo(bean)) {
                 return;

@@ -19,6 +19,11 @@ import org.jspecify.annotations.Nullable;
  * that succeed at once, a <i>followed</i> one publishes every attempt, and a <i>marked</i> one tracks non-idempotent
  * calls during first attempts ({@link FirstAttempts}).
  *
+ * <p>A <i>slot</i> is a field that holds one admission. A call that takes the <i>detour</i> skips the admissions and
+ * gets a {@link Run} before its first attempt. A <i>mark</i> tells enclosing retries that a non-idempotent call may
+ * have been executed; see {@link Repeats}. The counted and followed variants exclude each other, and both keep the
+ * marks.
+ *
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class Way {
@@ -58,7 +63,11 @@ public final class Way {
     private final @Nullable Guarded method;
     private final Environment environment;
     private final Plan plan;
+
+    /** How many slots the woven code has. */
     private final int slots;
+
+    /** Counts finished calls; null for a way without policies, and for that of a pool. */
     private final @Nullable InvocationMeters invocations;
 
     /** Counts calls that succeed at once; null if they are not counted. */
@@ -75,22 +84,24 @@ public final class Way {
 
     private final boolean detours;
     private final boolean quiet;
+
+    /** Whether the method is asynchronous, and its discarded values are {@link AutoCloseable} and must be closed. */
     private final boolean closeableValues;
 
     /** Whether every call gets a run, so that each attempt can be published. */
     private final boolean followed;
 
     /** The variant that counts every call. Created on first use; a race only creates it twice. */
-    private volatile @Nullable Way counted;
+    private volatile @Nullable Way countedVariant;
 
     /** The variant that publishes every attempt. Created on first use; a race only creates it twice. */
-    private volatile @Nullable Way ofFollowed;
+    private volatile @Nullable Way followedVariant;
 
     /** The marks of first attempts; null unless first attempts need a mark. */
     private final @Nullable FirstAttempts firstAttempts;
 
     /** The variant that marks first attempts. Created on first use; a race only creates it twice. */
-    private volatile @Nullable Way marked;
+    private volatile @Nullable Way markedVariant;
 
     /** The name of the method in marks. Created on first use; a race only creates it twice. */
     private @Nullable String name;
@@ -184,12 +195,14 @@ public final class Way {
         List<Admission> admissions = plan.admissions();
         deferred = method == null || plan.isEmpty() ? null : method.deferred();
         unguarded = deferred == null ? null : new Way(type, method, environment, Plan.EMPTY, slots);
+        // The fast path cannot publish attempts, defer a call, call more admissions than it has slots, or prepare a
+        // read-once argument for another attempt.
         detours = followed
                 || deferred != null
                 || admissions.size() > slots
                 || (method != null && method.readsOnce() && plan.callsAgain());
         quiet = !detours && admissions.isEmpty() && successes == null && firstAttempts == null;
-        slot0 = detours ? Admission.DETOUR : marked(counted(slot(0, admissions)));
+        slot0 = detours ? Admission.DETOUR : withMarking(withCounting(slot(0, admissions)));
         slot1 = slot(1, admissions);
         slot2 = slot(2, admissions);
         slot3 = slot(3, admissions);
@@ -203,11 +216,11 @@ public final class Way {
         return detours || number >= admissions.size() ? Admission.NONE : admissions.get(number);
     }
 
-    private Admission marked(Admission outermost) {
+    private Admission withMarking(Admission outermost) {
         return firstAttempts == null ? outermost : new MarkedAdmission(outermost, firstAttempts);
     }
 
-    private Admission counted(Admission outermost) {
+    private Admission withCounting(Admission outermost) {
         return successes == null || method == null
                 ? outermost
                 : new CountedAdmission(
@@ -216,17 +229,19 @@ public final class Way {
                         meters(type, method, environment).sampling(environment.clock()::nanoTime));
     }
 
+    // ---- variants
+
     /** Returns the variant that marks, counts or publishes attempts as the environment currently requires. */
     Way asWanted() {
         if (method == null || invocations == null) {
             return this;
         }
         if (lacksMarks()) {
-            return marked(method).asWanted();
+            return markedVariant(method).asWanted();
         }
         if (environment.isFollowed()) {
-            Way known = ofFollowed;
-            ofFollowed = known != null
+            Way known = followedVariant;
+            followedVariant = known != null
                     ? known
                     : new Way(
                             type,
@@ -238,11 +253,15 @@ public final class Way {
                             /* successes= */ null,
                             /* followed= */ true,
                             firstAttempts);
-            return ofFollowed;
+            return followedVariant;
         }
-        return environment.metrics().countsSuccesses() ? counted(method, invocations) : this;
+        return environment.metrics().countsSuccesses() ? countedVariant(method, invocations) : this;
     }
 
+    /**
+     * Returns whether the marked variant is needed instead: the call may set marks, or must see those of the calls
+     * within it.
+     */
     private boolean lacksMarks() {
         return firstAttempts == null
                 && (plan.classification().effect() != Effect.NONE || (plan.encloses() && AttemptMark.isUsed()))
@@ -250,8 +269,8 @@ public final class Way {
                 && !method.isIntercepted();
     }
 
-    private Way marked(Guarded method) {
-        Way known = marked;
+    private Way markedVariant(Guarded method) {
+        Way known = markedVariant;
         if (known == null) {
             FastPaths.useMarks();
             FirstAttempts attempts = new FirstAttempts(
@@ -266,7 +285,7 @@ public final class Way {
                     /* successes= */ null,
                     /* followed= */ false,
                     attempts);
-            marked = known;
+            markedVariant = known;
         }
         return known;
     }
@@ -276,15 +295,15 @@ public final class Way {
         return firstAttempts;
     }
 
-    private Way counted(Guarded method, InvocationMeters invocations) {
-        Way known = counted;
+    private Way countedVariant(Guarded method, InvocationMeters invocations) {
+        Way known = countedVariant;
         if (known == null) {
             List<Counter> counters = plan.successes(0);
             counters.add(invocations.returned());
             SuccessCount all = meters(type, method, environment).successes(counters);
             known = new Way(
                     type, method, environment, plan, slots, invocations, all, /* followed= */ false, firstAttempts);
-            counted = known;
+            countedVariant = known;
         }
         return known;
     }
@@ -301,6 +320,8 @@ public final class Way {
     boolean counts() {
         return successes != null;
     }
+
+    // ---- calls and accessors
 
     /**
      * Records that the first attempt of a call has succeeded. Called by woven code without slots; otherwise the

@@ -25,6 +25,7 @@ final class WayCache {
     /** The plan of a way whose set-up failed and will be retried. */
     private static final Plan FAILED = new Plan(List.of(), Classification.DEFAULT);
 
+    /** Finds the {@link #method} by reflection. */
     private final GuardTarget guarded;
 
     /** The failures to set up the policies; null until a setup has failed. */
@@ -36,11 +37,15 @@ final class WayCache {
 
     private final Environment environment;
     private final int slots;
+
+    /** The receiver classes in {@link #byClass}, which cannot list them. */
     private final List<WeakReference<Class<?>>> classes = new CopyOnWriteArrayList<>();
+
+    /** The way of a static method; null until it is built. */
     private volatile @Nullable Way ofStatic;
 
     /** Plans that {@link #renewed} has built in advance; each is removed when its way is created. */
-    private final Map<Class<?>, Plan> prepared = new ConcurrentHashMap<>();
+    private final Map<Class<?>, Plan> preparedPlans = new ConcurrentHashMap<>();
 
     private final PerClass<Way> byClass;
 
@@ -54,7 +59,7 @@ final class WayCache {
             @Override
             protected Way computeValue(Class<?> type) {
                 StackReserve.require();
-                if (!known().contains(type)) {
+                if (!receiverClasses().contains(type)) {
                     classes.add(new WeakReference<>(type));
                 }
                 return build(type);
@@ -96,6 +101,9 @@ final class WayCache {
         return failures;
     }
 
+    /**
+     * Builds the way of a static method, unless another thread has already replaced the given missing or failed one.
+     */
     private synchronized Way buildStatic(@Nullable Way replaced) {
         Way known = ofStatic;
         if (known == null || known == replaced) {
@@ -106,6 +114,10 @@ final class WayCache {
         return known;
     }
 
+    /**
+     * Builds and activates a way. On failure, returns a placeholder, or throws for a workflow or step, which must not
+     * run unguarded.
+     */
     private Way build(@Nullable Class<?> type) {
         try {
             if (method.isEmpty()) {
@@ -114,7 +126,7 @@ final class WayCache {
                 method = Optional.of(slots == 0 ? found.atOnce() : found);
             }
             Guarded target = method.get();
-            Plan planned = prepared.remove(key(type));
+            Plan planned = preparedPlans.remove(key(type));
             Plan plan = planned != null ? planned : link(target, type);
             plan.activate();
             Way way = new Way(type, target, environment, plan, slots);
@@ -142,6 +154,7 @@ final class WayCache {
             if (configured == null || !configured.isUsed()) {
                 throw failure;
             }
+            // If this throws too, the fault is in the annotations, and no setting is reported.
             Plan written = PlanBuilder.link(target, type, environment, Overrides.none(target.method(), bean));
             try {
                 // Try the configured plan once more, since the failure may have been transient and unrelated to the
@@ -173,7 +186,7 @@ final class WayCache {
      * @return this cache if none is affected, or if a plan is invalid, which is reported as an event
      */
     WayCache renewed(Predicate<Target> concerned) {
-        List<@Nullable Class<?>> known = known();
+        List<@Nullable Class<?>> known = receiverClasses();
         if (method.isEmpty() || known.stream().noneMatch(each -> concerns(concerned, each))) {
             return this;
         }
@@ -182,7 +195,7 @@ final class WayCache {
         for (Class<?> each : known) {
             Overrides configured = configured(target, each, environment);
             try {
-                renewed.prepared.put(key(each), PlanBuilder.link(target, each, environment, configured));
+                renewed.preparedPlans.put(key(each), PlanBuilder.link(target, each, environment, configured));
             } catch (Exception | LinkageError failure) {
                 Overrides asked = configured != null ? configured : Overrides.none(target.method(), target.bean(each));
                 environment.configuration().rejected(target.site(), asked, failure);
@@ -190,6 +203,7 @@ final class WayCache {
                 return this;
             }
         }
+        // All plans are valid, so create their ways, which activates them.
         known.forEach(renewed::of);
         return renewed;
     }
@@ -199,7 +213,7 @@ final class WayCache {
     }
 
     /**
-     * Returns the key in {@link #prepared} for a receiver class. For a static method, the key is this cache's own
+     * Returns the key in {@link #preparedPlans} for a receiver class. For a static method, the key is this cache's own
      * class.
      */
     private static Class<?> key(@Nullable Class<?> type) {
@@ -207,7 +221,7 @@ final class WayCache {
     }
 
     /** Returns the receiver classes that have a way; null stands for a static method. */
-    private List<@Nullable Class<?>> known() {
+    private List<@Nullable Class<?>> receiverClasses() {
         List<@Nullable Class<?>> known = new ArrayList<>();
         for (WeakReference<Class<?>> each : classes) {
             Class<?> type = each.get();

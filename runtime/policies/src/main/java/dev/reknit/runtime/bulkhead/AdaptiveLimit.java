@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The ticket of an attempt has the cell of its permit in the lowest bits, and its <i>start</i> in the others. The
  * start is a time while latencies are needed, and otherwise a sequence number, which saves reading the clock.
+ *
+ * <p>{@link #begun} supplies the start. The timeout limit learns the outcome from {@link #answered} on the fast path,
+ * or else from {@link #decided}. The gradient limit learns the latency from {@link #ended}, when the permit is
+ * released.
  */
 final class AdaptiveLimit {
     /** The start of an attempt under a fixed limit. As a bit of another start, it marks a sequence number. */
@@ -70,7 +74,7 @@ final class AdaptiveLimit {
             if (gradient != null) {
                 gradient.upperBound(bound);
             }
-            apply();
+            applyLowerLimit();
         } finally {
             lock.unlock();
         }
@@ -81,25 +85,26 @@ final class AdaptiveLimit {
         boolean limiting = timeouts.isLimiting();
         if (gradient == null && !limiting) {
             sequence += STEP;
-            return ordinary(sequence) | UNTIMED;
+            return avoidSpecialTickets(sequence) | UNTIMED;
         }
         long now = now() & -STEP;
         if (limiting && lock.tryLock()) {
             try {
+                // Keep later sequence numbers above this time, so that both kinds of start stay in order.
                 sequence = now - sequence > 0 ? now : sequence;
                 timeouts.admitted(now);
                 if (!timeouts.isLimiting()) {
-                    apply();
+                    applyLowerLimit();
                 }
             } finally {
                 lock.unlock();
             }
         }
-        return ordinary(now);
+        return avoidSpecialTickets(now);
     }
 
     /** Avoids the values at which a ticket could have a special meaning. */
-    private static long ordinary(long start) {
+    private static long avoidSpecialTickets(long start) {
         return start == 0 || start == Long.MIN_VALUE ? start + STEP : start;
     }
 
@@ -112,9 +117,10 @@ final class AdaptiveLimit {
     void decided(long ticket, Run run, boolean abandoned) {
         Throwable failure = abandoned ? null : run.failure();
         boolean stopped = abandoned || failure != null || Thread.currentThread().isInterrupted();
+        // An attempt has timed out if it was stopped after its own or an enclosing deadline, or if its failure says so.
         if ((stopped && (run.isPastDeadline() || Deadline.remainingNanos(run.environment()) == 0))
                 || (failure != null && FailureMatcher.hasCause(failure, AdaptiveLimit::isTimeout))) {
-            record(start(ticket), true);
+            record(start(ticket), /* timedOut= */ true);
         } else if (!abandoned && !run.verdict().failure()) {
             answered(ticket);
         }
@@ -130,11 +136,12 @@ final class AdaptiveLimit {
 
     /** Records an answer, before its permit is released. */
     void answered(long ticket) {
+        // The attempt began under a fixed limit, so it has no start.
         if (start(ticket) == UNTIMED) {
             return;
         }
         if (timeouts.isLimiting()) {
-            record(start(ticket), false);
+            record(start(ticket), /* timedOut= */ false);
         } else {
             timeouts.answered(start(ticket));
         }
@@ -150,7 +157,7 @@ final class AdaptiveLimit {
                 timeouts.answered(start, isTime(start), now(), permits.running());
             }
             if (timeouts.limit() != before) {
-                apply();
+                applyLowerLimit();
             }
         } finally {
             lock.unlock();
@@ -167,7 +174,7 @@ final class AdaptiveLimit {
         }
         try {
             if (gradient.ended(start(ticket), now(), permits.running(), failed)) {
-                apply();
+                applyLowerLimit();
             }
         } finally {
             lock.unlock();
@@ -182,7 +189,7 @@ final class AdaptiveLimit {
         try {
             boolean raised = timeouts.exhausted(now(), permits.running());
             if (raised) {
-                apply();
+                applyLowerLimit();
             }
             return raised;
         } finally {
@@ -190,7 +197,7 @@ final class AdaptiveLimit {
         }
     }
 
-    private void apply() {
+    private void applyLowerLimit() {
         assert lock.isHeldByCurrentThread();
         permits.measured(this, Math.min(gradient == null ? maxLimit : gradient.limit(), timeouts.limit()));
     }

@@ -18,9 +18,21 @@ import org.jspecify.annotations.Nullable;
  * Acquires and releases a permit for each attempt of one call. An attempt within an attempt that has a permit of the
  * same bulkhead uses that permit, as unfinished work of the enclosing attempt. Attempts that are asynchronous or can
  * be abandoned borrow it one at a time; the others take a free permit, or wait for whichever permit comes first.
+ *
+ * <p>An admitted attempt is in one of four states, which {@link #endAttempt} resets:
+ *
+ * <ul>
+ *   <li>It has its own permit: {@link #ticket} is set.
+ *   <li>It is in the queue: {@link #queued} is set, until {@link #settleTicket} collects what it was granted.
+ *   <li>It has borrowed the enclosing permit: {@link #endNested} is set.
+ *   <li>It uses the enclosing permit without borrowing it: {@link #endNested} and {@link #inline} are set.
+ * </ul>
+ *
+ * <p>The attempt ends in {@link #after} or {@link #abandoned}. Its permit then <i>lingers</i> until its
+ * {@link UnfinishedWork} has ended, at most for the <i>grace period</i>.
  */
 final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier {
-    private static final long NOTHING = Admission.QUIET;
+    private static final long NO_TICKET = Admission.QUIET;
 
     private final BulkheadPolicy policy;
     private final Permits permits;
@@ -32,14 +44,14 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
     /** Runs after each permit is released, and after each nested attempt. */
     private final Runnable released;
 
-    /** The ticket of the attempt's permit; {@link #NOTHING} if it has none. */
-    private long ticket = NOTHING;
+    /** The ticket of the attempt's permit; {@link #NO_TICKET} if it has none. */
+    private long ticket = NO_TICKET;
 
     /** The attempt's entry in the queue, which also holds the permit once it is granted; null if it was not queued. */
     private @Nullable QueuedCall queued;
 
     /** Tells the enclosing attempt that the work of this attempt has ended; null unless this attempt is nested. */
-    private @Nullable Runnable nested;
+    private @Nullable Runnable endNested;
 
     /** Whether the attempt uses the enclosing permit without having borrowed it, and so cannot lend it. */
     private boolean inline;
@@ -71,7 +83,7 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
         } else if (ticket != Admission.NOT_ENTERED && ticket != Admission.LEFT) {
             this.ticket = ticket;
             begin(AdmissionStack.take(permits.id, 0));
-            accepted(0);
+            recordAccepted(0);
         }
     }
 
@@ -89,13 +101,13 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
 
     /** Makes the attempt a part of an enclosing attempt that has a permit. */
     private void join(AdmittedAttempt enclosing, boolean borrowed) {
-        nested = share(enclosing, borrowed);
+        endNested = share(enclosing, borrowed);
         inline = !borrowed;
         begin(new AdmittedAttempt(permits.id, 0, 0));
-        accepted(0);
+        recordAccepted(0);
     }
 
-    /** Keeps the permit of an enclosing attempt in use, until the result is run. */
+    /** Keeps the permit of an enclosing attempt in use, until the returned action is run. */
     private static Runnable share(AdmittedAttempt enclosing, boolean borrowed) {
         CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
         enclosing.work().add(ended);
@@ -111,12 +123,14 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
     public @Nullable CompletionStage<?> before() {
         AdmittedAttempt enclosing = policy.enclosing(permits);
         if (enclosing != null) {
+            // A nested attempt uses the enclosing permit, unless it must borrow it and it is already lent.
             boolean borrows = policy.borrows(AdmissionStack.ofThread(), permits);
             if (!borrows || enclosing.borrow()) {
                 join(enclosing, borrows);
                 return null;
             }
         }
+        // Take a free permit. Without one, an asynchronous attempt joins the queue, and a blocking one parks.
         waitsSinceNanos = now();
         int cell = permits.take();
         if (cell == StripedPermits.NONE && policy.queues()) {
@@ -130,11 +144,11 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
         } else {
             int granted = cell == StripedPermits.NONE ? policy.park(permits, enclosing) : cell;
             if (enclosing != null && granted == ParkedCall.BORROWED) {
-                nested = share(enclosing, /* borrowed= */ true);
+                endNested = share(enclosing, /* borrowed= */ true);
             } else {
                 ticket = permits.ticket(granted);
             }
-            accepted(now() - waitsSinceNanos);
+            recordAccepted(now() - waitsSinceNanos);
         }
         begin(new AdmittedAttempt(permits.id, 0, 0));
         return queued;
@@ -151,8 +165,9 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
      */
     @Override
     public CompletionStage<?> started(CompletionStage<?> stage) {
-        long left = nested == null ? enclosingDeadline.leftNanos() : Long.MAX_VALUE;
-        if (left < Long.MAX_VALUE - policy.graceNanos() && settleTicket() != NOTHING) {
+        long left = endNested == null ? enclosingDeadline.leftNanos() : Long.MAX_VALUE;
+        // The first test excludes a missing deadline, an unlimited grace period, and an overflow of their sum.
+        if (left < Long.MAX_VALUE - policy.graceNanos() && settleTicket() != NO_TICKET) {
             Release release = newRelease(ticket, /* failed= */ true);
             overdue = OverduePermit.after(
                     left + policy.graceNanos(), run.environment().scheduler(), () -> {
@@ -172,17 +187,17 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
     /** Releases the permit of the attempt as soon as its work has ended; returns false if the attempt has no permit. */
     boolean release() {
         AdmittedAttempt ended = attempt;
-        report(/* abandoned= */ false);
+        reportToAdaptiveLimit(/* abandoned= */ false);
         Runnable release = endAttempt(run.failure() != null);
         if (ended == null || release == null) {
             return false;
         }
         CompletableFuture<?> rest = run.rest(run.value());
         if (rest == null) {
-            whenEnded(ended.work(), release);
+            releaseWhenEnded(ended.work(), release);
         } else {
             // The caller is still receiving a stream, so the grace period has not begun.
-            var unused = rest.whenComplete((ignored, also) -> whenEnded(ended.work(), release));
+            var unused = rest.whenComplete((ignored, also) -> releaseWhenEnded(ended.work(), release));
         }
         return true;
     }
@@ -190,32 +205,33 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
     @Override
     public @Nullable Runnable abandoned() {
         AdmittedAttempt ended = attempt;
-        report(/* abandoned= */ true);
+        reportToAdaptiveLimit(/* abandoned= */ true);
         Runnable release = endAttempt(/* failed= */ false);
         if (ended == null || release == null) {
             return null;
         }
         CompletableFuture<@Nullable Void> finished = new CompletableFuture<>();
         ended.work().add(finished);
-        whenEnded(ended.work(), release);
+        releaseWhenEnded(ended.work(), release);
         return () -> finished.complete(null);
     }
 
     /** Reports the outcome of an attempt with its own permit to an adaptive limit. */
-    private void report(boolean abandoned) {
+    private void reportToAdaptiveLimit(boolean abandoned) {
         AdaptiveLimit adaptive = permits.adaptingToTimeouts();
-        if (adaptive != null && settleTicket() != NOTHING) {
+        if (adaptive != null && settleTicket() != NO_TICKET) {
             adaptive.decided(ticket, run, abandoned);
         }
     }
 
-    private void accepted(long waitedNanos) {
+    private void recordAccepted(long waitedNanos) {
         sinceNanos = now();
         policy.meters().accepted(waitedNanos, run.timedFor());
     }
 
     /** Releases the permit when the work has ended, or at the latest when the grace period is over. */
-    private void whenEnded(UnfinishedWork work, Runnable release) {
+    private void releaseWhenEnded(UnfinishedWork work, Runnable release) {
+        // Only the attempt's own permit lingers; Release.run undoes the count.
         if (release instanceof Release) {
             permits.linger(1);
         }
@@ -234,23 +250,24 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
     private @Nullable Runnable endAttempt(boolean failed) {
         long held = settleTicket();
         boolean wasOverdue = overdue != null && !overdue.cancel();
-        Runnable within = nested;
-        ticket = NOTHING;
+        Runnable endOfNested = endNested;
+        ticket = NO_TICKET;
         overdue = null;
-        nested = null;
+        endNested = null;
         inline = false;
         attempt = null;
         run.unfinishedWork(null);
-        if (within != null) {
+        if (endOfNested != null) {
             return () -> {
-                within.run();
+                endOfNested.run();
                 released.run();
             };
         }
+        // The OverduePermit has already released the permit.
         if (wasOverdue) {
             return () -> {};
         }
-        return held == NOTHING ? null : newRelease(held, failed);
+        return held == NO_TICKET ? null : newRelease(held, failed);
     }
 
     /** Returns the ticket of the attempt, and ends its wait in the queue. */
@@ -267,6 +284,9 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
         return new Release(permits, held, failed, policy.meters(), clock, sinceNanos, run.timedFor(), released);
     }
 
+    /**
+     * Releases an attempt's own permit, which must have been counted as lingering, and records how long it was held.
+     */
     private record Release(
             Permits permits,
             long ticket,
@@ -292,17 +312,17 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
 
     /**
      * Returns the ticket of a queued attempt. If the attempt is still waiting, removes it from the queue and returns
-     * {@link #NOTHING}.
+     * {@link #NO_TICKET}.
      */
     private long granted(QueuedCall call) {
         if (call.leave()) {
-            return NOTHING;
+            return NO_TICKET;
         }
         // Count the attempt as accepted now. This is later than the grant of the permit, but still before the call
         // ends.
-        accepted(call.grantedNanos() - waitsSinceNanos);
+        recordAccepted(call.grantedNanos() - waitsSinceNanos);
         sinceNanos = call.grantedNanos();
-        nested = call.loan();
-        return nested == null ? call.ticket() : NOTHING;
+        endNested = call.loan();
+        return endNested == null ? call.ticket() : NO_TICKET;
     }
 }

@@ -23,7 +23,14 @@ import dev.reknit.runtime.time.Nanos;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Limits the number of concurrent attempts. Its {@link Permits} outlive the plan. */
+/**
+ * Limits the number of concurrent attempts. Its {@link Permits} outlive the plan.
+ *
+ * <p>Without a free permit, a blocking attempt {@linkplain #park parks} its thread, and an asynchronous one takes the
+ * detour to its {@link BulkheadLayer}, which {@linkplain #queue queues} it. A <i>nested</i> attempt, one within an
+ * attempt of the same bulkhead, uses that attempt's permit. If it may run beside others, it must <i>borrow</i> the
+ * permit, which only one can do at a time.
+ */
 final class BulkheadPolicy implements Policy {
     private final Bulkhead bulkhead;
     private final Guarded method;
@@ -106,6 +113,7 @@ final class BulkheadPolicy implements Policy {
         }
     }
 
+    /** Admits a first attempt that got no permit from its thread's own cell. */
     private long enterSlowly(Permits permits) {
         int cell = permits.take();
         if (cell == StripedPermits.NONE && queues()) {
@@ -197,7 +205,7 @@ final class BulkheadPolicy implements Policy {
             throw rejection("the thread was interrupted while it waited for a permit");
         }
         if (cell == StripedPermits.NONE) {
-            throw tooLate();
+            throw waitExpired();
         }
         return cell;
     }
@@ -209,7 +217,7 @@ final class BulkheadPolicy implements Policy {
             throw queueFull(permits);
         }
         if (maxWaitNanos > 0) {
-            waiter.expireAfter(maxWaitNanos, this::tooLate);
+            waiter.expireAfter(maxWaitNanos, this::waitExpired);
         }
         return waiter;
     }
@@ -220,10 +228,11 @@ final class BulkheadPolicy implements Policy {
                 bulkhead.waitingTaskQueue() + " are queued, which is the limit; raise value or waitingTaskQueue");
     }
 
-    private RuntimeException tooLate() {
+    private RuntimeException waitExpired() {
         return rejection("none finished within " + Nanos.text(maxWaitNanos) + "; raise value or maxWait");
     }
 
+    /** Creates a rejection with the given reason, or with the reason that timeouts have lowered the limit. */
     private RuntimeException overLimit(Permits permits, String why) {
         AdaptiveLimit adaptive = permits.adaptingToTimeouts();
         int limit = adaptive != null && adaptive.isShedding() ? permits.limit() : bulkhead.value();

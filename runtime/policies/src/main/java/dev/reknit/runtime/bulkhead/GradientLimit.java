@@ -61,8 +61,11 @@ final class GradientLimit {
     private static final int CONSECUTIVE = 3;
 
     private enum Phase {
+        /** The limit is the upper bound. {@code watch} changes to LIMITING after consecutive slow windows. */
         WATCHING,
+        /** The limit is at most {@code PROBE_LIMIT} for one window, which becomes the baseline. LIMITING follows. */
         PROBING,
+        /** {@code adjust} applies the formula after each window, or changes to PROBING or WATCHING. */
         LIMITING
     }
 
@@ -76,8 +79,9 @@ final class GradientLimit {
     /**
      * When the first attempt succeeded. The attempts that began earlier form the first baseline, however late they end.
      */
-    private long firstNanos;
+    private long firstSuccessNanos;
 
+    /** When the latest probe, a measurement of the time without load, ended. */
     private long probedNanos;
 
     /** The mean latency under the load that led to the probe. */
@@ -93,9 +97,13 @@ final class GradientLimit {
     private int fastWindows;
     private int settledWindows;
 
+    /** The latencies that count in the current window. */
     private final LatencySample window = new LatencySample();
+
     private long windowStartNanos;
     private int peakRunning;
+
+    /** The number of running attempts when the current window began. */
     private int runningAtStart;
 
     /** The total time that all attempts have spent running in this window. */
@@ -146,19 +154,21 @@ final class GradientLimit {
         if (failed && (baseline.count() == 0 || took < baseline.mean())) {
             return false;
         }
+        // Add the latency to the first baseline or to the window. While limiting or probing, an attempt that began in
+        // an earlier window is dropped.
         boolean watching = phase == Phase.WATCHING;
         if (baseline.count() == 0) {
-            firstNanos = now;
+            firstSuccessNanos = now;
             baseline.add(took);
-        } else if (watching && begun - firstNanos < 0) {
+        } else if (watching && begun - firstSuccessNanos < 0) {
             baseline.add(took);
         } else if (watching || begun - windowStartNanos >= 0) {
             window.add(took);
             peakRunning = Math.max(peakRunning, running);
         }
         // The fast attempts of a burst end first, so a window that may start the limiting must cover two whole bursts.
-        int enough = watching ? 2 * Math.max(WINDOW_ATTEMPTS, isPilingUp(running) ? 0 : peakRunning) : WINDOW_ATTEMPTS;
-        if (window.count() < enough || now - windowStartNanos < WINDOW_NANOS) {
+        int neededSamples = watching ? 2 * Math.max(WINDOW_ATTEMPTS, isPilingUp(running) ? 0 : peakRunning) : WINDOW_ATTEMPTS;
+        if (window.count() < neededSamples || now - windowStartNanos < WINDOW_NANOS) {
             return false;
         }
         int before = limit();
@@ -216,7 +226,7 @@ final class GradientLimit {
             limit = Math.min(maxLimit, peakRunning);
             adjust(now);
         } else if (settled && fastWindows == 0 && window.slowdown(baseline, LIKELY) <= TOLERANCE) {
-            baseline.addAll(window);
+            baseline.addAll(window); // A normal window refines the baseline.
         }
     }
 
@@ -236,7 +246,7 @@ final class GradientLimit {
             loadedRunning = Math.min(limit, peakRunning);
             limit = Math.min(maxLimit, PROBE_LIMIT);
         } else if (next < limit || isHalfUsed) {
-            limit = next;
+            limit = next; // A limit that is mostly unused does not grow.
         }
     }
 }

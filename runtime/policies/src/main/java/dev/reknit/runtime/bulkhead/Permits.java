@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The limit may change at any time. Held permits stay valid; if they exceed the new limit, the surplus is retired as
  * they are released.
+ *
+ * <p>Free permits are spread over <i>cells</i>, so that threads rarely contend. A caller takes one with {@link #take},
+ * turns its cell into a {@link #ticket}, and returns it with {@link #leave} on the fast path or else {@link #release}.
+ * Without a free permit, it may {@link #enqueue}, and then is granted one or {@linkplain #withdraw withdraws}.
  */
 public final class Permits implements BulkheadState {
     /** Identifies this bulkhead in the {@link AdmissionStack}. */
@@ -75,6 +79,8 @@ public final class Permits implements BulkheadState {
         }
     }
 
+    // ---- taking permits and waiting
+
     /**
      * Tries to take a permit from this thread's own cell, and returns that cell. If the result is
      * {@link StripedPermits#NONE}, the caller must call {@link #take}, which searches all cells.
@@ -91,8 +97,9 @@ public final class Permits implements BulkheadState {
      */
     int take() {
         int cell = unsettled == 0 ? stripes.take() : StripedPermits.NONE;
-        AdaptiveLimit measured = cell == StripedPermits.NONE ? adaptive : null;
-        return measured != null && measured.exhausted() ? take() : cell;
+        AdaptiveLimit adaptiveLimit = cell == StripedPermits.NONE ? adaptive : null;
+        // An adaptive limit may rise when it learns that no permit was free; then try again.
+        return adaptiveLimit != null && adaptiveLimit.exhausted() ? take() : cell;
     }
 
     /** Releases a permit, which may then be {@linkplain Waiter#granted granted} to a waiter. */
@@ -117,7 +124,7 @@ public final class Permits implements BulkheadState {
             }
             queue.add(waiter);
             unsettled++;
-            grants = grants();
+            grants = assignFreePermits();
         }
         deliver(grants);
         return true;
@@ -136,12 +143,14 @@ public final class Permits implements BulkheadState {
         return waited;
     }
 
+    // ---- changing the limit
+
     /** Sets a fixed limit, from 1 to {@link StripedPermits#MAX_PERMITS}. */
     void fix(int permits) {
         List<Grant> grants;
         synchronized (this) {
             adaptive = null;
-            grants = resized(permits);
+            grants = resize(permits);
         }
         deliver(grants);
     }
@@ -162,10 +171,12 @@ public final class Permits implements BulkheadState {
     void measured(AdaptiveLimit by, int permits) {
         List<Grant> grants;
         synchronized (this) {
-            grants = adaptive == by ? resized(permits) : List.of();
+            grants = adaptive == by ? resize(permits) : List.of();
         }
         deliver(grants);
     }
+
+    // ---- tickets
 
     /**
      * Returns the ticket for a permit that was just taken. The six lowest bits hold the cell, and the other bits hold
@@ -173,15 +184,15 @@ public final class Permits implements BulkheadState {
      * tickets of admissions.
      */
     long ticket(int cell) {
-        AdaptiveLimit measured = adaptive;
-        return (measured == null ? AdaptiveLimit.UNTIMED : measured.begun()) | cell;
+        AdaptiveLimit adaptiveLimit = adaptive;
+        return (adaptiveLimit == null ? AdaptiveLimit.UNTIMED : adaptiveLimit.begun()) | cell;
     }
 
     /** Returns the adaptive limit; null unless it adapts to timeouts. */
     @Nullable
     AdaptiveLimit adaptingToTimeouts() {
-        AdaptiveLimit measured = adaptive;
-        return measured != null && measured.followsTimeouts() ? measured : null;
+        AdaptiveLimit adaptiveLimit = adaptive;
+        return adaptiveLimit != null && adaptiveLimit.followsTimeouts() ? adaptiveLimit : null;
     }
 
     /**
@@ -189,12 +200,12 @@ public final class Permits implements BulkheadState {
      * a layer. That includes an interrupted thread if timeouts count, since the result may have come too late.
      */
     boolean leave(long ticket) {
-        AdaptiveLimit measured = adaptingToTimeouts();
-        if ((measured != null && Thread.currentThread().isInterrupted()) || !AdmissionStack.pop(id)) {
+        AdaptiveLimit adaptiveLimit = adaptingToTimeouts();
+        if ((adaptiveLimit != null && Thread.currentThread().isInterrupted()) || !AdmissionStack.pop(id)) {
             return false;
         }
-        if (measured != null) {
-            measured.answered(ticket);
+        if (adaptiveLimit != null) {
+            adaptiveLimit.answered(ticket);
         }
         release(ticket, /* failed= */ false);
         return true;
@@ -202,12 +213,14 @@ public final class Permits implements BulkheadState {
 
     /** Releases the permit of a ticket. */
     void release(long ticket, boolean failed) {
-        AdaptiveLimit measured = adaptive;
-        if (measured != null) {
-            measured.ended(ticket, failed);
+        AdaptiveLimit adaptiveLimit = adaptive;
+        if (adaptiveLimit != null) {
+            adaptiveLimit.ended(ticket, failed);
         }
         give((int) ticket & (StripedPermits.MAX_CELLS - 1));
     }
+
+    // ---- counts
 
     /** Returns the number of permits that only unfinished work holds. */
     int lingering() {
@@ -269,19 +282,23 @@ public final class Permits implements BulkheadState {
         return "Permits[limit=" + limit + ", running=" + running() + ", waiting=" + waiting() + "]";
     }
 
+    // ---- assigning free permits
+
+    /** A permit that was assigned to a waiter under the lock, and is yet to be delivered. */
     private record Grant(Waiter to, int cell) {}
 
+    /** Retires surplus permits, and hands the other free permits to waiters. */
     private void settle() {
         List<Grant> grants;
         synchronized (this) {
-            grants = grants();
+            grants = assignFreePermits();
         }
         deliver(grants);
     }
 
     /** Changes the limit. Requires the lock. */
     @GuardedBy("this")
-    private List<Grant> resized(int permits) {
+    private List<Grant> resize(int permits) {
         int surplusBefore = surplus();
         limit = permits;
         if (issued < limit) {
@@ -290,7 +307,7 @@ public final class Permits implements BulkheadState {
             issued = limit;
         }
         unsettled += surplus() - surplusBefore;
-        return grants();
+        return assignFreePermits();
     }
 
     /**
@@ -298,7 +315,7 @@ public final class Permits implements BulkheadState {
      * waiters. Requires the lock.
      */
     @GuardedBy("this")
-    private List<Grant> grants() {
+    private List<Grant> assignFreePermits() {
         List<Grant> grants = new ArrayList<>(1);
         Iterator<Waiter> first = queue.iterator();
         while (unsettled != 0) {
@@ -317,6 +334,7 @@ public final class Permits implements BulkheadState {
         return grants;
     }
 
+    /** Returns the number of permits to retire after the limit was lowered. */
     @GuardedBy("this")
     private int surplus() {
         return Math.max(0, issued - limit);

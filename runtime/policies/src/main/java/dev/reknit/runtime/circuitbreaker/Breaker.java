@@ -30,6 +30,24 @@ import org.jspecify.annotations.Nullable;
  * <p>An admitted call holds a {@link Ticket}. The calls of a half-open breaker are <i>trials</i>. An <i>inner</i> call
  * is nested in another call of the same breaker; {@link NestedCounting} decides which of the two counts.
  *
+ * <p>{@link BreakerPolicy} admits a call. It tries the methods that need no clock first: {@link #passQuietly} for the
+ * first attempt of a blocking call, then {@link #passWithin} for an inner call or {@link #pass} for any other. If they
+ * yield no ticket, {@link #enter} decides. A window is <i>clean</i> while a success would not change it; a call that
+ * is admitted then may get a <i>quiet</i> ticket, and its success is ignored if the window is still clean at its end.
+ *
+ * <p>The end of a call is reported, mostly through {@link NestedCounting}, by one of these methods:
+ *
+ * <ul>
+ *   <li>{@link #ended}: its success or failure counts.
+ *   <li>{@link #outerEnded}: its inner calls count in its place; {@link #innerEnded} records those.
+ *   <li>{@link #cancelled}: its caller has given up.
+ *   <li>{@link #forget}: it says nothing about the callee.
+ * </ul>
+ *
+ * <p>A closed breaker opens when failures or slow calls reach their ratio, or when a {@link FailureSeries} (outermost
+ * calls that fail in a row) would fill the window. The first call after the delay makes it half-open, and the trials
+ * then close or reopen it. The manual transitions apply in any state.
+ *
  * <p>One race is accepted. Between recording the outcome that opens the breaker and replacing the state, other calls
  * may still pass; their outcomes are discarded with the old window.
  *
@@ -59,8 +77,13 @@ public final class Breaker implements Viewed {
 
     private final String name;
     private final BreakerListener listener;
+
+    /** The source of the numbers of trials, and of the generations that identify the windows of closed states. */
     private final AtomicLong numbers;
+
     private final BreakerCounters counters = new BreakerCounters();
+
+    /** The current state. Only {@link #replace} changes it. */
     private volatile CircuitState phase;
 
     /** The last failure. The reference is soft, because a failure may refer to the object that owns this breaker. */
@@ -70,7 +93,7 @@ public final class Breaker implements Viewed {
     private volatile @Nullable NestedCounting counting;
 
     /** Null until {@link #stillRunning} is called. */
-    private volatile @Nullable EarlyFailures early;
+    private volatile @Nullable EarlyFailures earlyFailures;
 
     /**
      * Creates a closed breaker.
@@ -108,6 +131,8 @@ public final class Breaker implements Viewed {
                 counters.opened()));
     }
 
+    // ---- admitting a call
+
     /** Returns a ticket if admission needs no clock. A negative result means that {@link #enter} must decide. */
     long pass() {
         return phase.pass;
@@ -116,7 +141,7 @@ public final class Breaker implements Viewed {
     /** Admits a call and returns its ticket, or returns {@link #REJECTED}. */
     long enter(Clock clock) {
         long pass = phase.pass;
-        return pass == CircuitState.ASK ? ask(clock) : pass;
+        return pass == CircuitState.ASK ? decideAdmission(clock) : pass;
     }
 
     /** Returns a {@linkplain Ticket#quiet quiet} ticket if the window is clean; otherwise a negative number. */
@@ -168,7 +193,8 @@ public final class Breaker implements Viewed {
         return phase.quiet.isClean();
     }
 
-    private long ask(Clock clock) {
+    /** Returns a ticket or {@link #REJECTED}, after making the transitions that are due by now. */
+    private long decideAdmission(Clock clock) {
         long now = clock.nanoTime();
         while (true) {
             CircuitState current = phase;
@@ -184,7 +210,7 @@ public final class Breaker implements Viewed {
                 if (open.remaining(now) > 0) {
                     return REJECTED;
                 }
-                change(open, open.halfOpened(now), "delay is over");
+                transition(open, open.halfOpened(now), "delay is over");
             } else if (current instanceof HalfOpen halfOpen) {
                 long ticket = admitTrial(halfOpen, now);
                 if (ticket != CircuitState.ASK) {
@@ -197,7 +223,7 @@ public final class Breaker implements Viewed {
     /** Returns a trial's ticket, {@link #REJECTED}, or {@link CircuitState#ASK} if the state has changed meanwhile. */
     private long admitTrial(HalfOpen current, long now) {
         if (current.hasSlowTrials(now)) {
-            change(current, current.reopened(now), "a trial is slow");
+            transition(current, current.reopened(now), "a trial is slow");
             return CircuitState.ASK;
         }
         long ticket = Ticket.trial(numbers.incrementAndGet());
@@ -208,9 +234,12 @@ public final class Breaker implements Viewed {
         return replace(current, next) ? ticket : CircuitState.ASK;
     }
 
+    // ---- ending a call
+
     /** Records the outcome of an admitted call. Each ticket of {@link #enter} must be ended once. */
     void ended(long ticket, boolean failed, Clock clock) {
         CircuitState current = phase;
+        // A call that was admitted while the breaker was forced closed affects only the counters.
         if (ticket == Ticket.UNWATCHED) {
             if (failed && current.state == BreakerState.FORCED_CLOSED) {
                 counters.failed();
@@ -218,28 +247,30 @@ public final class Breaker implements Viewed {
         } else if (Ticket.kind(ticket) == Ticket.TRIAL) {
             trialEnded(ticket, failed, clock.nanoTime());
         } else if (current instanceof Closed closed && closed.gave(ticket)) {
-            boolean timed = closed.readsClock();
-            long now = timed ? clock.nanoTime() : 0;
+            boolean readsClock = closed.readsClock();
+            long now = readsClock ? clock.nanoTime() : 0;
             boolean slow = closed.end(ticket, now);
             count(failed, slow);
             if (!failed) {
                 closed.endSeries();
             }
-            String failing = closed.recordFailed(failed, now);
-            String slowing = closed.recordSlow(slow, now);
-            EarlyFailures known = early;
-            boolean awaitsRunning =
-                    known != null && !known.opens(failed, failing != null, PackedCounts.marked(closed.failures(now)));
-            String reason = failing == null || awaitsRunning ? slowing : failing;
+            String failureReason = closed.recordFailed(failed, now);
+            String slowReason = closed.recordSlow(slow, now);
+            // Too many failures do not open the breaker while running attempts may still outweigh them. Slow calls do.
+            EarlyFailures known = earlyFailures;
+            boolean failuresInconclusive =
+                    known != null && !known.opens(failed, failureReason != null, PackedCounts.marked(closed.failures(now)));
+            String reason = failureReason == null || failuresInconclusive ? slowReason : failureReason;
             if (reason != null) {
-                open(closed, reason, timed ? now : clock.nanoTime());
+                open(closed, reason, readsClock ? now : clock.nanoTime());
             }
         }
     }
 
     /**
-     * Records equal outcomes of inner calls. They end a trial only after a whole window of failures: one bad item of a
-     * batch must not keep the breaker open, and a helper must not close it for a call that then fails.
+     * Records a number of inner calls that all succeeded or all failed. They end a trial only after a whole window of
+     * failures: one bad item of a batch must not keep the breaker open, and a successful inner call must not close it
+     * for a call that then fails. The trial then counts as failed unless one of its inner calls has succeeded.
      *
      * @param ticket that of an inner call or of the outer call
      */
@@ -255,6 +286,7 @@ public final class Breaker implements Viewed {
         } else if (current instanceof Closed closed && (ticket == closed.nested() || closed.gave(ticket))) {
             long now = closed.readsClock() ? clock.nanoTime() : 0;
             String reason = null;
+            // Further successes change nothing once the window is clean.
             for (int i = 0; i < calls && (failed || !closed.quiet.isClean()); i++) {
                 count(failed, /* slow= */ false);
                 reason = closed.recordFailed(failed, now);
@@ -289,6 +321,7 @@ public final class Breaker implements Viewed {
         }
     }
 
+    /** Records the outcome of a trial that the state still holds, and reopens, closes or stays half-open. */
     private void trialEnded(long ticket, boolean failed, long now) {
         while (phase instanceof HalfOpen current && current.holds(ticket)) {
             boolean slow = current.isSlow(ticket, now);
@@ -301,7 +334,7 @@ public final class Breaker implements Viewed {
                         ? Closed.empty(current.settings, numbers.incrementAndGet(), now)
                         : current.ended(ticket, failed, slow);
             }
-            if (change(current, next, reason != null ? reason : "trials succeeded")) {
+            if (transition(current, next, reason != null ? reason : "trials succeeded")) {
                 count(failed, slow);
                 return;
             }
@@ -310,10 +343,10 @@ public final class Breaker implements Viewed {
 
     /** Reports how many other attempts are running, for {@link EarlyFailures}. Call it before {@link #ended}. */
     void stillRunning(int attempts) {
-        EarlyFailures known = early;
+        EarlyFailures known = earlyFailures;
         if (known == null) {
             known = new EarlyFailures();
-            early = known;
+            earlyFailures = known;
         }
         known.running(attempts);
     }
@@ -339,7 +372,7 @@ public final class Breaker implements Viewed {
             CircuitState next = current.isInconclusive(now)
                     ? Closed.empty(current.settings, numbers.incrementAndGet(), now)
                     : current.cancelled(ticket);
-            if (change(current, next, "trials were cancelled")) {
+            if (transition(current, next, "trials were cancelled")) {
                 return;
             }
         }
@@ -355,6 +388,7 @@ public final class Breaker implements Viewed {
                 }
             }
         } else if (phase instanceof Closed closed && closed.gave(ticket)) {
+            // Stop timing the call, so that it does not count as a running slow call.
             boolean unused = closed.end(ticket, closed.readsClock() ? clock.nanoTime() : 0);
         }
     }
@@ -371,11 +405,13 @@ public final class Breaker implements Viewed {
     /** Opens the breaker if it is still in the given closed state, even if the settings have changed. */
     private void open(Closed from, String reason, long now) {
         while (phase instanceof Closed current && current.isSameAs(from)) {
-            if (change(current, new Open(current.settings, now, 0), reason)) {
+            if (transition(current, new Open(current.settings, now, 0), reason)) {
                 return;
             }
         }
     }
+
+    // ---- settings and transitions
 
     /** Applies new settings. Recorded outcomes are kept if they have the same meaning under the new settings. */
     void adopt(BreakerSettings settings, Clock clock) {
@@ -394,7 +430,7 @@ public final class Breaker implements Viewed {
         while (true) {
             CircuitState current = phase;
             long now = clock.nanoTime();
-            if (current.state == state || change(current, new Forced(state, current.settings, now), "forced")) {
+            if (current.state == state || transition(current, new Forced(state, current.settings, now), "forced")) {
                 return;
             }
         }
@@ -405,7 +441,7 @@ public final class Breaker implements Viewed {
         CircuitState current;
         do {
             current = phase;
-        } while (!change(current, new Open(current.settings, clock.nanoTime(), 0), "opened manually"));
+        } while (!transition(current, new Open(current.settings, clock.nanoTime(), 0), "opened manually"));
     }
 
     /** Becomes half-open from any state, with no trial under way. */
@@ -413,7 +449,7 @@ public final class Breaker implements Viewed {
         CircuitState current;
         do {
             current = phase;
-        } while (!change(current, new HalfOpen(current.settings, clock.nanoTime(), 0), "half-opened manually"));
+        } while (!transition(current, new HalfOpen(current.settings, clock.nanoTime(), 0), "half-opened manually"));
     }
 
     /** Closes the breaker with an empty window, from any state. */
@@ -421,18 +457,19 @@ public final class Breaker implements Viewed {
         while (true) {
             CircuitState current = phase;
             long now = clock.nanoTime();
-            if (change(current, Closed.empty(current.settings, numbers.incrementAndGet(), now), "reset")) {
+            if (transition(current, Closed.empty(current.settings, numbers.incrementAndGet(), now), "reset")) {
                 return;
             }
         }
     }
 
+    /** Replaces the state, unless it has changed meanwhile. Unlike {@link #transition}, it reports nothing. */
     private boolean replace(CircuitState from, CircuitState to) {
         return PHASE.compareAndSet(this, from, to);
     }
 
     /** Replaces the state, unless it has changed meanwhile, and then counts and reports the transition. */
-    private boolean change(CircuitState from, CircuitState to, String reason) {
+    private boolean transition(CircuitState from, CircuitState to, String reason) {
         if (!replace(from, to)) {
             return false;
         }
@@ -448,6 +485,8 @@ public final class Breaker implements Viewed {
         }
         return true;
     }
+
+    // ---- rejections and monitoring
 
     /** Counts a rejected call, and creates its exception. */
     CircuitBreakerOpenException rejection(Clock clock) {

@@ -29,7 +29,13 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Rejects calls that would most likely fail. The decisions are made by {@link Breaker}. */
+/**
+ * Rejects calls that would most likely fail. The decisions are made by {@link Breaker}, which also defines the terms.
+ *
+ * <p>On the fast path, an attempt passes {@link #enterFirst} and {@link #succeeded}. Otherwise its {@link BreakerLayer}
+ * calls {@link #judge}, and {@link #enter} for each further attempt. A <i>frame</i> is the attempt's entry in the
+ * {@link AdmissionStack}, by which inner calls find it; its <i>tally</i> holds their outcomes.
+ */
 final class BreakerPolicy implements Policy {
     /** The source of {@link #number()}. */
     private static final AtomicInteger NUMBERS = new AtomicInteger();
@@ -45,7 +51,7 @@ final class BreakerPolicy implements Policy {
     private final BreakerSelector breakers;
 
     /** This method's use of a named breaker; null if the breaker has no name. */
-    private final NamedSettings.@Nullable Use ofName;
+    private final NamedSettings.@Nullable Use namedUse;
 
     private final BreakerMeters meters;
 
@@ -78,7 +84,7 @@ final class BreakerPolicy implements Policy {
         breakers = BreakerSelector.of(breaker, settings, meters, context);
         BreakerSelector.register(breakers, context);
         monitor(context);
-        ofName = name.isEmpty()
+        namedUse = name.isEmpty()
                 ? null
                 : context.named(name, NamedSettings.class, NamedSettings::new).new Use(name, settings, context);
     }
@@ -127,8 +133,8 @@ final class BreakerPolicy implements Policy {
 
     @Override
     public void activate() {
-        if (ofName != null) {
-            ofName.activate();
+        if (namedUse != null) {
+            namedUse.activate();
         }
         breakers.adopt(settings, clock());
     }
@@ -169,10 +175,11 @@ final class BreakerPolicy implements Policy {
     long enter(Breaker breaker, long[] stack) {
         long enclosing = nests ? AdmissionStack.enclosingTicket(stack, breaker.id) : 0;
         long ticket = enclosing == 0 ? breaker.pass() : breaker.passWithin(enclosing);
-        return ticket >= 0 ? ticket : ask(breaker);
+        // A negative result is not a ticket: the breaker needs the clock to decide, or rejects all calls.
+        return ticket >= 0 ? ticket : enterOrReject(breaker);
     }
 
-    private long ask(Breaker breaker) {
+    private long enterOrReject(Breaker breaker) {
         long ticket = breaker.enter(clock());
         if (ticket == Breaker.REJECTED) {
             throw rejection(breaker);
@@ -201,6 +208,7 @@ final class BreakerPolicy implements Policy {
     /** Classifies and meters the outcome of an attempt that has a layer. */
     Ending judge(Breaker breaker, long ticket, Run run) {
         Throwable failure = run.failure();
+        // A trial does not fail because of a rejection by its own breaker, or an interrupt that is excused.
         if (failure != null && breaker.isOnTrial(ticket)) {
             if (isOwnRejection(breaker, failure)) {
                 return Ending.SUCCESS;
@@ -257,6 +265,7 @@ final class BreakerPolicy implements Policy {
 
     /** Records a success on the fast path. */
     void succeeded(Breaker breaker, long ticket) {
+        // A quiet call has no frame, and counts only if the window has stopped being clean meanwhile.
         if (!Ticket.isQuiet(ticket)) {
             succeededWithFrame(breaker, ticket);
         } else if (!breaker.isQuiet()) {

@@ -10,13 +10,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of a breaker, with its windows and settings. A transition replaces it by one compare-and-set, so late calls
  * of an earlier state write to discarded windows. Immutable except for the windows and counts.
+ *
+ * <p>The states are {@link Closed}, {@link Open}, {@link HalfOpen} and {@link Forced}. They compute their successors
+ * and the reasons to open; {@link Breaker} makes the transitions, and defines <i>trial</i>, <i>inner</i> and
+ * <i>clean</i>. Times are nanoseconds of the clock, except for <i>steps</i>, the coarser unit that fits into a
+ * {@link Ticket}.
  */
 abstract sealed class CircuitState {
     /** Used instead of a ticket if admission depends on the time or on other calls. */
     static final long ASK = -1;
 
     /** A window that is never clean, because nothing is recorded in it. */
-    private static final Window NOT_QUIET = new BitWindow(1);
+    private static final Window NEVER_CLEAN = new BitWindow(1);
 
     /** Used instead of a ticket if the call is rejected. */
     static final long REJECTED = -2;
@@ -73,9 +78,10 @@ abstract sealed class CircuitState {
         /** Null unless slow calls are detected. */
         private final @Nullable Timing timing;
 
+        /** The outermost calls that have failed in a row; holds null after a success. */
         private final AtomicReference<@Nullable FailureSeries> series = new AtomicReference<>();
 
-        /** The additional state for detecting slow calls. */
+        /** The state for detecting slow calls: their window, the running calls, and the time of step 0. */
         private record Timing(Window slow, InFlightCalls running, long origin) {
             long step(long now) {
                 return Math.max(0, Ticket.steps(now - origin));
@@ -86,7 +92,7 @@ abstract sealed class CircuitState {
                 BreakerSettings settings, long since, long generation, Window failures, @Nullable Timing timing) {
             super(
                     timing == null ? Ticket.counted(generation) : ASK,
-                    timing == null ? failures : NOT_QUIET,
+                    timing == null ? failures : NEVER_CLEAN,
                     BreakerState.CLOSED,
                     settings,
                     since);
@@ -160,9 +166,9 @@ abstract sealed class CircuitState {
         /** Records an outcome, and returns the reason to open, or null. */
         @Nullable
         String record(boolean failed, boolean slow, long now) {
-            String failing = recordFailed(failed, now);
-            String slowing = recordSlow(slow, now);
-            return failing == null ? slowing : failing;
+            String failureReason = recordFailed(failed, now);
+            String slowReason = recordSlow(slow, now);
+            return failureReason == null ? slowReason : failureReason;
         }
 
         /** Like {@link #record}, for the window of failures alone. */
@@ -186,6 +192,7 @@ abstract sealed class CircuitState {
             return after.fillsWindow(settings, now) ? after.calls() + " calls in a row failed" : null;
         }
 
+        /** Discards the series of failures. Reads first, so that most successes write nothing. */
         void endSeries() {
             if (series.get() != null) {
                 series.set(null);
@@ -212,6 +219,7 @@ abstract sealed class CircuitState {
             return timing != null || settings.windowNanos() > 0;
         }
 
+        /** Returns whether both states have the same windows; their settings may differ. */
         boolean isSameAs(Closed other) {
             return generation == other.generation;
         }
@@ -223,7 +231,7 @@ abstract sealed class CircuitState {
         private final int failedTrials;
 
         Open(BreakerSettings settings, long since, int failedTrials) {
-            super(ASK, NOT_QUIET, BreakerState.OPEN, settings, since);
+            super(ASK, NEVER_CLEAN, BreakerState.OPEN, settings, since);
             this.failedTrials = failedTrials;
         }
 
@@ -244,11 +252,14 @@ abstract sealed class CircuitState {
 
     /** Admits a limited number of trial calls, whose outcomes decide whether the breaker closes. */
     static final class HalfOpen extends CircuitState {
+        /** How often trials have reopened the breaker since it was last closed. */
         private final int failedTrials;
         private final Outcomes outcomes;
+
+        /** The running trials. */
         private final List<Trial> trials;
 
-        /** The trials that their callers have cancelled or interrupted. */
+        /** The number of trials that their callers have cancelled or interrupted. */
         private final int cancelled;
 
         /** How many trials have ended, and how many of them failed or were slow. */
@@ -260,6 +271,8 @@ abstract sealed class CircuitState {
             /** Returns the outcomes that remain under other settings, which need at least one more trial. */
             Outcomes under(BreakerSettings other) {
                 int kept = Math.min(all, other.neededTrials() - 1);
+                // Successes alone can be truncated. Failed or slow trials are kept only if all outcomes fit and a
+                // window of trials judges them; otherwise the count starts again.
                 return failed + slow == 0 || (kept == all && other.trialWindow() > 0)
                         ? new Outcomes(kept, failed, slow)
                         : new Outcomes(0, 0, 0);
@@ -298,7 +311,7 @@ abstract sealed class CircuitState {
                 int cancelled,
                 Outcomes outcomes,
                 List<Trial> trials) {
-            super(ASK, NOT_QUIET, BreakerState.HALF_OPEN, settings, since);
+            super(ASK, NEVER_CLEAN, BreakerState.HALF_OPEN, settings, since);
             this.failedTrials = failedTrials;
             this.cancelled = cancelled;
             this.outcomes = outcomes;
@@ -314,6 +327,7 @@ abstract sealed class CircuitState {
             return new Open(settings, now, failedTrials == Integer.MAX_VALUE ? failedTrials : failedTrials + 1);
         }
 
+        /** Returns whether a ticket is that of a running trial. */
         boolean holds(long ticket) {
             return trials.stream().anyMatch(each -> each.ticket == ticket);
         }
@@ -368,6 +382,7 @@ abstract sealed class CircuitState {
             return without(ticket, cancelled, outcomes.plus(failed, slow));
         }
 
+        /** Returns the state without a trial that has no outcome, which frees its place. */
         HalfOpen forgotten(long ticket) {
             return without(ticket, cancelled, outcomes);
         }
@@ -422,7 +437,7 @@ abstract sealed class CircuitState {
     /** A state that an operator has forced. */
     static final class Forced extends CircuitState {
         Forced(BreakerState state, BreakerSettings settings, long since) {
-            super(state == BreakerState.FORCED_OPEN ? REJECTED : Ticket.UNWATCHED, NOT_QUIET, state, settings, since);
+            super(state == BreakerState.FORCED_OPEN ? REJECTED : Ticket.UNWATCHED, NEVER_CLEAN, state, settings, since);
         }
 
         @Override

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the status, headers and request method of the responses, exceptions and requests of HTTP clients. Each library
  * has one entry in {@link #FORMATS}. Reading a status allocates nothing. Thread-safe.
+ *
+ * <p>The libraries are optional, so their types are named by strings. A {@link Getter} reads null from an object of any
+ * other type, which lets a chain of getters skip the steps that do not apply.
  */
 public final class HttpMessages {
     private static final String JDK = "java.net.http.";
@@ -42,10 +45,10 @@ public final class HttpMessages {
             List.of(jdk(), spring(), webClientFilter(), okHttp(), feign(), apache(), apacheException(), aws());
 
     /**
-     * The index of each class in {@link #FORMATS}, or -1. The value is of a JDK class, so it does not retain this class
-     * loader.
+     * The index of each class in {@link #FORMATS}, {@link #WRAPPED}, or -1. The value is of a JDK class, so it does not
+     * retain this class loader.
      */
-    private static final ClassValue<Integer> FORMAT = new ClassValue<>() {
+    private static final ClassValue<Integer> FORMAT_INDEX = new ClassValue<>() {
         @Override
         protected Integer computeValue(Class<?> type) {
             for (int i = 0; i < FORMATS.size(); i++) {
@@ -57,7 +60,7 @@ public final class HttpMessages {
         }
     };
 
-    /** The value of {@link #FORMAT} for one of the {@link #WRAPPERS}. */
+    /** The value of {@link #FORMAT_INDEX} for one of the {@link #WRAPPERS}. */
     private static final int WRAPPED = -2;
 
     /**
@@ -76,12 +79,14 @@ public final class HttpMessages {
             Getter.of("name", SPRING + "HttpMethod", "feign.Request$HttpMethod", APACHE + "Method"));
 
     private static final Getter JDK_PREVIOUS = Getter.of("previousResponse", JDK + "HttpResponse");
-    private static final Getter OK_PREVIOUS = Getter.of("priorResponse", "okhttp3.Response");
+    private static final Getter OKHTTP_PREVIOUS = Getter.of("priorResponse", "okhttp3.Response");
     private static final Getter REST_MESSAGE = Getter.of("getMessage", REST + "RestClientException");
     private static final Getter BODY = Getter.of("body", JDK + "HttpResponse", "retrofit2.Response");
     private static final Getter ERROR_BODY = Getter.of("errorBody", "retrofit2.Response");
     private static final Getter RELEASE_BODY = Getter.of("releaseBody", REACTIVE + "ClientResponse");
     private static final Getter TO_FUTURE = Getter.of("toFuture", "reactor.core.publisher.Mono");
+
+    /** Identifies the types of requests that are yet to be executed, and so have no status. */
     private static final Getter UNSENT_CALL = Getter.of("request", "retrofit2.Call", "okhttp3.Call");
 
     /**
@@ -109,6 +114,8 @@ public final class HttpMessages {
             Getter key, ToIntFunction<Object> status, BiFunction<Object, String, @Nullable Object> header) {}
 
     private HttpMessages() {}
+
+    // ---- the formats of the libraries
 
     private static Format jdk() {
         Getter status = Getter.of("statusCode", JDK + "HttpResponse");
@@ -157,10 +164,10 @@ public final class HttpMessages {
                 status,
                 status::readInt,
                 (response, name) ->
-                        first((response instanceof Throwable ? ofException : headers).read(response), name));
+                        firstHeaderValue((response instanceof Throwable ? ofException : headers).read(response), name));
     }
 
-    private static @Nullable Object first(@Nullable Object headers, String name) {
+    private static @Nullable Object firstHeaderValue(@Nullable Object headers, String name) {
         if (headers instanceof Map<?, ?> all) {
             for (Map.Entry<?, ?> each : all.entrySet()) {
                 if (name.equalsIgnoreCase(String.valueOf(each.getKey()))
@@ -195,6 +202,8 @@ public final class HttpMessages {
                 (failure, name) -> header.read(http.read(details.read(failure)), name));
     }
 
+    // ---- types
+
     /** Returns the names of the types whose objects are {@linkplain #isReadable readable}. */
     static List<String> readableTypes() {
         return Stream.concat(FORMATS.stream().map(Format::key), Stream.of(WRAPPERS))
@@ -219,7 +228,7 @@ public final class HttpMessages {
 
     /** Returns whether objects of a type have a status that this class can read. */
     public static boolean isReadable(Class<?> type) {
-        return FORMAT.get(type) != -1;
+        return FORMAT_INDEX.get(type) != -1;
     }
 
     /** Returns whether a type stands for an HTTP exchange whose status this class cannot read. */
@@ -227,6 +236,10 @@ public final class HttpMessages {
         return UNREADABLE.get(type);
     }
 
+    /**
+     * Returns whether a type has getters for a status and for headers, and a method of a class with "Response" in its
+     * name.
+     */
     private static boolean resemblesResponse(Class<?> type) {
         try {
             Method[] methods = type.getMethods();
@@ -240,16 +253,18 @@ public final class HttpMessages {
         }
     }
 
+    // ---- reading a message
+
     /** Returns the status of a response or exception; 0 if it has none. */
     public static int status(Object outcome) {
         Object response = unwrap(outcome);
-        int format = FORMAT.get(response.getClass());
+        int format = FORMAT_INDEX.get(response.getClass());
         return format < 0 ? 0 : Math.max(0, FORMATS.get(format).status.applyAsInt(response));
     }
 
     private static Object unwrap(Object outcome) {
         Object response = outcome;
-        if (FORMAT.get(outcome.getClass()) == WRAPPED) {
+        if (FORMAT_INDEX.get(outcome.getClass()) == WRAPPED) {
             for (Getter each : WRAPPERS) {
                 Object inner = each.read(response);
                 response = inner == null ? response : inner;
@@ -261,7 +276,7 @@ public final class HttpMessages {
     /** Returns the first value of a header of a response or exception; empty if there is none. */
     public static String header(Object outcome, String name) {
         Object response = unwrap(outcome);
-        int format = FORMAT.get(response.getClass());
+        int format = FORMAT_INDEX.get(response.getClass());
         Object found = format < 0 ? null : FORMATS.get(format).header.apply(response, name);
         Object value = found instanceof Optional<?> optional ? optional.orElse(null) : found;
         return value == null ? "" : value.toString().strip();
@@ -291,7 +306,7 @@ public final class HttpMessages {
         return idempotency(
                 JDK_PREVIOUS.read(response) instanceof Optional<?> previous
                         ? previous.orElse(null)
-                        : OK_PREVIOUS.read(response));
+                        : OKHTTP_PREVIOUS.read(response));
     }
 
     /**
@@ -299,7 +314,7 @@ public final class HttpMessages {
      */
     public static boolean hidesRedirects(Object outcome) {
         Class<?> type = unwrap(outcome).getClass();
-        return isReadable(type) && !JDK_PREVIOUS.isOf(type) && !OK_PREVIOUS.isOf(type) && !AWS_STATUS.isOf(type);
+        return isReadable(type) && !JDK_PREVIOUS.isOf(type) && !OKHTTP_PREVIOUS.isOf(type) && !AWS_STATUS.isOf(type);
     }
 
     /** Returns whether an exception of Spring shows that a response has arrived, but its body cannot be converted. */
@@ -318,6 +333,7 @@ public final class HttpMessages {
         if (RELEASE_BODY.isOf(result.getClass())) {
             return () -> TO_FUTURE.read(RELEASE_BODY.read(result));
         }
+        // Close the response itself, or else Retrofit's error body, or else the body.
         Object holder = result instanceof AutoCloseable ? result : ERROR_BODY.read(result);
         return (holder != null ? holder : BODY.read(result)) instanceof AutoCloseable resource ? resource : null;
     }

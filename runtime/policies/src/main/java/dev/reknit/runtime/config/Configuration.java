@@ -33,6 +33,14 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class Configuration {
+    // Reading: overrides returns the settings of a method, and named those of a component such as a store.
+    // Changing: set, remove, supply, reload and poll all go through change, which compares the values before and after,
+    //   and notifies the listener of a difference.
+    // Polling: watchedBy provides the scheduler. The first call of overrides schedules the first poll, unless
+    //   deferFirstPoll has left that to watchNow.
+    // Reporting: inspect finds the keys that have no effect on a class. A problem is published once, and again after
+    //   one of its keys has changed.
+
     private final Supplier<Policies> policies;
     private final Sources sources;
     private final Consumer<? super Event> events;
@@ -42,10 +50,10 @@ public final class Configuration {
     private final Map<String, Set<String>> reports = new ConcurrentHashMap<>();
 
     /** Events about the sources, which are published once the locks of the sources are released. */
-    private final Queue<Event> unreadable = new ConcurrentLinkedQueue<>();
+    private final Queue<Event> sourceEvents = new ConcurrentLinkedQueue<>();
 
     /** Held during a change and its notification, so that the listener receives changes in order. */
-    private final Object changing = new Object();
+    private final Object changeLock = new Object();
 
     /** The thread that is in {@link #withdraw}; null if there is none. */
     private volatile @Nullable Thread withdrawing;
@@ -57,8 +65,9 @@ public final class Configuration {
     private final Set<Class<?>> inspected = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     /** The scheduler that will poll the file; null if there is none, and once polling has begun. */
-    private final AtomicReference<@Nullable Scheduler> watch = new AtomicReference<>();
+    private final AtomicReference<@Nullable Scheduler> pendingPollScheduler = new AtomicReference<>();
 
+    /** Set by {@link #deferFirstPoll}, so that a request for settings does not start polling. */
     private volatile boolean firstPollDeferred;
 
     /**
@@ -75,7 +84,7 @@ public final class Configuration {
             Consumer<? super Event> events,
             Consumer<? super Change> listener) {
         this.policies = policies;
-        this.sources = new Sources(inputs, policies, unreadable);
+        this.sources = new Sources(inputs, policies, sourceEvents);
         this.events = events;
         this.listener = listener;
     }
@@ -92,6 +101,8 @@ public final class Configuration {
                 .addAll(policies);
     }
 
+    // ---- start-up
+
     /**
      * Enables polling of the file in the working directory, every two seconds unless {@code reknit/config/poll} is set.
      * It begins with the first request for {@link #overrides}.
@@ -99,7 +110,7 @@ public final class Configuration {
      * @hidden Internal; not part of the API.
      */
     public Configuration watchedBy(Scheduler scheduler) {
-        watch.set(scheduler);
+        pendingPollScheduler.set(scheduler);
         return this;
     }
 
@@ -110,8 +121,8 @@ public final class Configuration {
      * @hidden Internal; not part of the API.
      */
     public long deferFirstPoll() {
-        long wait = watch.get() == null ? 0 : pollNanos();
-        reportUnreadable();
+        long wait = pendingPollScheduler.get() == null ? 0 : pollNanos();
+        publishSourceEvents();
         if (wait > 0) {
             firstPollDeferred = true;
         }
@@ -124,7 +135,7 @@ public final class Configuration {
      * @hidden Internal; not part of the API.
      */
     public void watchNow() {
-        Scheduler scheduler = watch.getAndSet(null);
+        Scheduler scheduler = pendingPollScheduler.getAndSet(null);
         if (scheduler != null) {
             Daemons.supervised(scheduler, () -> pollAndRepeat(scheduler)).run();
         }
@@ -141,6 +152,8 @@ public final class Configuration {
         sources.assumeEmpty(loaders);
     }
 
+    // ---- reading settings
+
     /**
      * Returns whether nothing at all is configured for the classes of a loader.
      *
@@ -148,7 +161,7 @@ public final class Configuration {
      */
     public boolean isEmpty(@Nullable ClassLoader loader) {
         boolean empty = sources.isEmpty(loader);
-        reportUnreadable();
+        publishSourceEvents();
         return empty;
     }
 
@@ -170,7 +183,7 @@ public final class Configuration {
      */
     public Overrides overrides(Target target, Method method, Class<?> bean) {
         Settings settings = sources.of(bean.getClassLoader());
-        reportUnreadable();
+        publishSourceEvents();
         if (!settings.isEmpty()) {
             for (Class<?> each = bean; each != null && each.getClassLoader() != null; each = each.getSuperclass()) {
                 if (inspected.add(each)) {
@@ -178,7 +191,7 @@ public final class Configuration {
                 }
             }
         }
-        Scheduler scheduler = firstPollDeferred ? null : watch.getAndSet(null);
+        Scheduler scheduler = firstPollDeferred ? null : pendingPollScheduler.getAndSet(null);
         if (scheduler != null) {
             schedulePoll(scheduler);
         }
@@ -205,7 +218,7 @@ public final class Configuration {
      */
     public Map<String, Setting> named(String prefix, Collection<String> properties, @Nullable ClassLoader loader) {
         Settings settings = sources.of(loader);
-        reportUnreadable();
+        publishSourceEvents();
         Map<String, Setting> found = new HashMap<>();
         for (String each : properties) {
             Setting setting = settings.find(List.of(prefix + each));
@@ -214,6 +227,7 @@ public final class Configuration {
             }
         }
         for (Setting each : settings.all()) {
+            // A property with a dot is not of this component; "." stands for a key without the prefix.
             String property = each.key().startsWith(prefix) ? each.key().substring(prefix.length()) : ".";
             if (property.indexOf('.') < 0 && !properties.contains(property) && !found.containsValue(each)) {
                 reportUnmatched(
@@ -263,13 +277,15 @@ public final class Configuration {
      */
     public void checkReadable(String subject, @Nullable ClassLoader loader) {
         UnreadFile file = sources.unread(loader);
-        reportUnreadable();
+        publishSourceEvents();
         if (file != null) {
             throw new IllegalArgumentException("Cannot open " + subject + ": its settings may be in " + file.name()
                     + ", which cannot be read: " + file.reason()
                     + ". Fix or remove the file, then restart or call Reknit.configuration().reload()");
         }
     }
+
+    // ---- changing settings
 
     /**
      * Sets or replaces a value.
@@ -421,12 +437,12 @@ public final class Configuration {
     }
 
     private void change(Runnable edit, boolean announced) {
-        synchronized (changing) {
+        synchronized (changeLock) {
             Set<ClassLoader> loaders = sources.loaders();
             Map<ClassLoader, Map<String, String>> before = sources.values(loaders);
             edit.run();
             Set<String> changed = Sources.difference(before, sources.values(loaders));
-            reportUnreadable();
+            publishSourceEvents();
             if (!changed.isEmpty()) {
                 // A problem that remains after its keys have changed is reported again.
                 reports.values().removeIf(each -> !Collections.disjoint(each, changed));
@@ -442,8 +458,10 @@ public final class Configuration {
         }
     }
 
-    private void reportUnreadable() {
-        for (Event each = unreadable.poll(); each != null; each = unreadable.poll()) {
+    // ---- reporting problems
+
+    private void publishSourceEvents() {
+        for (Event each = sourceEvents.poll(); each != null; each = sourceEvents.poll()) {
             events.accept(each);
         }
     }
@@ -513,7 +531,7 @@ public final class Configuration {
     public void withoutEffect(Site site, Overrides asked, UnreachedDurations.Found found) {
         String reason =
                 found.attribute() + " " + found.message() + (asked.isUsed() ? "; set: " + asked.usedSettings() : "");
-        if (withdrawing != Thread.currentThread() && isNew(site, asked, found.policy() + "." + reason)) {
+        if (withdrawing != Thread.currentThread() && recordIfNew(site, asked, found.policy() + "." + reason)) {
             events.accept(new Event.PolicyWithoutEffect(site, found.policy(), reason));
         }
     }
@@ -529,12 +547,13 @@ public final class Configuration {
         Throwable reason = failure instanceof SettingException
                 ? failure
                 : new IllegalArgumentException(failure.getMessage() + "; set: " + asked.usedSettings(), failure);
-        if (isNew(site, asked, String.valueOf(reason.getMessage()))) {
+        if (recordIfNew(site, asked, String.valueOf(reason.getMessage()))) {
             events.accept(new Event.PlanRejected(site, reason));
         }
     }
 
-    private boolean isNew(Site site, Overrides asked, String report) {
+    /** Records a problem of a method, and returns whether it has not been reported yet. */
+    private boolean recordIfNew(Site site, Overrides asked, String report) {
         Collection<String> keys = asked.used().stream().map(Setting::key).toList();
         return reports.putIfAbsent(site + "@" + System.identityHashCode(site.owner()) + ": " + report, Set.copyOf(keys))
                 == null;

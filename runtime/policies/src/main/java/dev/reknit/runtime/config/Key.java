@@ -70,8 +70,10 @@ public record Key(String type, String method, String parameters, String policy, 
      * @throws IllegalArgumentException if it can have no effect; the message says why, and suggests a spelling
      */
     public static Key parse(String text, Policies policies) {
+        // Keys that concern no policy: fixed keys, and those of storage. Their attribute only identifies the kind of
+        // key.
         if (GLOBAL.contains(text)) {
-            return new Key("", "", "", "", WITHOUT_POLICY.contains(last(text)) ? last(text) : text);
+            return new Key("", "", "", "", WITHOUT_POLICY.contains(lastPart(text)) ? lastPart(text) : text);
         }
         if (text.startsWith(STORE)) {
             return ofStore(text);
@@ -83,16 +85,16 @@ public record Key(String type, String method, String parameters, String policy, 
             throw new IllegalArgumentException("works only as a system property; start Java with -D" + text + "=…");
         }
         String[] parts = MaxAttempts.asRetries(text).split("/", -1);
-        boolean named = text.startsWith(Defaults.CONFIGS) || text.startsWith(Compatibility.IMPORTED);
+        boolean hasConfigurationName = text.startsWith(Defaults.CONFIGS) || text.startsWith(Compatibility.IMPORTED);
         // An imported setting may name an option of a policy, which is not an attribute of its annotation.
         if (text.startsWith(Compatibility.IMPORTED)
                 && parts.length == 5
                 && PolicyOptions.of(parts[3]).stream()
-                        .anyMatch(each -> each.name().equals(last(text)))) {
-            return of("", "", parts[3], last(text));
+                        .anyMatch(each -> each.name().equals(lastPart(text)))) {
+            return of("", "", parts[3], lastPart(text));
         }
-        if (named || text.startsWith(Defaults.PREFIX)) {
-            return ofDefaults(parts, named, policies);
+        if (hasConfigurationName || text.startsWith(Defaults.PREFIX)) {
+            return ofDefaults(parts, hasConfigurationName, policies);
         }
         if (parts[0].equals(PROGRAM)) {
             List<String> known =
@@ -100,36 +102,37 @@ public record Key(String type, String method, String parameters, String policy, 
             throw new IllegalArgumentException("not a key" + meant(text, known) + "; allowed: "
                     + String.join(", ", GLOBAL) + ", " + DEFAULTS_SYNTAX);
         }
+        // What remains is [class/[method/]]Policy/attribute, or class/[method/]attribute without a policy.
         if (parts.length < 2 || parts.length > 4 || hasBlank(parts)) {
             throw new IllegalArgumentException(
                     "not a key" + meant(text, GLOBAL)
                             + "; allowed: Policy/attribute, com.acme.Foo/Policy/attribute, com.acme.Foo/method/Policy/attribute");
         }
         String attribute = parts[parts.length - 1];
-        String before = parts[parts.length - 2];
+        String beforeAttribute = parts[parts.length - 2];
         String type = parts.length > 2 ? parts[0] : "";
-        if (!policies.has(before)
+        if (!policies.has(beforeAttribute)
                 && WITHOUT_POLICY.contains(attribute)
                 && parts.length < 4
-                && isPlace(before, type, policies)) {
-            return type.isEmpty() ? new Key(before, "", "", "", attribute) : of(type, before, "", attribute);
+                && isClassOrMethod(beforeAttribute, type, policies)) {
+            return type.isEmpty() ? new Key(beforeAttribute, "", "", "", attribute) : of(type, beforeAttribute, "", attribute);
         }
         return of(
                 type,
                 parts.length == 4 ? parts[1] : "",
-                checkedPolicy(before, policies),
-                checkedAttribute(before, attribute, policies));
+                checkedPolicy(beforeAttribute, policies),
+                checkedAttribute(beforeAttribute, attribute, policies));
     }
 
     /** Parses a default or a key of a named configuration. Either may concern any method. */
-    private static Key ofDefaults(String[] parts, boolean named, Policies policies) {
+    private static Key ofDefaults(String[] parts, boolean hasConfigurationName, Policies policies) {
         String attribute = parts[parts.length - 1];
-        String before = parts[parts.length - 2];
+        String beforeAttribute = parts[parts.length - 2];
         if (!hasBlank(parts)) {
-            if (parts.length == (named ? 5 : 4)) {
-                return of("", "", checkedPolicy(before, policies), checkedAttribute(before, attribute, policies));
+            if (parts.length == (hasConfigurationName ? 5 : 4)) {
+                return of("", "", checkedPolicy(beforeAttribute, policies), checkedAttribute(beforeAttribute, attribute, policies));
             }
-            if (named && parts.length == 4 && (attribute.equals(ENABLED) || attribute.equals(ORDER))) {
+            if (hasConfigurationName && parts.length == 4 && (attribute.equals(ENABLED) || attribute.equals(ORDER))) {
                 return of("", "", "", attribute);
             }
         }
@@ -165,7 +168,7 @@ public record Key(String type, String method, String parameters, String policy, 
      * Returns whether the name that precedes one of the {@link #WITHOUT_POLICY} attributes is a class or method, rather
      * than a misspelled policy.
      */
-    private static boolean isPlace(String name, String type, Policies policies) {
+    private static boolean isClassOrMethod(String name, String type, Policies policies) {
         return !type.isEmpty()
                 || name.indexOf('.') >= 0
                 || Spelling.nearest(name, policies.names().stream()).isEmpty();
@@ -211,7 +214,7 @@ public record Key(String type, String method, String parameters, String policy, 
                 .orElse("");
     }
 
-    private static String last(String text) {
+    private static String lastPart(String text) {
         return text.substring(text.lastIndexOf('/') + 1);
     }
 
@@ -221,6 +224,7 @@ public record Key(String type, String method, String parameters, String policy, 
         if (OF_PROCESS.contains(text)) {
             return false;
         }
+        // The last two cases are [class/[method/]]Policy/attribute, and class/[method/]attribute without a policy.
         return text.equals(NON_FALLBACK)
                 || parts[0].equals(PROGRAM)
                 || SourceProbe.isStorageKey(text)

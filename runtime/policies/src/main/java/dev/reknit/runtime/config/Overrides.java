@@ -39,6 +39,11 @@ import org.jspecify.annotations.Nullable;
  * attribute that is neither written nor overridden. <i>Imported</i> settings are those of another <i>library</i>
  * ({@link Compatibility}), and act as defaults.
  *
+ * <p>The usual order of calls is {@link #select}, which chooses the <i>named configuration</i> (a set of defaults);
+ * then {@link #apply} and {@link #options} for each annotation; then {@link #order}. These record the settings that
+ * they use, which {@link #overridden()}, {@link #view(Annotation)} and {@link #usedSettings} report afterwards. In
+ * {@link #applyNamed} and {@link #isNamedFor}, "named" refers instead to keys that name the method or its class.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class Overrides {
@@ -48,22 +53,27 @@ public final class Overrides {
     private final Settings settings;
     private final Target target;
     private final Method method;
+
+    /** The receiver's class, whose loader finds the classes that settings name. */
     private final Class<?> bean;
+
     private final Policies policies;
     private final @Nullable Configuration reporter;
+
+    /** The settings that have applied so far. */
     private final List<Setting> used = new ArrayList<>();
 
     /** Where attributes were set, by policy and attribute. */
     private final Map<String, Setting> origins = new HashMap<>();
 
-    /** The names of the imported settings of the policies that do not select them by their own name. */
+    /** By policy, the name of the imported settings that {@link #importAs} has chosen. */
     private final Map<String, String> importedNames = new HashMap<>();
 
-    private final List<Applied> applied = new ArrayList<>();
+    private final List<AnnotationOverrides> applied = new ArrayList<>();
     private boolean changesLists;
 
     /** The name of the method's configuration; empty for none. */
-    private String configuration = "";
+    private String configurationName = "";
 
     /**
      * A value written in an annotation that a setting replaces with a different one.
@@ -111,12 +121,12 @@ public final class Overrides {
      */
     public Optional<String> select(String written, boolean onMethod) {
         Setting setting = settings.isEmpty() ? null : find(target.configurations(onMethod));
-        configuration = (setting == null ? written : setting.value()).strip();
-        String prefix = Defaults.CONFIGS + configuration + "/";
-        if (configuration.isEmpty()
+        configurationName = (setting == null ? written : setting.value()).strip();
+        String prefix = Defaults.CONFIGS + configurationName + "/";
+        if (configurationName.isEmpty()
                 || settings == IGNORED
                 || settings.hasPrefix(prefix)
-                || settings.hasPrefix(Compatibility.IMPORTED + configuration + "/")) {
+                || settings.hasPrefix(Compatibility.IMPORTED + configurationName + "/")) {
             return Optional.empty();
         }
         List<String> known = settings.all().stream()
@@ -124,8 +134,8 @@ public final class Overrides {
                 .filter(each -> each.startsWith(Defaults.CONFIGS))
                 .map(each -> each.split("/", -1)[2])
                 .toList();
-        return Optional.of("\"" + configuration + "\" has no settings; add keys such as " + prefix
-                + "Retry/maxRetries, or fix the name" + Key.meant(configuration, known));
+        return Optional.of("\"" + configurationName + "\" has no settings; add keys such as " + prefix
+                + "Retry/maxRetries, or fix the name" + Key.meant(configurationName, known));
     }
 
     /**
@@ -159,16 +169,20 @@ public final class Overrides {
         }
         String policy = written.annotationType().getSimpleName();
         Compatibility library = library();
-        String instance = library == null ? "" : instance(written);
-        String selected = configuration.isEmpty() ? instance : configuration;
+        // An instance is the other library's named set of settings. Without a named configuration, its name selects
+        // one.
+        String instance = library == null ? "" : instanceName(written);
+        String selected = configurationName.isEmpty() ? instance : configurationName;
         Setting enabled = find(target.switches(policy, selected));
         if (enabled != null && !Values.flag(enabled)) {
             return null;
         }
-        Applied overriding = new Applied(written, explicit);
+        // First apply the overrides.
+        AnnotationOverrides overriding = new AnnotationOverrides(written, explicit);
         Map<String, Object> changes = overriding.override(/* onClass= */ !onMethod, /* onlyNamed= */ false);
         applied.add(overriding);
         A overridden = changes.isEmpty() ? written : SyntheticAnnotation.of(written, changes);
+        // Then apply the defaults, if there can be any. The parts of @Resilient take no imported settings.
         boolean mayHaveDefaults = settings.hasPrefix(Defaults.PREFIX) || !selected.isEmpty();
         if (library == null && !(mayHaveDefaults && mayMention(policy))) {
             return overridden;
@@ -180,7 +194,7 @@ public final class Overrides {
                 new Lookup(settings),
                 library == null || explicit.get().contains(ResilientParts.MARKER)
                         ? null
-                        : imported(library, policy, instance));
+                        : importedLookup(library, policy, instance));
         return withDefaults(overridden, defaults);
     }
 
@@ -197,17 +211,19 @@ public final class Overrides {
         if (library == null && !mayMention(policy)) {
             return Map.of();
         }
-        String instance = library == null ? "" : instance(written);
-        String selected = configuration.isEmpty() ? instance : configuration;
+        String instance = library == null ? "" : instanceName(written);
+        String selected = configurationName.isEmpty() ? instance : configurationName;
         Map<String, Object> values = new HashMap<>();
         for (Option each : PolicyOptions.of(policy)) {
+            // Only flags have keys of Reknit's own. An imported option applies unless the annotation is a part of
+            // @Resilient, or the option's attribute is written or has a key of Reknit's own.
             Setting found = each.kind() == Kind.FLAG ? ownSetting(policy, each.name(), onMethod, selected) : null;
             if (found == null
                     && library != null
                     && !explicit.get().contains(ResilientParts.MARKER)
                     && !explicit.get().contains(each.attribute())
                     && ownSetting(policy, each.attribute(), onMethod, selected) == null) {
-                found = imported(library, policy, instance).apply(policy + "/" + each.name());
+                found = importedLookup(library, policy, instance).apply(policy + "/" + each.name());
             }
             if (found != null) {
                 used.add(found);
@@ -238,12 +254,15 @@ public final class Overrides {
         importedNames.put(policy, name);
     }
 
+    /** Finds the setting of a single key, without recording its use. */
     private record Lookup(Settings settings) implements Function<String, @Nullable Setting> {
         @Override
         public @Nullable Setting apply(String key) {
             return settings.find(List.of(key));
         }
     }
+
+    // ---- settings of other libraries
 
     /**
      * Returns the library whose defaults apply.
@@ -277,7 +296,7 @@ public final class Overrides {
     }
 
     /** Returns the name that selects a policy's imported settings: its own, or else that of the configuration. */
-    private String instance(Annotation written) {
+    private String instanceName(Annotation written) {
         Method attribute = Policies.attribute(written.annotationType(), "name").orElse(null);
         String name = attribute == null ? "" : String.valueOf(SyntheticAnnotation.read(attribute, written));
         if (name.startsWith("#") || name.startsWith("@") || name.startsWith("${")) {
@@ -285,11 +304,11 @@ public final class Overrides {
                     + "\" on " + bean.getName() + "." + target.method()
                     + ": expressions are not evaluated; write a constant name, or use scope = KEY");
         }
-        return name.isEmpty() ? configuration : name;
+        return name.isEmpty() ? configurationName : name;
     }
 
     /** Returns a lookup of a policy's imported settings, which falls back on the defaults of the library. */
-    private Function<String, @Nullable Setting> imported(Compatibility library, String policy, String name) {
+    private Function<String, @Nullable Setting> importedLookup(Compatibility library, String policy, String name) {
         String instance = importedNames.getOrDefault(policy, name);
         // The settings of an instance include those that it inherits.
         boolean known =
@@ -301,6 +320,8 @@ public final class Overrides {
             return value == null ? found : new Setting(key, value, "default of " + library.text());
         };
     }
+
+    // ---- keys of the method or class, and defaults
 
     /** Returns whether a key that names this method or its class sets an attribute of an annotation. */
     public boolean isNamedFor(Class<? extends Annotation> type) {
@@ -321,7 +342,7 @@ public final class Overrides {
             return null;
         }
         Map<String, Object> changes =
-                new Applied(annotation, Set::of).override(/* onClass= */ true, /* onlyNamed= */ true);
+                new AnnotationOverrides(annotation, Set::of).override(/* onClass= */ true, /* onlyNamed= */ true);
         return changes.isEmpty() ? annotation : SyntheticAnnotation.of(annotation, changes);
     }
 
@@ -371,17 +392,17 @@ public final class Overrides {
     /** Returns the written values that {@link #apply} has replaced so far. */
     public List<Overridden> overridden() {
         List<Overridden> all = new ArrayList<>();
-        for (Applied each : applied) {
+        for (AnnotationOverrides each : applied) {
             each.changes.forEach((name, value) -> {
                 if (each.explicit.get().contains(name)) {
-                    overridden(each.written, name, value).ifPresent(all::add);
+                    ifChanged(each.written, name, value).ifPresent(all::add);
                 }
             });
         }
         return List.copyOf(all);
     }
 
-    private Optional<Overridden> overridden(Annotation written, String name, Object value) {
+    private Optional<Overridden> ifChanged(Annotation written, String name, Object value) {
         String policy = written.annotationType().getSimpleName();
         Object before = read(written, name);
         return Optional.ofNullable(origins.get(policy + '/' + name))
@@ -395,13 +416,13 @@ public final class Overrides {
     }
 
     /** The overrides of one annotation. Tests whether an attribute is written or overridden. */
-    private final class Applied implements Predicate<String> {
+    private final class AnnotationOverrides implements Predicate<String> {
         private final Annotation written;
         private final String policy;
         private final Supplier<Set<String>> explicit;
         private Map<String, Object> changes = Map.of();
 
-        Applied(Annotation written, Supplier<Set<String>> explicit) {
+        AnnotationOverrides(Annotation written, Supplier<Set<String>> explicit) {
             this.written = written;
             this.policy = written.annotationType().getSimpleName();
             this.explicit = explicit;
@@ -427,6 +448,7 @@ public final class Overrides {
                 }
             }
             if (!found.isEmpty()) {
+                // One object serves as all callbacks of the parser.
                 Attributes attributes = new Attributes(written);
                 Map<String, Object> values =
                         Values.parseAll(type, found, attributes, attributes, attributes, attributes);
@@ -479,6 +501,8 @@ public final class Overrides {
             refused.add(wrong);
         }
     }
+
+    // ---- views and conversions
 
     /** Returns the values of an effective annotation, each with its origin. */
     public PolicyView view(Annotation inForce) {
@@ -559,6 +583,8 @@ public final class Overrides {
         return array;
     }
 
+    // ---- order, and the settings used
+
     /**
      * Returns the configured order of a method's policies, outermost first.
      *
@@ -567,7 +593,7 @@ public final class Overrides {
      *     policies that the method lacks
      */
     public List<String> order(List<String> standard) {
-        Setting setting = settings.isEmpty() ? null : find(target.orders(configuration));
+        Setting setting = settings.isEmpty() ? null : find(target.orders(configurationName));
         if (setting == null) {
             return standard;
         }

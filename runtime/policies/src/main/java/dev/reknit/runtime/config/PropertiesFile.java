@@ -10,6 +10,10 @@ import java.util.regex.Pattern;
  * Reads the format of {@link java.util.Properties#load(java.io.Reader)}, and unlike that method keeps the line of each
  * key. {@link Texts} detects the encoding.
  *
+ * <p>As in that format, a <i>natural line</i> ends at a line break, and a <i>logical line</i> joins the natural lines
+ * that a trailing backslash continues. Each logical line is split into key and value, and only then are escapes
+ * resolved.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class PropertiesFile {
@@ -17,8 +21,11 @@ public final class PropertiesFile {
     private final Texts.Text decoded;
     private final String text;
     private final List<Setting> settings = new ArrayList<>();
+
+    /** The settings that may have been misread; see {@link #doubt}. */
     private final List<String> doubts = new ArrayList<>();
-    private int at;
+
+    private int position;
     private int line = 1;
 
     private PropertiesFile(String name, Texts.Text decoded) {
@@ -34,8 +41,8 @@ public final class PropertiesFile {
      */
     public static PropertiesFile read(String name, byte[] content) throws IOException {
         PropertiesFile file = new PropertiesFile(name, Texts.read(content));
-        while (file.at < file.text.length()) {
-            file.logicalLine();
+        while (file.position < file.text.length()) {
+            file.readLogicalLine();
         }
         return file;
     }
@@ -62,7 +69,7 @@ public final class PropertiesFile {
                 : "not UTF-8, and read as ISO 8859-1: " + String.join(", ", doubts) + "; save it in UTF-8";
     }
 
-    private void logicalLine() throws IOException {
+    private void readLogicalLine() throws IOException {
         int firstLine = line;
         StringBuilder logical = new StringBuilder();
         boolean continues = true;
@@ -72,8 +79,8 @@ public final class PropertiesFile {
                 firstLine = line;
                 skipComment();
             }
-            continues = naturalLine(logical);
-            newLine();
+            continues = readNaturalLine(logical);
+            skipLineBreak();
         }
         if (!Texts.trimmed(logical.toString()).isEmpty()) {
             Setting setting = setting(logical, firstLine);
@@ -87,45 +94,45 @@ public final class PropertiesFile {
     private void skipComment() {
         if (!isAtEnd() && (peek() == '#' || peek() == '!')) {
             while (!isAtEnd() && !isLineEnd()) {
-                at++;
+                position++;
             }
         }
     }
 
     /** Reads to the end of the line, and returns whether the next one continues it. */
-    private boolean naturalLine(StringBuilder into) {
+    private boolean readNaturalLine(StringBuilder into) {
         while (!isAtEnd() && !isLineEnd()) {
-            char next = text.charAt(at++);
+            char next = text.charAt(position++);
             if (next == '\\' && (isAtEnd() || isLineEnd())) {
                 return !isAtEnd();
             }
             into.append(next);
             if (next == '\\') {
-                into.append(text.charAt(at++));
+                into.append(text.charAt(position++));
             }
         }
         return false;
     }
 
-    private void newLine() {
+    private void skipLineBreak() {
         if (!isAtEnd()) {
-            at += text.startsWith("\r\n", at) ? 2 : 1;
+            position += text.startsWith("\r\n", position) ? 2 : 1;
             line++;
         }
     }
 
     private void skipBlanks() {
         while (!isAtEnd() && isBlank(peek())) {
-            at++;
+            position++;
         }
     }
 
     private boolean isAtEnd() {
-        return at >= text.length();
+        return position >= text.length();
     }
 
     private char peek() {
-        return text.charAt(at);
+        return text.charAt(position);
     }
 
     private boolean isLineEnd() {
@@ -154,14 +161,16 @@ public final class PropertiesFile {
         String escaped = logical.subSequence(value, length).toString();
         boolean hasEscapedPath = escaped.indexOf('\\') >= 0 && LocationKeys.hasPath(Texts.trimmed(key));
         return new Setting(
-                key, unescaped(hasEscapedPath ? marked(escaped) : escaped, firstLine), name + ":" + firstLine);
+                key, unescaped(hasEscapedPath ? markLostBackslashes(escaped) : escaped, firstLine), name + ":" + firstLine);
     }
 
     /**
      * Inserts a marker at each backslash that is not a valid escape, and so was probably meant as a path separator. The
      * path is then rejected instead of misread.
      */
-    private static String marked(String path) {
+    private static String markLostBackslashes(String path) {
+        // Group 1 matches only after a backslash that is not expected in a path. A "u" without four digits loses its
+        // backslash, because it would fail as a malformed escape.
         return Pattern.compile("\\\\(?:[\\\\/ :=#!\"']|u\\p{XDigit}{4}|(.))")
                 .matcher(path)
                 .replaceAll(escape -> escape.group(1) == null

@@ -69,6 +69,7 @@ public final class SyntheticAnnotation implements InvocationHandler {
         return make(type, all, changes);
     }
 
+    /** Checks the names and types of the given values, copies them into {@code all}, and creates the proxy. */
     private static <A extends Annotation> A make(Class<A> type, Map<String, Object> all, Map<String, ?> given) {
         for (Map.Entry<String, ?> each : given.entrySet()) {
             String name = each.getKey();
@@ -123,6 +124,7 @@ public final class SyntheticAnnotation implements InvocationHandler {
 
     @Override
     public @Nullable Object invoke(Object proxy, Method method, @Nullable Object @Nullable [] arguments) {
+        // Only equals has a parameter.
         if (arguments != null && arguments.length == 1) {
             Object other = arguments[0];
             return proxy == other || (type.isInstance(other) && equalTo((Annotation) other));
@@ -134,7 +136,7 @@ public final class SyntheticAnnotation implements InvocationHandler {
         return switch (method.getName()) {
             case "annotationType" -> type;
             case "hashCode" -> hash();
-            default -> text();
+            default -> text(); // toString
         };
     }
 

@@ -50,8 +50,8 @@ public final class Values {
     static boolean canParse(Method attribute) {
         Class<?> type = attribute.getReturnType();
         Class<?> element = type.isArray() ? type.getComponentType() : type;
-        boolean named = element == String.class || element == Class.class;
-        return named || (!type.isArray() && (element.isEnum() || NUMBERS_AND_FLAGS.contains(element)));
+        boolean isTextOrClass = element == String.class || element == Class.class;
+        return isTextOrClass || (!type.isArray() && (element.isEnum() || NUMBERS_AND_FLAGS.contains(element)));
     }
 
     private static final Set<Class<?>> NUMBERS_AND_FLAGS = Set.of(int.class, long.class, double.class, boolean.class);
@@ -101,6 +101,7 @@ public final class Values {
             Classes classes,
             BiConsumer<String, SettingException> refused) {
         Map<String, Object> values = new LinkedHashMap<>();
+        // Durations are first collected by the attribute that holds their unit, and then converted together.
         Map<String, Map<String, Amount>> byUnit = new LinkedHashMap<>();
         for (Map.Entry<String, Setting> each : settings.entrySet()) {
             String name = each.getKey();
@@ -110,7 +111,7 @@ public final class Values {
                 if (unit == null) {
                     values.put(name, parse(each.getValue(), attribute, units, classes));
                 } else {
-                    Amount amount = Amount.parse(each.getValue(), unit(unit, settings, units), unit);
+                    Amount amount = Amount.parse(each.getValue(), effectiveUnit(unit, settings, units), unit);
                     Map<String, Amount> ofUnit = byUnit.getOrDefault(unit, new LinkedHashMap<>());
                     ofUnit.put(name, amount);
                     byUnit.put(unit, ofUnit);
@@ -121,12 +122,12 @@ public final class Values {
         }
         for (Map.Entry<String, Map<String, Amount>> each : byUnit.entrySet()) {
             String unit = each.getKey();
-            values.putAll(Amount.inOneUnit(type, unit, unit(unit, settings, units), each.getValue(), amounts));
+            values.putAll(Amount.inOneUnit(type, unit, effectiveUnit(unit, settings, units), each.getValue(), amounts));
         }
         return values;
     }
 
-    private static ChronoUnit unit(String name, Map<String, Setting> settings, Function<String, ChronoUnit> written) {
+    private static ChronoUnit effectiveUnit(String name, Map<String, Setting> settings, Function<String, ChronoUnit> written) {
         Setting configured = settings.get(name);
         return configured == null ? written.apply(name) : choice(configured, ChronoUnit.class);
     }
@@ -138,7 +139,7 @@ public final class Values {
      */
     public static boolean flag(Setting setting) {
         try {
-            return flag(setting.value().strip());
+            return parseFlag(setting.value().strip());
         } catch (IllegalArgumentException refused) {
             throw new SettingException(setting, String.valueOf(refused.getMessage()));
         }
@@ -187,7 +188,7 @@ public final class Values {
         }
     }
 
-    private static boolean flag(String text) {
+    private static boolean parseFlag(String text) {
         String lower = text.toLowerCase(Locale.ROOT);
         if (!TRUE.contains(lower) && !FALSE.contains(lower)) {
             throw new IllegalArgumentException("allowed: true or false");
@@ -204,24 +205,25 @@ public final class Values {
             return classes.find(text.strip(), bound(attribute.getGenericReturnType()));
         }
         if (type == boolean.class) {
-            return flag(text.strip());
+            return parseFlag(text.strip());
         }
         if (type.isEnum()) {
             return constant(text.strip(), type);
         }
         String plain = text.strip();
+        // A shortcut for plain digits. The casts keep an int from being widened to a long.
         if (type != double.class && !plain.isEmpty() && Texts.digits(plain) == plain.length()) {
             int number = Integer.parseInt(plain);
             return type == int.class ? (Object) number : (Object) (long) number;
         }
-        return number(Numerals.plain(text), type);
+        return parseNumber(Numerals.plain(text), type);
     }
 
     private static List<Object> elements(String text, Method attribute, Classes classes) {
         List<Object> elements = new ArrayList<>();
-        boolean named = attribute.getReturnType().getComponentType() == Class.class;
+        boolean ofClasses = attribute.getReturnType().getComponentType() == Class.class;
         for (String each : split(text)) {
-            elements.add(named ? classes.find(each, bound(attribute.getGenericReturnType())) : each);
+            elements.add(ofClasses ? classes.find(each, bound(attribute.getGenericReturnType())) : each);
         }
         return elements;
     }
@@ -249,7 +251,7 @@ public final class Values {
         throw new IllegalArgumentException("allowed: " + String.join(", ", names));
     }
 
-    private static Object number(String text, Class<?> type) {
+    private static Object parseNumber(String text, Class<?> type) {
         if (type != double.class) {
             Numerals.refuseThousands(text);
         }

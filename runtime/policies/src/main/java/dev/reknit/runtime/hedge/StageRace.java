@@ -13,6 +13,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * A race between a stage and a rival, which starts if the stage is slow. The first result wins, and the other stage is
  * cancelled. A stage that fails waits for a running rival. No thread blocks.
+ *
+ * <p>{@link #begun} starts the timer, which calls {@link #startRival}. The race completes in one of these ways:
+ *
+ * <ul>
+ *   <li>An attempt wins ({@link #attemptEnded}).
+ *   <li>The first attempt fails and has no rival, or both fail; the earlier failure is the outcome.
+ *   <li>The rival gets no thread after the first attempt has failed ({@link #continueAlone}).
+ *   <li>The race is cancelled, or handling an outcome throws ({@link #abort}).
+ * </ul>
  */
 final class StageRace extends CompletableFuture<@Nullable Object> {
     private final HedgePolicy policy;
@@ -34,7 +43,7 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
 
     /** The first outcome that did not win: an exception, or a result that is classified as a failure. */
     @GuardedBy("this")
-    private @Nullable Outcome failure;
+    private @Nullable Outcome firstLoss;
 
     private record Outcome(@Nullable Object value, @Nullable Throwable failure) {}
 
@@ -71,7 +80,7 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
 
     private void startRival() {
         synchronized (this) {
-            if (isDone() || failure != null || !policy.mayStart(run, now() - startNanos)) {
+            if (isDone() || firstLoss != null || !policy.mayStart(run, now() - startNanos)) {
                 return;
             }
             hedged = true;
@@ -99,9 +108,9 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
     private void follow(CompletionStage<?> attempt) {
         attempt.whenComplete((value, thrown) -> {
             try {
-                ended(attempt, value, thrown);
+                attemptEnded(attempt, value, thrown);
             } catch (RuntimeException | Error broken) {
-                fail(broken); // Otherwise the race could wait for an attempt that has ended.
+                abort(broken); // Otherwise the race could wait for an attempt that has ended.
             }
         });
     }
@@ -114,10 +123,10 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
         Outcome waiting;
         synchronized (this) {
             hedged = false;
-            waiting = failure;
+            waiting = firstLoss;
         }
         if (waiting != null && completeWith(waiting)) {
-            count(false);
+            count(/* byRival= */ false);
         }
     }
 
@@ -128,7 +137,7 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
     }
 
     /** Handles the completion of either the first attempt or the rival. */
-    private void ended(CompletionStage<?> stage, @Nullable Object value, @Nullable Throwable thrown) {
+    private void attemptEnded(CompletionStage<?> stage, @Nullable Object value, @Nullable Throwable thrown) {
         stopTimer();
         Outcome current = new Outcome(value, thrown == null ? null : Stages.unwrapped(thrown));
         if (HedgePolicy.wins(run, value, current.failure())) {
@@ -143,8 +152,8 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
         }
         Outcome earlier;
         synchronized (this) {
-            earlier = failure;
-            failure = earlier == null ? current : earlier;
+            earlier = firstLoss;
+            firstLoss = earlier == null ? current : earlier;
             if (earlier == null && hedged) {
                 return; // The other attempt decides the outcome.
             }
@@ -153,7 +162,7 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
             Suppressed.add(earlier.failure(), current.failure());
         }
         if (completeWith(earlier == null ? current : earlier)) {
-            count(false);
+            count(/* byRival= */ false);
         }
     }
 
@@ -190,14 +199,14 @@ final class StageRace extends CompletableFuture<@Nullable Object> {
 
     @Override
     public boolean cancel(boolean mayInterruptIfRunning) {
-        fail(new CancellationException());
+        abort(new CancellationException());
         return isCancelled();
     }
 
     /** Ends the race, and stops both attempts. */
-    private void fail(Throwable reason) {
+    private void abort(Throwable reason) {
         if (completeExceptionally(reason)) {
-            count(false);
+            count(/* byRival= */ false);
             stopTimer();
             stop(first);
             stop(rivalIfAny());

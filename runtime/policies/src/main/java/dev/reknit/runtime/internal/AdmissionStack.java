@@ -21,6 +21,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each call looks its stack up twice, so a small table by thread id caches the thread local. An instance is an entry
  * of that table. A thread takes its slot when it creates its stack, unless another living thread has the slot.
+ *
+ * <p>Frames are added and removed in two ways. A first attempt calls {@code push}, and then {@link #pop} or
+ * {@link #popTally} if it succeeds on the fast path, or else {@link #take}. An attempt that already has an
+ * {@link AdmittedAttempt}, such as one {@linkplain #capture captured} on another thread, is entered with {@link #bind}
+ * and left with {@link #unbind}. A <i>worker</i> is a thread that runs an attempt for another thread, its
+ * <i>origin</i>.
+ *
+ * <p>The lowest three bits of a frame's id word are the flags {@link #SHARED}, {@link #BULKHEAD} and {@link #DETACHED}.
  */
 public final class AdmissionStack extends WeakReference<Thread> {
     /** The index of the word that holds the index of the top frame. */
@@ -78,11 +86,13 @@ public final class AdmissionStack extends WeakReference<Thread> {
         return IDS.incrementAndGet() << 3 | (ofBulkhead ? BULKHEAD : 0);
     }
 
+    // ---- the thread's stack
+
     /** Returns the stack of this thread, for {@link #contains} and {@link #push}. */
     public static long[] ofThread() {
         // In an empty stack, both header words point to the end of the header. It has space for two frames.
         long[] stack = existing();
-        return stack != null ? stack : replace(new long[] {FLOOR, FLOOR, 0, 0, 0, 0, 0, 0});
+        return stack != null ? stack : install(new long[] {FLOOR, FLOOR, 0, 0, 0, 0, 0, 0});
     }
 
     private static long @Nullable [] existing() {
@@ -95,7 +105,8 @@ public final class AdmissionStack extends WeakReference<Thread> {
         return (int) thread.getId() & SLOTS - 1;
     }
 
-    private static long[] replace(long[] stack) {
+    /** Makes an array this thread's stack, in the thread local and, if the slot is available, in the table. */
+    private static long[] install(long[] stack) {
         FRAMES.set(stack);
         Thread thread = Thread.currentThread();
         AdmissionStack entry = BY_THREAD[slot(thread)];
@@ -108,11 +119,14 @@ public final class AdmissionStack extends WeakReference<Thread> {
         return stack;
     }
 
+    // ---- enclosing attempts
+
     /** Returns whether the thread is within an attempt that a breaker or bulkhead has admitted. */
     public static boolean contains(long[] stack, long id) {
         return indexOf(stack, id) > 0;
     }
 
+    /** Returns the index of the innermost visible frame with an id whose work has not ended; 0 for none. */
     private static int indexOf(long[] stack, long id) {
         for (int at = (int) stack[TOP]; at > (int) stack[FLOOR]; at -= WORDS) {
             if (stack[at] == id || ((stack[at] & ~DETACHED) == (id | SHARED) && isOpen(stack, at))) {
@@ -122,15 +136,16 @@ public final class AdmissionStack extends WeakReference<Thread> {
         return 0;
     }
 
+    /** Returns whether the work of a frame has not ended. Only a shared frame can outlive its work. */
     private static boolean isOpen(long[] stack, int at) {
-        return (stack[at] & SHARED) == 0 || !share(stack, at).work().hasEnded();
+        return (stack[at] & SHARED) == 0 || !attemptOf(stack, at).work().hasEnded();
     }
 
     /** Returns the enclosing attempt that a breaker or bulkhead has admitted; null if there is none. */
     public static @Nullable AdmittedAttempt enclosing(long id) {
         long[] stack = ofThread();
         int at = indexOf(stack, id);
-        return at == 0 ? null : share(stack, at);
+        return at == 0 ? null : attemptOf(stack, at);
     }
 
     /** Returns whether this thread is a worker, and the enclosing attempt is one that its caller is in. */
@@ -157,12 +172,14 @@ public final class AdmissionStack extends WeakReference<Thread> {
             return AdmittedAttempt.ENDED;
         }
         if ((stack[at] & SHARED) != 0) {
-            return share(stack, at).tally().getAndAccumulate(value, function);
+            return attemptOf(stack, at).tally().getAndAccumulate(value, function);
         }
         long before = stack[at + TALLY];
         stack[at + TALLY] = function.applyAsLong(before, value);
         return before;
     }
+
+    // ---- first attempts
 
     /** Enters a bulkhead's first attempt. Either {@link #pop} or {@link #take} must follow on this thread. */
     public static void push(long[] stack, long id) {
@@ -172,7 +189,7 @@ public final class AdmissionStack extends WeakReference<Thread> {
     /** Enters a breaker's first attempt. Either {@link #popTally} or {@link #take} must follow on this thread. */
     public static void push(long[] stack, long id, long ticket) {
         int top = (int) stack[TOP] + WORDS;
-        long[] target = top < stack.length ? stack : replace(Arrays.copyOf(stack, 2 * top));
+        long[] target = top < stack.length ? stack : install(Arrays.copyOf(stack, 2 * top));
         target[top] = id;
         target[top + TICKET] = ticket;
         target[top + TALLY] = 0;
@@ -194,13 +211,15 @@ public final class AdmissionStack extends WeakReference<Thread> {
         return popShared(stack, id);
     }
 
-    /** Also removes the frames that a stack overflow has left above the attempt's own. */
+    /**
+     * The slow path of {@link #pop}. Also removes the frames that a stack overflow has left above the attempt's own.
+     */
     private static boolean popShared(long[] stack, long id) {
-        int at = ownIndex(stack, id, 0);
+        int at = indexOfEnding(stack, id, 0);
         if (at == 0) {
             return true;
         }
-        boolean ended = (stack[at] & SHARED) == 0 || share(stack, at).work().endIfIdle();
+        boolean ended = (stack[at] & SHARED) == 0 || attemptOf(stack, at).work().endIfIdle();
         if (ended) {
             truncate(stack, at - WORDS);
         }
@@ -210,12 +229,12 @@ public final class AdmissionStack extends WeakReference<Thread> {
     /** Leaves a breaker's first attempt that has succeeded, and returns its tally. */
     public static long popTally(long id, long ticket) {
         long[] stack = ofThread();
-        int at = ownIndex(stack, id, ticket);
+        int at = indexOfEnding(stack, id, ticket);
         if (at == 0) {
             return 0;
         }
         long tally =
-                (stack[at] & SHARED) == 0 ? stack[at + TALLY] : share(stack, at).end(AdmittedAttempt.ENDED);
+                (stack[at] & SHARED) == 0 ? stack[at + TALLY] : attemptOf(stack, at).end(AdmittedAttempt.ENDED);
         truncate(stack, at - WORDS);
         return tally;
     }
@@ -227,11 +246,11 @@ public final class AdmissionStack extends WeakReference<Thread> {
      */
     public static AdmittedAttempt take(long id, long ticket) {
         long[] stack = ofThread();
-        int own = ownIndex(stack, id, ticket);
+        int own = indexOfEnding(stack, id, ticket);
         if (own == 0) {
             return new AdmittedAttempt(id, ticket, 0);
         }
-        AdmittedAttempt taken = share(stack, own);
+        AdmittedAttempt taken = attemptOf(stack, own);
         // Layers are created from the outermost inward, so the frame of the call's bulkhead may be above this one.
         // Only a stack overflow leaves frames of breakers there.
         for (int at = (int) stack[TOP]; at >= own; at -= WORDS) {
@@ -242,6 +261,7 @@ public final class AdmissionStack extends WeakReference<Thread> {
         return taken;
     }
 
+    /** Removes one frame, and moves the frames above it down. */
     private static void remove(long[] stack, int at) {
         int top = (int) stack[TOP];
         @Nullable Object[] attempts = attempts(stack);
@@ -255,7 +275,7 @@ public final class AdmissionStack extends WeakReference<Thread> {
      * Returns the index of the frame of the first attempt that is ending; 0 for none. A breaker's frame is found by its
      * ticket, because the breaker of a key may have been replaced during the attempt.
      */
-    private static int ownIndex(long[] stack, long id, long ticket) {
+    private static int indexOfEnding(long[] stack, long id, long ticket) {
         for (int at = (int) stack[TOP]; at > (int) stack[FLOOR]; at -= WORDS) {
             if (ticket == 0 ? (stack[at] & ~SHARED) == id : stack[at + TICKET] == ticket) {
                 return at;
@@ -263,6 +283,8 @@ public final class AdmissionStack extends WeakReference<Thread> {
         }
         return 0;
     }
+
+    // ---- passing attempts to other threads
 
     /**
      * Returns the attempts that this thread is in, outermost first, for use by other threads. Of a breaker, it returns
@@ -277,7 +299,7 @@ public final class AdmissionStack extends WeakReference<Thread> {
         for (int at = (int) stack[TOP]; at > (int) stack[FLOOR]; at -= WORDS) {
             long id = stack[at] & ~(SHARED | DETACHED);
             if ((id & BULKHEAD) == 0 ? indexOf(stack, id) == at : isOpen(stack, at)) {
-                open.push(share(stack, at));
+                open.push(attemptOf(stack, at));
             }
         }
         return open.toArray(AdmittedAttempt.NONE);
@@ -294,11 +316,12 @@ public final class AdmissionStack extends WeakReference<Thread> {
             return NOT_BOUND;
         }
         long[] stack = ofThread();
+        // Both header words, packed for unbind.
         long before = stack[TOP] << 32 | stack[FLOOR];
         stack[FLOOR] = hides ? stack[TOP] : stack[FLOOR];
         for (AdmittedAttempt each : entered) {
             push(stack, each.id() | SHARED, each.ticket());
-            stack = ofThread();
+            stack = ofThread(); // The push may have replaced the array.
             attempts(stack)[(int) stack[TOP]] = each;
         }
         return before;
@@ -341,6 +364,7 @@ public final class AdmissionStack extends WeakReference<Thread> {
         }
     }
 
+    /** Removes the frames above an index. */
     private static void truncate(long[] stack, int top) {
         for (int at = (int) stack[TOP]; at > top; at -= WORDS) {
             if ((stack[at] & SHARED) != 0) {
@@ -351,7 +375,7 @@ public final class AdmissionStack extends WeakReference<Thread> {
     }
 
     /** Returns the attempt of a frame, and creates it on first use. */
-    private static AdmittedAttempt share(long[] stack, int at) {
+    private static AdmittedAttempt attemptOf(long[] stack, int at) {
         @Nullable Object[] attempts = attempts(stack);
         if ((stack[at] & SHARED) == 0) {
             attempts[at] = new AdmittedAttempt(stack[at], stack[at + TICKET], stack[at + TALLY]);

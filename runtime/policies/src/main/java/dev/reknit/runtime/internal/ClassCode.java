@@ -74,11 +74,16 @@ public final class ClassCode {
     private final DataInputStream in;
     private final Map<Integer, String> strings = new HashMap<>();
     private final Map<Integer, Constant> constants = new HashMap<>();
+
+    /** The instructions of each method, by its name and descriptor. */
     private final Map<String, byte[]> code = new HashMap<>();
+
     /** For each method, the offsets of the instructions whose errors a handler or a {@code finally} block sees. */
     private final Map<String, BitSet> handled = new HashMap<>();
 
     private final Map<String, Set<String>> annotations = new HashMap<>();
+
+    /** For each bootstrap method, the constant pool indexes of its arguments. */
     private final List<List<Integer>> bootstrapArguments = new ArrayList<>();
 
     private ClassCode(byte[] file) {
@@ -126,13 +131,13 @@ public final class ClassCode {
             if (file == null) {
                 throw new FileNotFoundException("no class file of " + type.getName());
             }
-            return new ClassCode(file.readAllBytes()).read();
+            return new ClassCode(file.readAllBytes()).parse();
         } catch (IndexOutOfBoundsException malformed) {
             throw new IOException("malformed class file of " + type.getName(), malformed);
         }
     }
 
-    private ClassCode read() throws IOException {
+    private ClassCode parse() throws IOException {
         in.skipNBytes(8); // magic, version
         readConstants();
         in.skipNBytes(6); // flags, class, superclass
@@ -142,6 +147,7 @@ public final class ClassCode {
                 boolean isSynchronized = Modifier.isSynchronized(readU2());
                 String member = string(readU2()) + string(readU2());
                 readAttributes(member);
+                // The monitor of a synchronized method covers all of its code.
                 if (isSynchronized && code.containsKey(member)) {
                     Objects.requireNonNull(handled.get(member)).set(0, code.get(member).length);
                 }
@@ -156,7 +162,7 @@ public final class ClassCode {
         try {
             for (Map.Entry<String, byte[]> each : code.entrySet()) {
                 BitSet offsets = onlyHandled ? handled.get(each.getKey()) : null;
-                uses.put(each.getKey(), uses(ByteBuffer.wrap(each.getValue()), offsets));
+                uses.put(each.getKey(), usesInMethod(ByteBuffer.wrap(each.getValue()), offsets));
             }
         } catch (IndexOutOfBoundsException malformed) {
             throw new IOException("malformed code", malformed);
@@ -190,6 +196,8 @@ public final class ClassCode {
                 code.put(member, instructions);
                 int handlers = readU2();
                 handled.put(member, readHandlers(handlers));
+                // Skip the nested attributes. Read so far: 10 bytes of sizes and counts, the code, and 8 for each
+                // handler.
                 in.skipNBytes(length - 10L - instructions.length - 8L * handlers);
             } else if (name.equals("RuntimeVisibleAnnotations")) {
                 for (int count = readU2(); count > 0; count--) {
@@ -210,6 +218,7 @@ public final class ClassCode {
             int end = readU2();
             in.skipNBytes(2);
             int type = readU2();
+            // Type 0 catches everything, as for a finally block.
             if (type == 0 || string(constant(type).first).matches("java/lang/(Error|Throwable)")) {
                 offsets.set(start, end);
             }
@@ -226,6 +235,9 @@ public final class ClassCode {
         return names;
     }
 
+    /**
+     * Skips the value of an annotation's attribute (JVMS 4.7.16.1): 'e' is an enum, '@' an annotation, '[' an array.
+     */
     private void skipValue() throws IOException {
         int tag = in.readUnsignedByte();
         int operand = readU2();
@@ -251,7 +263,11 @@ public final class ClassCode {
         }
     }
 
-    private List<Use> uses(ByteBuffer instructions, @Nullable BitSet offsets) throws IOException {
+    /**
+     * Returns the uses at the given offsets, or at all if that is null. Writes of fields are omitted, and so is a
+     * static field that the next instruction compares by identity.
+     */
+    private List<Use> usesInMethod(ByteBuffer instructions, @Nullable BitSet offsets) throws IOException {
         List<Use> uses = new ArrayList<>();
         for (int at = 0; at < instructions.limit(); at += length(instructions, at)) {
             if (offsets != null && !offsets.get(at)) {
@@ -275,6 +291,10 @@ public final class ClassCode {
         return opcode == IF_ACMPEQ || opcode == IF_ACMPNE;
     }
 
+    /**
+     * Adds the methods that the bootstrap arguments of an {@code invokedynamic} refer to. Handles of fields are
+     * skipped.
+     */
     private void addLambda(Constant site, List<Use> uses) throws IOException {
         for (int each : bootstrapArguments.get(site.first)) {
             Constant argument = constant(each);
@@ -286,6 +306,7 @@ public final class ClassCode {
 
     private static int length(ByteBuffer instructions, int at) {
         int opcode = Byte.toUnsignedInt(instructions.get(at));
+        // The operands of a switch start at the next multiple of four.
         int table = (at + 4) & ~3;
         return switch (opcode) {
             case TABLESWITCH -> table - at + 16 + 4 * (instructions.getInt(table + 8) - instructions.getInt(table + 4));

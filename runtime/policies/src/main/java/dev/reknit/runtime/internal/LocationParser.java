@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * exists there, because earlier releases took every value literally. A remote address is never a path, even if such a
  * folder exists: its owner believes that the data is on another machine.
  *
+ * <p>Throughout, {@code value} is the input as written, for messages; {@code text} is that without padding and quotes;
+ * and {@code literal} is the path that the input names if nothing in it is interpreted.
+ *
  * @param base the folder that relative paths start from
  * @param home the replacement of {@code ~}
  */
@@ -36,15 +39,23 @@ record LocationParser(Path base, String home, boolean windows) {
     static final String TIMESTAMP = "(?:[^/:]*(?:[-_@ ]|\\dT))?\\d\\d?:\\d\\d(?!\\d)";
 
     private static final String FILE = "file:";
+
+    /**
+     * Matches the start of a remote URL: a known scheme, or any other of two or more characters followed by a slash.
+     */
     private static final Pattern URL =
             Pattern.compile("(?i)(?!file:)(?:(?:" + SCHEMES + "):|[a-z][a-z\\d+.-]+:[/\\\\])");
 
     /** Matches text that may be either a URL scheme provided by an extension or a file name that contains a colon. */
     private static final Pattern POSSIBLE_URL = Pattern.compile("(?i)(?!file:|" + TIMESTAMP + ")[a-z][a-z\\d+]+:");
 
+    /** Matches the start of {@code user@host:path}. */
     private static final Pattern SCP = Pattern.compile("(?!" + TIMESTAMP + ")[\\w.-]+@[\\w.\\[-]+:");
+
     private static final Pattern PADDING = Pattern.compile("^[\\s\\p{Z}\\p{Cf}]+|[\\s\\p{Z}\\p{Cf}]+$");
     private static final Pattern QUOTED = Pattern.compile("\"[^\"]*\"|'[^']*'|`[^`]*`|[“„][^“”]*[“”]|‘[^’]*’");
+
+    /** Finds what was probably meant to be interpreted: a leading {@code ~}, a scheme, or a variable. */
     private static final Pattern SUSPECT_ARGUMENT = Pattern.compile(
             "(?i)^(?:~(?:/|$)|[^/]+:)|\\$\\{|\\{\\{|(?:^|/)(?:\\$\\w+|%\\w+%|(?:" + SCHEMES + "):)(?:/|$)");
 
@@ -58,7 +69,7 @@ record LocationParser(Path base, String home, boolean windows) {
             throw new LocationException(
                     value,
                     "user@host:path is a remote address; write sftp://user@host/path to ship a store, "
-                            + "or name a mounted folder" + leftovers(value));
+                            + "or name a mounted folder" + localDataHint(value));
         }
         if (URL.matcher(text).lookingAt() || (POSSIBLE_URL.matcher(text).lookingAt() && !nameExists(text, 1))) {
             return remote(value, text);
@@ -70,7 +81,7 @@ record LocationParser(Path base, String home, boolean windows) {
         Location location = parse(value);
         if (location instanceof Location.Remote url) {
             throw new LocationException(
-                    value, "a local path is required, not a URL or remote address; " + remedy(url) + leftovers(value));
+                    value, "a local path is required, not a URL or remote address; " + remedy(url) + localDataHint(value));
         }
         return ((Location.Local) location).path();
     }
@@ -132,7 +143,7 @@ record LocationParser(Path base, String home, boolean windows) {
     /**
      * Returns a hint for the error message if data was written to a local folder that is named like the remote address.
      */
-    private String leftovers(String value) {
+    private String localDataHint(String value) {
         return hasData(literal(value))
                 ? ". A local folder of this name in " + base.toAbsolutePath()
                         + " contains data: move it, or put ./ in front of the value to use it"
@@ -190,6 +201,7 @@ record LocationParser(Path base, String home, boolean windows) {
      * and write {@code file:data} as Spring allows.
      */
     private String ofFileUrl(String value, String url) {
+        // Drop the slashes of an empty or local host, and the slash before a drive letter.
         String path = unquoted(url.substring(FILE.length()))
                 .replaceFirst("(?i)^//(?:localhost)?(?=/)|^//(?=[.~]+/|[a-z]:)", "")
                 .replaceFirst("^/(?=[A-Za-z]:)", "");
@@ -197,6 +209,8 @@ record LocationParser(Path base, String home, boolean windows) {
             throw new LocationException(
                     value, "a file URL needs a path and no host; write file:///path, with three slashes");
         }
+        // Protect "+" and a "%" that starts no escape from the decoder. A variable such as %NAME% stays undecoded, so
+        // that the caller finds it.
         String encoded = path.replace("+", "%2B").replaceAll("%(?!\\p{XDigit}{2})", "%25");
         boolean hasVariable = Mistake.VARIABLE.in(path).findAny().isPresent();
         return hasVariable ? path : URLDecoder.decode(encoded, StandardCharsets.UTF_8);

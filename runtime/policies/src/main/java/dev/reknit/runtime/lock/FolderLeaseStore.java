@@ -26,6 +26,10 @@ import java.util.regex.Pattern;
  * Leases for the processes of one machine. Each is a {@link LockFile} that the operating system locks, so it needs no
  * renewal and ends with its process.
  *
+ * <p>An answer with the token 0 is a refusal. A lock's file keeps its last fencing token after the release. When
+ * {@link #deleteIdle} deletes such files, it first records their highest token in the <i>floor</i> file, from which
+ * a new file continues.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class FolderLeaseStore implements LeaseStore {
@@ -47,7 +51,9 @@ public final class FolderLeaseStore implements LeaseStore {
      */
     private static final Pattern UNPORTABLE = Pattern.compile("(?<!%.?)[A-Z*]");
 
+    /** The holder that an answer names if it is this process. */
     private static final String SELF = "this program";
+
     private static final long PID = ProcessHandle.current().pid();
 
     private final Path folder;
@@ -71,7 +77,7 @@ public final class FolderLeaseStore implements LeaseStore {
     @Override
     public Answer take(String name, long above) {
         return take(
-                name, true, last -> new Answer(LeaseStore.nextToken(last, above, System.currentTimeMillis()), SELF));
+                name, /* durably= */ true, last -> new Answer(LeaseStore.nextToken(last, above, System.currentTimeMillis()), SELF));
     }
 
     /**
@@ -88,7 +94,7 @@ public final class FolderLeaseStore implements LeaseStore {
                 return new Answer(0, SELF);
             }
             try {
-                Answer answer = take(file, durably, issuer);
+                Answer answer = lockAndIssue(file, durably, issuer);
                 if (answer.token() != 0) {
                     held.put(name, file);
                 }
@@ -103,7 +109,7 @@ public final class FolderLeaseStore implements LeaseStore {
         }
     }
 
-    private Answer take(LockFile file, boolean durably, LongFunction<Answer> issuer) throws IOException {
+    private Answer lockAndIssue(LockFile file, boolean durably, LongFunction<Answer> issuer) throws IOException {
         boolean locked = file.tryLock();
         LockFile.Content before = file.content();
         if (!locked) {
@@ -184,6 +190,7 @@ public final class FolderLeaseStore implements LeaseStore {
         LockFile file = held.remove(name);
         if (file != null) {
             try (file) {
+                // Clear the holder, but keep the token and the minimum hold time.
                 file.write(
                         new LockFile.Content(
                                 file.content().token(), 0, file.content().untilMillis()),
@@ -200,11 +207,12 @@ public final class FolderLeaseStore implements LeaseStore {
         List<Path> idle = new ArrayList<>();
         List<Path> idleUnkeyed = new ArrayList<>();
         long highest = 0;
+        // The names of locks, unlike those of leaderships, start with "lock ", whose space is encoded as "+".
         try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "lock+*" + SUFFIX)) {
             for (Path each : files) {
                 if (each.toFile().lastModified() < beforeMillis) {
                     long token = LockFile.peek(each).token();
-                    boolean keyed = KeyedLockNames.isKeyed(name(each));
+                    boolean keyed = KeyedLockNames.isKeyed(leaseName(each));
                     // Earlier versions use only unkeyed locks. They ignore the floor file and derive the next token
                     // from the clock, so an unkeyed lock is deleted only if its token is behind the clock.
                     if (keyed || token < beforeMillis) {
@@ -255,14 +263,15 @@ public final class FolderLeaseStore implements LeaseStore {
                 LockFile.Content content = LockFile.peek(each);
                 if (content.process() != 0
                         && ProcessHandle.of(content.process()).isPresent()) {
-                    found.put(name(each), new Answer(content.token(), "process " + content.process()));
+                    found.put(leaseName(each), new Answer(content.token(), "process " + content.process()));
                 }
             }
         }
         return found;
     }
 
-    private static String name(Path file) {
+    /** Reverses {@link #path}. A name that was shortened is returned as it is in the file name. */
+    private static String leaseName(Path file) {
         String fileName = "" + file.getFileName();
         String encoded = fileName.substring(0, fileName.length() - SUFFIX.length());
         return encoded.length() > LONGEST_NAME ? encoded : URLDecoder.decode(encoded, StandardCharsets.UTF_8);

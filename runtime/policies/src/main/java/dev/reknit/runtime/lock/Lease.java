@@ -24,6 +24,13 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class Lease {
+    // The static methods concern the current thread's stack of leases (CURRENT), which has two kinds of frames:
+    // - a call's frame, from enter to leave;
+    // - a transaction's frame, from keepForTransactions until the transaction ends. That may be after the call, and on
+    //   another thread, so the frame is only flagged as ended, and skipEnded passes over it.
+    // A lease is lost when it expires or lose is called. Independently of that, retain and release count its
+    // references, and the last release runs the task given to whenFree.
+
     private static final ThreadLocal<@Nullable Frame> CURRENT = Unloading.threadLocal();
 
     private static final long[] NO_TOKENS = {};
@@ -48,11 +55,14 @@ public final class Lease {
     /** The tasks that cancel the suspend functions running under this lease. These tasks only schedule work. */
     private final List<Runnable> coroutines = new ArrayList<>(0);
 
+    /** When the lease expires by the local clock; each renewal sets it. */
     private volatile long untilNanos;
+
+    /** The reason given to {@link #lose}; null until then, even if the lease has expired. */
     private volatile @Nullable String lost;
 
     /** The reference count: the holder, and the calls, stages and transactions that may outlast it. */
-    private final AtomicInteger holds = new AtomicInteger(1);
+    private final AtomicInteger references = new AtomicInteger(1);
 
     private volatile Runnable onFree = () -> {};
 
@@ -66,7 +76,7 @@ public final class Lease {
             Lease lease, @Nullable Frame outer, @Nullable AtomicBoolean ended) {}
 
     /** Skips the frames of transactions that have ended. */
-    private static @Nullable Frame live(@Nullable Frame from) {
+    private static @Nullable Frame skipEnded(@Nullable Frame from) {
         Frame frame = from;
         while (frame != null && frame.ended != null && frame.ended.get()) {
             frame = frame.outer;
@@ -96,6 +106,7 @@ public final class Lease {
      */
     public static long token() {
         Frame frame = CURRENT.get();
+        // Skip the frames of all transactions: only a running method has a token.
         while (frame != null && frame.ended != null) {
             frame = frame.outer;
         }
@@ -110,7 +121,7 @@ public final class Lease {
     /** The tokens of all leases that this thread runs under, the innermost first. */
     public static long[] tokens() {
         long[] tokens = NO_TOKENS;
-        for (Frame each = live(CURRENT.get()); each != null; each = live(each.outer)) {
+        for (Frame each = skipEnded(CURRENT.get()); each != null; each = skipEnded(each.outer)) {
             tokens = Arrays.copyOf(tokens, tokens.length + 1);
             tokens[tokens.length - 1] = each.lease.token;
         }
@@ -144,7 +155,7 @@ public final class Lease {
 
     /** Checks the leases like {@link #lost()}, and also treats a lease as lost if the fence has seen a later holder. */
     public static @Nullable String lost(Fence fence) {
-        for (Frame each = live(CURRENT.get()); each != null; each = live(each.outer)) {
+        for (Frame each = skipEnded(CURRENT.get()); each != null; each = skipEnded(each.outer)) {
             Lease lease = each.lease;
             if (lease.whyLost() == null) {
                 long highest = fence.admit(lease.name, lease.token);
@@ -167,7 +178,7 @@ public final class Lease {
      * @hidden Internal; not part of the API.
      */
     public static boolean isAnyHeld() {
-        return used && live(CURRENT.get()) != null;
+        return used && skipEnded(CURRENT.get()) != null;
     }
 
     /**
@@ -187,7 +198,7 @@ public final class Lease {
 
     /** Returns the lease of a name if this thread holds it; otherwise null. */
     static @Nullable Lease held(String name) {
-        for (Frame each = live(CURRENT.get()); each != null; each = live(each.outer)) {
+        for (Frame each = skipEnded(CURRENT.get()); each != null; each = skipEnded(each.outer)) {
             if (each.lease.name.equals(name) && each.lease.whyLost() == null) {
                 return each.lease;
             }
@@ -255,7 +266,7 @@ public final class Lease {
         if (!used) {
             used = true;
         }
-        CURRENT.set(new Frame(this, live(CURRENT.get()), ended));
+        CURRENT.set(new Frame(this, skipEnded(CURRENT.get()), ended));
     }
 
     /**
@@ -276,24 +287,24 @@ public final class Lease {
 
     /** Returns the stack without its innermost call. The frames of open transactions remain. */
     private static @Nullable Frame withoutCall(@Nullable Frame from) {
-        Frame frame = live(from);
+        Frame frame = skipEnded(from);
         if (frame == null) {
             return null;
         }
-        return frame.ended == null ? live(frame.outer) : new Frame(frame.lease, withoutCall(frame.outer), frame.ended);
+        return frame.ended == null ? skipEnded(frame.outer) : new Frame(frame.lease, withoutCall(frame.outer), frame.ended);
     }
 
     /** Holds the lease until all transactions around this thread's call have ended. */
     void keepForTransactions(TransactionWatch spring, Environment environment) {
-        if (!isKept()) {
+        if (!isKeptForTransaction()) {
             keepFor(spring);
             LeaseRegistry.of(environment).watches().forEach(this::keepFor);
         }
     }
 
     /** Returns whether this thread already holds the lease for a transaction. */
-    private boolean isKept() {
-        for (Frame each = live(CURRENT.get()); each != null; each = live(each.outer)) {
+    private boolean isKeptForTransaction() {
+        for (Frame each = skipEnded(CURRENT.get()); each != null; each = skipEnded(each.outer)) {
             if (each.lease == this && each.ended != null) {
                 return true;
             }
@@ -306,7 +317,7 @@ public final class Lease {
         AtomicBoolean ended = new AtomicBoolean();
         Runnable end = () -> {
             if (!ended.getAndSet(true)) {
-                CURRENT.set(live(CURRENT.get()));
+                CURRENT.set(skipEnded(CURRENT.get()));
                 release();
             }
         };
@@ -331,11 +342,11 @@ public final class Lease {
 
     /** Adds a reference. Returns false if the last one was already released. */
     boolean retain() {
-        return holds.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
+        return references.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
     }
 
     void release() {
-        if (holds.decrementAndGet() == 0) {
+        if (references.decrementAndGet() == 0) {
             onFree.run();
         }
     }

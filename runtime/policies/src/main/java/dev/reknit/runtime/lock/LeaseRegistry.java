@@ -33,6 +33,8 @@ public final class LeaseRegistry implements AutoCloseable {
     private static final String FOLDER = "folder";
 
     private final Environment environment;
+
+    /** Chooses the lock store if none is configured; its choice can depend on the object stores that are bound. */
     private final DefaultLocation defaultLocation;
 
     /**
@@ -42,7 +44,10 @@ public final class LeaseRegistry implements AutoCloseable {
     private final Map<String, WeakReference<NamedLock>> locks = new WeakHashMap<>();
 
     private final Map<String, Leadership> leaderships = new ConcurrentHashMap<>();
-    private final Map<String, Long> seen = new ConcurrentHashMap<>();
+
+    /** The highest tokens passed to {@link #goOnAbove}. */
+    private final Map<String, Long> highestSeenTokens = new ConcurrentHashMap<>();
+
     private final Set<TransactionWatch> watches = new CopyOnWriteArraySet<>();
     private final StoresInUse inUse = new StoresInUse();
     private @Nullable LeaseStore store;
@@ -129,12 +134,12 @@ public final class LeaseRegistry implements AutoCloseable {
      * @hidden Internal; not part of the API.
      */
     public void goOnAbove(String lease, long token) {
-        seen.merge(lease, token, Math::max);
+        highestSeenTokens.merge(lease, token, Math::max);
     }
 
     /** Returns the highest token that was passed to {@link #goOnAbove}; 0 if there is none. */
     long seen(String lease) {
-        return seen.getOrDefault(KeyedLockNames.tokenName(lease), 0L);
+        return highestSeenTokens.getOrDefault(KeyedLockNames.tokenName(lease), 0L);
     }
 
     synchronized NamedLock lock(String name, @Nullable ClassLoader loader) {
@@ -191,6 +196,7 @@ public final class LeaseRegistry implements AutoCloseable {
         return words;
     }
 
+    /** Opens the store that the settings select: the default one, a folder, or that of a provider. */
     private LeaseStore open(@Nullable ClassLoader loader) {
         if (wasSupplied) {
             throw new IllegalStateException("The lock store that was passed to LeaseRegistry.use is closed. "
@@ -202,9 +208,10 @@ public final class LeaseRegistry implements AutoCloseable {
         Map<String, Setting> configured = environment.configuration().named(PREFIX, words(loader), loader);
         Setting type = configured.get(TYPE);
         Setting folder = configured.get(FOLDER);
+        // Without a type, only the folder and the length of the lease have a meaning.
         if (type == null) {
-            configured.forEach((word, setting) -> {
-                if (!word.equals(FOLDER) && !word.equals("lease")) {
+            configured.forEach((property, setting) -> {
+                if (!property.equals(FOLDER) && !property.equals("lease")) {
                     throw new SettingException(
                             setting,
                             "has no effect without " + PREFIX + TYPE + ". Set that to one of " + providers.keySet());
@@ -212,12 +219,12 @@ public final class LeaseRegistry implements AutoCloseable {
             });
         }
         Map<String, String> settings = new HashMap<>();
-        configured.forEach((word, setting) -> settings.put(word, setting.value().strip()));
+        configured.forEach((property, setting) -> settings.put(property, setting.value().strip()));
         if (type == null && folder == null && environment == Environment.system()) {
             return defaultLocation.open(providers, settings, loader);
         }
         if (type == null || type.value().strip().equals(FOLDER)) {
-            return ofThisMachine(folder, type != null);
+            return ofThisMachine(folder, /* isAskedFor= */ type != null);
         }
         LeaseStoreProvider provider = providers.get(type.value().strip());
         if (provider == null) {
@@ -226,7 +233,7 @@ public final class LeaseRegistry implements AutoCloseable {
                     "allowed: " + FOLDER + (providers.isEmpty() ? "" : ", ") + String.join(", ", providers.keySet()));
         }
         LeaseStore opened = provider.open(settings, loader);
-        return opened != null ? opened : ofThisMachine(folder, false);
+        return opened != null ? opened : ofThisMachine(folder, /* isAskedFor= */ false);
     }
 
     /**

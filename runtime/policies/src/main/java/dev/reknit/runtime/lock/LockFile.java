@@ -112,11 +112,11 @@ final class LockFile implements AutoCloseable {
             }
             try (LockFile open = open(path)) {
                 if (open != null && open.tryLock() && !open.content.isOnHold() && open.content.token() <= maxToken) {
-                    open.write(TOMBSTONE + UUID.randomUUID() + "\n");
+                    open.writeText(TOMBSTONE + UUID.randomUUID() + "\n");
                     try {
                         Files.delete(path);
                     } catch (IOException notWhileOpen) { // Some network file systems cannot delete an open file.
-                        open.write(open.content, false);
+                        open.write(open.content, /* durably= */ false);
                         throw notWhileOpen;
                     }
                 }
@@ -144,20 +144,21 @@ final class LockFile implements AutoCloseable {
 
     /** Locks the file unless another process holds it, and reads its {@link #content} in either case. */
     boolean tryLock() throws IOException {
-        String tombstone = "";
+        String previousTombstone = "";
         for (int i = 0; i < TRIES; i++) {
             // Lock before reading. Otherwise another process could acquire and release the lock after the token was
             // read.
             boolean locked = lock();
             String text = read();
             content = Content.of(text);
+            // The result is final if this process has locked a file that is not deleted, or the file names its holder.
             // If the reopened file contains the same tombstone, a crash has interrupted its deletion, and the file can
             // be used.
-            if (locked ? !text.startsWith(TOMBSTONE) || text.equals(tombstone) : content.process() != 0) {
+            if (locked ? !text.startsWith(TOMBSTONE) || text.equals(previousTombstone) : content.process() != 0) {
                 return locked;
             }
             if (locked) {
-                tombstone = text;
+                previousTombstone = text;
                 file.close();
                 file = openFile(path);
             } else {
@@ -187,14 +188,14 @@ final class LockFile implements AutoCloseable {
     }
 
     synchronized void write(Content next, boolean durably) throws IOException {
-        write(next.text());
+        writeText(next.text());
         content = next;
         if (durably) {
             file.getFD().sync();
         }
     }
 
-    private void write(String text) throws IOException {
+    private void writeText(String text) throws IOException {
         file.seek(0);
         file.write(text.getBytes(StandardCharsets.ISO_8859_1));
         file.setLength(text.length());

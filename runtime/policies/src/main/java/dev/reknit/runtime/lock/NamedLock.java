@@ -18,6 +18,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The lock of one name in this process. Attempts wait in a FIFO queue, and only the first polls the {@link LeaseStore}.
  * The load on the store is therefore independent of the number of waiting threads. Each holder gets its own token.
+ *
+ * <p>A request is served in these steps:
+ *
+ * <ol>
+ *   <li>{@link #request} queues it. Unless the lock is {@link #busy}, {@link #serveNext} follows at once.
+ *   <li>{@link #poll} asks the store for the first request. If the store refuses or is unavailable, {@link #pollLater}
+ *       repeats that with a growing pause, until the request is granted, fails or is withdrawn.
+ *   <li>When the lease is released, or the polling request has failed or is withdrawn, {@link #scheduleNext} continues
+ *       with the next request.
+ * </ol>
  */
 final class NamedLock {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -41,14 +51,15 @@ final class NamedLock {
     private boolean busy;
 
     /** The renewal of the lease that was acquired last. */
-    private volatile @Nullable Renewal current;
+    private volatile @Nullable Renewal currentRenewal;
 
+    /** When this process last began to use the lock, was refused it, or paused; see {@link #TURN_NANOS}. */
     private volatile long turnBeganNanos;
 
     /** The request whose next poll is scheduled, if any. */
     private @Nullable Request retrying;
 
-    private @Nullable Cancellable retry;
+    private @Nullable Cancellable scheduledPoll;
 
     private volatile String refusal = "it is held in this process";
 
@@ -120,7 +131,7 @@ final class NamedLock {
             busy = true;
             turnBeganNanos = environment.clock().nanoTime();
         }
-        next();
+        serveNext();
         return request;
     }
 
@@ -157,7 +168,7 @@ final class NamedLock {
 
     /** Sets a minimum hold time for the current holder, as {@link Renewal#holdFor}. */
     void holdFor(long nanos) {
-        Objects.requireNonNull(current, "the lock store was closed during the call")
+        Objects.requireNonNull(currentRenewal, "the lock store was closed during the call")
                 .holdFor(nanos);
     }
 
@@ -167,7 +178,7 @@ final class NamedLock {
     }
 
     /** Polls for the first request that still waits, or ends the busy state if there is none. */
-    private void next() {
+    private void serveNext() {
         Request first;
         synchronized (this) {
             while (!queue.isEmpty() && queue.peek().isDone()) {
@@ -177,7 +188,7 @@ final class NamedLock {
             busy = first != null;
         }
         if (first != null) {
-            ask(first, FIRST_PAUSE_NANOS);
+            poll(first, FIRST_PAUSE_NANOS);
         }
     }
 
@@ -185,15 +196,15 @@ final class NamedLock {
      * Polls the store once. If the lock is held or the store is unavailable, polls again after {@code pause}
      * nanoseconds.
      */
-    private void ask(Request first, long pause) {
+    private void poll(Request first, long pause) {
         if (first.isDone()) {
-            next();
+            serveNext();
             return;
         }
-        long before;
+        long askedNanos;
         LeaseStore.Answer answer;
         try {
-            before = environment.clock().nanoTime();
+            askedNanos = environment.clock().nanoTime();
             answer = store.take(
                     name, LeaseRegistry.of(environment).seen(name), Duration.ofNanos(first.remainingNanos()));
         } catch (IllegalArgumentException misconfigured) {
@@ -202,7 +213,7 @@ final class NamedLock {
             return;
         } catch (RuntimeException | VirtualMachineError unreachable) {
             refusal = "the lock store is unavailable: " + unreachable.getMessage();
-            askLater(first, pause);
+            pollLater(first, pause);
             return;
         } catch (Error broken) {
             first.completeExceptionally(broken);
@@ -211,16 +222,17 @@ final class NamedLock {
         }
         if (answer.token() == 0) {
             refusal = "it is held by " + answer.holder();
-            turnBeganNanos = before;
-            askLater(first, pause);
+            turnBeganNanos = askedNanos;
+            pollLater(first, pause);
             return;
         }
         refusal = "it is held in this process";
+        // The lease counts from before the request to the store. A length of 0 means that it never expires.
         long length = store.length().toNanos();
-        Lease lease = new Lease(name, answer.token(), environment.clock(), before + length, length == 0);
+        Lease lease = new Lease(name, answer.token(), environment.clock(), askedNanos + length, length == 0);
         Renewal renewal = new Renewal(lease, store, environment);
         first.lease = lease;
-        current = renewal;
+        currentRenewal = renewal;
         lease.whenFree(() -> release(first, renewal));
         try {
             renewal.start();
@@ -228,30 +240,31 @@ final class NamedLock {
         } catch (Error broken) {
             first.completeExceptionally(broken);
         }
+        // The request has been withdrawn or has failed meanwhile, so nobody else would release the lease.
         if (!first.complete(null)) {
             release(first, renewal);
         }
     }
 
-    private void askLater(Request first, long pause) {
+    private void pollLater(Request first, long pause) {
         synchronized (this) {
             if (!first.isDone()) {
                 retrying = first;
-                retry = environment.scheduler().schedule(pause, () -> askAgain(first, pause));
+                scheduledPoll = environment.scheduler().schedule(pause, () -> pollAgain(first, pause));
                 return;
             }
         }
-        next();
+        serveNext();
     }
 
-    private void askAgain(Request first, long pause) {
+    private void pollAgain(Request first, long pause) {
         synchronized (this) {
             if (retrying != first) {
                 return;
             }
             retrying = null;
         }
-        ask(first, Math.min(LONGEST_PAUSE_NANOS, 2 * pause));
+        poll(first, Math.min(LONGEST_PAUSE_NANOS, 2 * pause));
     }
 
     /** Lets the next request poll, if the withdrawn one was polling. */
@@ -261,8 +274,8 @@ final class NamedLock {
                 return;
             }
             retrying = null;
-            if (retry != null) {
-                retry.cancel();
+            if (scheduledPoll != null) {
+                scheduledPoll.cancel();
             }
         }
         scheduleNext();
@@ -282,13 +295,14 @@ final class NamedLock {
         }
     }
 
+    /** Schedules {@link #serveNext}, after a gap for other processes if this one has used up its turn. */
     private void handOver() {
         long now = environment.clock().nanoTime();
         boolean yields = now - turnBeganNanos >= TURN_NANOS && !(store instanceof MemoryLeaseStore);
         if (yields) {
             turnBeganNanos = now;
         }
-        var unused = environment.scheduler().schedule(yields ? GAP_NANOS : 0, this::next);
+        var unused = environment.scheduler().schedule(yields ? GAP_NANOS : 0, this::serveNext);
     }
 
     private void release(Request holder, Renewal renewal) {

@@ -48,7 +48,7 @@ public final class MeterSet {
     /** The names of the subject's policies, keyed by the prefix of their meters. */
     private volatile Map<String, String> policyNames = Map.of();
 
-    private volatile boolean read;
+    private volatile boolean hasBeenRead;
     private volatile @Nullable Sampling sampling;
     private volatile boolean shown;
 
@@ -105,7 +105,7 @@ public final class MeterSet {
      */
     public void whenRead(Consumer<MeterSet> gauges) {
         synchronized (metrics) {
-            if (read) {
+            if (hasBeenRead) {
                 gauges.accept(this);
             } else {
                 deferred.put(gauges.getClass(), gauges);
@@ -234,20 +234,21 @@ public final class MeterSet {
         addDeferred();
         instruments.forEach((key, instrument) -> {
             List<String> tags = new ArrayList<>(key);
+            // The key starts with the meter's name. Replacing that by the subject yields the values of all tags.
             String name = tags.set(0, subject);
             to.accept(new Meter.Id(types.computeIfAbsent(name, Catalogue::named), tags), instrument);
         });
     }
 
     private void addDeferred() {
-        if (!read) {
+        if (!hasBeenRead) {
             synchronized (metrics) {
                 // Clear the pending tasks before running them, because adding a gauge reads the set again if there is a
                 // subscriber.
                 List<Consumer<MeterSet>> due = List.copyOf(deferred.values());
                 deferred.clear();
                 due.forEach(each -> each.accept(this));
-                read = true;
+                hasBeenRead = true;
             }
         }
     }

@@ -20,16 +20,25 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class Metrics {
+    // Policies record into the instruments of a MeterSet, which show registers. A Meter is what exporters see: it
+    // combines the instruments that have the same id. Meters are created lazily by the collect methods, at a reading
+    // or, while there are subscribers, as soon as a set changes.
+
     /** The meter whose value this thread is passing to the listeners. */
     private static final ThreadLocal<@Nullable Meter> MEASURED = new ThreadLocal<>();
 
-    private final Runnable switched;
-    private final BiConsumer<Object, Throwable> broken;
+    private final Runnable onCountingSwitched;
+    private final BiConsumer<Object, Throwable> onListenerFailure;
     private final List<WeakReference<MeterSet>> sets = new ArrayList<>();
     private final Map<Meter.Id, Meter> meters = new LinkedHashMap<>();
     private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
+
+    /** The value given to {@link #countSuccesses}. */
     private boolean successesRequested;
+
+    /** Whether successes are counted, on request or for a subscriber. */
     private volatile boolean counting;
+
     private volatile boolean timesAll = Boolean.getBoolean("reknit/metrics/exact");
 
     /**
@@ -40,8 +49,8 @@ public final class Metrics {
      * @hidden Internal; not part of the API.
      */
     public Metrics(Runnable switched, BiConsumer<Object, Throwable> broken) {
-        this.switched = switched;
-        this.broken = broken;
+        this.onCountingSwitched = switched;
+        this.onListenerFailure = broken;
     }
 
     /** One subscription; a listener may have several. */
@@ -68,7 +77,7 @@ public final class Metrics {
     public Subscription subscribe(MeterListener listener) {
         Subscriber subscriber = new Subscriber(listener);
         synchronized (this) {
-            collect();
+            collectAll();
             meters.values().forEach(each -> deliver(subscriber, () -> listener.added(each)));
             subscribers.add(subscriber);
             updateCounting();
@@ -94,7 +103,7 @@ public final class Metrics {
         boolean now = successesRequested || subscribers.stream().anyMatch(each -> each.successes);
         if (now != counting) {
             counting = now;
-            switched.run();
+            onCountingSwitched.run();
             endOutages();
         }
     }
@@ -133,7 +142,7 @@ public final class Metrics {
 
     /** All meters, in the order in which they were added. */
     public synchronized List<Meter> meters() {
-        collect();
+        collectAll();
         return List.copyOf(meters.values());
     }
 
@@ -154,7 +163,7 @@ public final class Metrics {
             sets.add(new WeakReference<>(set));
             changed(set);
             if (someAreGone) {
-                purge();
+                removeDeadMeters();
             }
         }
     }
@@ -172,7 +181,7 @@ public final class Metrics {
         meters.values().stream()
                 .filter(each -> subjects.test(each.id().tags().get(0)))
                 .forEach(Meter::clear);
-        purge();
+        removeDeadMeters();
     }
 
     /**
@@ -181,22 +190,22 @@ public final class Metrics {
      */
     synchronized void changed(MeterSet set) {
         if (!subscribers.isEmpty()) {
-            collect(set);
+            collectSet(set);
         }
     }
 
     /** Creates the meters of all registered sets, and removes those that no longer have an instrument. */
-    private void collect() {
+    private void collectAll() {
         for (WeakReference<MeterSet> each : sets) {
             MeterSet set = each.get();
             if (set != null) {
-                collect(set);
+                collectSet(set);
             }
         }
-        purge();
+        removeDeadMeters();
     }
 
-    private void purge() {
+    private void removeDeadMeters() {
         for (Meter each : List.copyOf(meters.values())) {
             if (!each.lives()) {
                 meters.remove(each.id());
@@ -205,14 +214,15 @@ public final class Metrics {
         }
     }
 
-    private void collect(MeterSet set) {
-        set.each((id, instrument) -> collect(id, instrument, set.policyName(id.type())));
+    private void collectSet(MeterSet set) {
+        set.each((id, instrument) -> collectInstrument(id, instrument, set.policyName(id.type())));
     }
 
-    private void collect(Meter.Id id, Instrument instrument, String policyName) {
+    private void collectInstrument(Meter.Id id, Instrument instrument, String policyName) {
         Meter known = meters.get(id);
         if (known != null) {
             add(instrument, known);
+            // If the policy's name has changed, the listeners must register the meter again.
             if (known.name(instrument, policyName)) {
                 subscribers.forEach(subscriber -> deliver(subscriber, () -> {
                     subscriber.listener.removed(known);
@@ -255,7 +265,7 @@ public final class Metrics {
         try {
             what.run();
         } catch (Throwable failure) {
-            broken.accept(subscriber.listener, failure);
+            onListenerFailure.accept(subscriber.listener, failure);
         }
     }
 }

@@ -35,9 +35,14 @@ final class RateLimitPolicy implements Policy {
     private final CallScope scope;
     private final long maxWaitNanos;
     private final int maxKeys;
+
+    /** Whether the permits come from a back end, a {@link RateLimitStore}. */
     private final boolean shared;
+
+    /** The number of permits that a call needs. */
     private final Weight weight;
-    private final boolean pauses;
+
+    private final boolean pausesOnRetryAfter;
     private final RateLimit limit;
     private final Site site;
     private final Environment environment;
@@ -54,7 +59,7 @@ final class RateLimitPolicy implements Policy {
         maxKeys = limit.maxKeys();
         shared = limit.shared();
         weight = Weight.of(limit, context.method());
-        pauses = limit.pauseOnRetryAfter();
+        pausesOnRetryAfter = limit.pauseOnRetryAfter();
         site = context.method().site();
         environment = context.environment();
         state = scope.isKeyed()
@@ -73,7 +78,7 @@ final class RateLimitPolicy implements Policy {
 
     @Override
     public void activate() {
-        scope.announce(List.of(settings, shared, pauses));
+        scope.announce(List.of(settings, shared, pausesOnRetryAfter));
         if (state instanceof KeyedLimiters keys) {
             keys.adopt(settings);
         } else {
@@ -106,6 +111,7 @@ final class RateLimitPolicy implements Policy {
 
     @Override
     public Layer around(Run run, long ticket) {
+        // The first attempt got its permit on the fast path, where it has not been counted yet.
         if (ticket == Admission.QUIET) {
             meters.asked(true);
         }
@@ -136,6 +142,7 @@ final class RateLimitPolicy implements Policy {
             return CompletableFuture.completedFuture(take(run.self(), run.key(), permits));
         }
         CompletableFuture<Long> request = new CompletableFuture<>();
+        // A retired limiter, that of an idle key, refuses the request; the next lookup replaces it.
         boolean queued;
         do {
             queued = limiter(run.self(), run.key()).enqueue(request, permits, waitLimitNanos, environment.scheduler());
@@ -145,13 +152,13 @@ final class RateLimitPolicy implements Policy {
 
     /** Requests a permit from the back end. The result is empty if the back end is down. */
     CompletableFuture<Optional<RateLimitStore.Reservation>> reserve(Run run, long waitLimitNanos) {
-        RateLimitSettings now = state.settings();
+        RateLimitSettings current = state.settings();
         RateLimitStore.PermitRequest request = new RateLimitStore.PermitRequest(
                 limit.name().strip(),
                 scope.isKeyed() ? scope.keyText(run.self(), run.key()) : "",
-                now.value(),
-                Duration.ofNanos(now.windowNanos()),
-                now.type(),
+                current.value(),
+                Duration.ofNanos(current.windowNanos()),
+                current.type(),
                 Duration.ofNanos(waitLimitNanos));
         return RateLimitStores.of(environment).reserve(request, permits(run), site);
     }
@@ -173,7 +180,7 @@ final class RateLimitPolicy implements Policy {
             run.publish(RuntimeCode.RATE_LIMIT_NESTED.with(site));
         }
         // Do not pause for a rejection by another local rate limit, because the callee did not request that delay.
-        if (!pauses || (failure != null && FailureMatcher.isCausedBy(failure, RateLimitException.class))) {
+        if (!pausesOnRetryAfter || (failure != null && FailureMatcher.isCausedBy(failure, RateLimitException.class))) {
             return;
         }
         long longest = Math.min(
@@ -181,15 +188,16 @@ final class RateLimitPolicy implements Policy {
                 run.classification().maxRetryAfter().toNanos());
         long nanos =
                 Math.min(longest, TimeUnit.NANOSECONDS.convert(run.verdict().delay()));
+        // If the limiter was retired meanwhile, pause its replacement.
         RateLimiter limiter;
         do {
-            limiter = nanos == 0 ? null : find(run.self(), run.key());
+            limiter = nanos == 0 ? null : limiterOrNull(run.self(), run.key());
         } while (limiter != null && !limiter.pause(nanos));
     }
 
     /** Counts an attempt that has its permit, or throws its rejection. */
     void conclude(long outcome) {
-        check(outcome);
+        rejectUnlessTaken(outcome);
         meters.asked(true);
     }
 
@@ -205,7 +213,7 @@ final class RateLimitPolicy implements Policy {
     }
 
     /** Returns the limiter of a call; null if there are too many keys. */
-    private @Nullable RateLimiter find(@Nullable Object self, @Nullable Object key) {
+    private @Nullable RateLimiter limiterOrNull(@Nullable Object self, @Nullable Object key) {
         return state instanceof KeyedLimiters keys ? keys.of(scope.key(self, key), maxKeys) : (RateLimiter) state;
     }
 
@@ -223,16 +231,16 @@ final class RateLimitPolicy implements Policy {
     }
 
     /** Throws a rejection, unless {@code wait} is {@link Limit#TAKEN}. */
-    private void check(long wait) {
+    private void rejectUnlessTaken(long wait) {
         if (wait != Limit.TAKEN) {
-            RateLimitSettings now = state.settings();
+            RateLimitSettings current = state.settings();
             String spacing =
-                    now.minSpacingNanos() == 0 ? "" : ", or less than " + Nanos.text(now.minSpacingNanos()) + " apart";
+                    current.minSpacingNanos() == 0 ? "" : ", or less than " + Nanos.text(current.minSpacingNanos()) + " apart";
             throw rejection(
-                    "more than " + now.value()
+                    "more than " + current.value()
                             + (weight.isConstant() && weight.permits() == 1 ? " calls per " : " permits per ")
-                            + Nanos.text(now.windowNanos()) + scope.qualifier() + spacing
-                            + (pauses ? ", or the callee has asked for a pause" : ""),
+                            + Nanos.text(current.windowNanos()) + scope.qualifier() + spacing
+                            + (pausesOnRetryAfter ? ", or the callee has asked for a pause" : ""),
                     wait,
                     maxWaitNanos == 0 ? ", or raise value" : ", or raise value or maxWait");
         }
@@ -263,7 +271,7 @@ final class RateLimitPolicy implements Policy {
         @Override
         public long enter(@Nullable Object self, @Nullable Object key) {
             if (!limiter.takeQuickly()) {
-                policy.check(limiter.take(1));
+                policy.rejectUnlessTaken(limiter.take(1));
             }
             return QUIET;
         }
@@ -273,7 +281,7 @@ final class RateLimitPolicy implements Policy {
         @Override
         public long enter(@Nullable Object self, @Nullable Object key) {
             if (!keys.takeQuickly(scope.key(self, key))) {
-                policy.check(policy.take(self, key, 1));
+                policy.rejectUnlessTaken(policy.take(self, key, 1));
             }
             return QUIET;
         }

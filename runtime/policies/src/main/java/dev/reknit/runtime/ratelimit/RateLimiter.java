@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One rate limit, whatever its current type, with its counts and its waiting calls. Thread-safe.
+ *
+ * <p>The algorithm is a {@link Limit}. Two conditions override it: while the limiter is <i>paused</i> at the callee's
+ * request, it grants nothing; and once the limiter of an idle key is <i>retired</i>, callers must look up another.
  */
 public final class RateLimiter implements RateLimitState {
     private static final int INITIAL_RING_OF_KEY = 4;
@@ -18,10 +21,12 @@ public final class RateLimiter implements RateLimitState {
     private volatile RateLimitSettings settings;
     private volatile Limit limit;
 
-    /** The limit if it is a fixed window, which can admit calls without the clock; otherwise null. */
+    /** The limit if it can admit calls without the clock: a fixed window without spacing or pause. Otherwise null. */
     private volatile @Nullable FixedLimit fixed;
 
-    /** The permits taken from earlier limits of other types. */
+    /**
+     * The permits that the current limit has not counted: those of replaced limits, and those passed to {@link #count}.
+     */
     private volatile long acceptedBefore;
 
     /** Null until a call has to wait. */
@@ -39,7 +44,7 @@ public final class RateLimiter implements RateLimitState {
     private volatile long pausedUntilNanos;
 
     RateLimiter(RateLimitSettings settings, Clock clock) {
-        this(settings, clock, false);
+        this(settings, clock, /* keyed= */ false);
     }
 
     /**
@@ -50,7 +55,7 @@ public final class RateLimiter implements RateLimitState {
         this.keyed = keyed;
         this.clock = clock;
         this.settings = settings;
-        limit = begin(settings);
+        limit = createLimit(settings);
     }
 
     @Override
@@ -146,6 +151,7 @@ public final class RateLimiter implements RateLimitState {
     }
 
     boolean isRetired() {
+        // The flag may be set only for the duration of retire, so a set flag is read again under the lock.
         if (!retiring) {
             return false;
         }
@@ -168,7 +174,7 @@ public final class RateLimiter implements RateLimitState {
             limit.adopt(next, clock);
         } else {
             Limit old = limit;
-            limit = begin(next);
+            limit = createLimit(next);
             acceptedBefore += old.accepted();
         }
         PermitQueue waiting = queue;
@@ -177,7 +183,7 @@ public final class RateLimiter implements RateLimitState {
         }
     }
 
-    private Limit begin(RateLimitSettings by) {
+    private Limit createLimit(RateLimitSettings by) {
         Limit plain = switch (by.type()) {
             case FIXED -> new FixedLimit(by);
             case ROLLING -> new RollingLimit(by, keyed ? INITIAL_RING_OF_KEY : Integer.MAX_VALUE);

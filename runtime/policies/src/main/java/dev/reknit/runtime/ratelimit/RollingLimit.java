@@ -15,6 +15,9 @@ import java.util.Arrays;
  * Practical Non-Blocking and Blocking Concurrent Queue Algorithms", PODC 1996). The lowest bit of an entry alternates
  * with each round of the ring, and shows whether the turn was taken. The clock is read after the head, so the times in
  * the ring are ordered, and there is no ABA problem.
+ *
+ * <p>To grow, to apply new settings, or after the clock has gone back, {@link #adopt} <i>seals</i> the ring, so that no
+ * further turn can be taken, and replaces it by a copy.
  */
 final class RollingLimit implements Limit {
     private volatile Ring current;
@@ -47,9 +50,9 @@ final class RollingLimit implements Limit {
         int permits = Math.min(wanted, ring.settings.value());
         // Find the latest turn that must have left the window for these permits to be available. A turn that is no
         // longer in the ring has already left the window.
-        long back = ring.settings.value() - permits + 1L;
-        if (back <= Math.min(ring.head, ring.size())) {
-            long elapsed = Ring.between(ring.word(ring.head - back), clock.nanoTime());
+        long turnsBack = ring.settings.value() - permits + 1L;
+        if (turnsBack <= Math.min(ring.head, ring.size())) {
+            long elapsed = Ring.between(ring.word(ring.head - turnsBack), clock.nanoTime());
             if (elapsed < 0) {
                 clockWentBack(ring, clock);
             }
@@ -70,13 +73,15 @@ final class RollingLimit implements Limit {
             long turn = ring.head;
             long oldest = ring.word(turn);
             if (oldest == Ring.SEALED) {
-                Thread.onSpinWait();
+                Thread.onSpinWait(); // The ring is being replaced.
             } else if (Ring.isTaken(oldest, ring.round(turn))) {
-                ring.moveOn(turn);
+                ring.advanceHead(turn); // Another call has taken this turn, but has not advanced the head yet.
             } else if (turn == ring.head) {
                 // Read the clock after the word, so that no time in the ring is later than now.
                 long now = clock.nanoTime();
                 long elapsed = Ring.between(oldest, now);
+                // The entry is free if it was never used, or has left the window. If it is not, a ring that is smaller
+                // than the limit grows, and a full-sized one rejects the call.
                 if (turn < ring.size() || elapsed >= ring.settings.windowNanos()) {
                     if (ring.take(turn, oldest, now)) {
                         return TAKEN;
@@ -144,6 +149,8 @@ final class RollingLimit implements Limit {
         }
 
         final RateLimitSettings settings;
+
+        /** The number of accepted calls before turn 0 of this ring. */
         final long acceptedBefore;
 
         /**
@@ -155,6 +162,7 @@ final class RollingLimit implements Limit {
         /** The ring entry that was overwritten by the {@code SEALED} marker. */
         private long oldest;
 
+        /** The next turn. */
         volatile long head;
 
         Ring(RateLimitSettings settings, int capacity, long acceptedBefore) {
@@ -190,12 +198,12 @@ final class RollingLimit implements Limit {
         boolean take(long turn, long oldest, long now) {
             boolean taken = WORD.compareAndSet(words, index(turn), oldest, encode(now, round(turn)));
             if (taken) {
-                moveOn(turn);
+                advanceHead(turn);
             }
             return taken;
         }
 
-        void moveOn(long turn) {
+        void advanceHead(long turn) {
             HEAD.compareAndSet(this, turn, turn + 1);
         }
 
@@ -205,7 +213,7 @@ final class RollingLimit implements Limit {
                 long turn = head;
                 long word = word(turn);
                 if (isTaken(word, round(turn))) {
-                    moveOn(turn);
+                    advanceHead(turn);
                 } else if (turn == head && WORD.compareAndSet(words, index(turn), word, SEALED)) {
                     oldest = word;
                     return turn;
