@@ -48,6 +48,16 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class Classification {
+    // The class answers four questions about the outcome (result or exception) of an attempt:
+    // - Is it a failure, and may it be repeated? verdict() decides. For an exception, ofFailure() walks the cause
+    //   chain, ofOneCause() unwraps pools and rejected results, and recognize() asks the classifiers and predicates.
+    // - Is the call idempotent, and was its request sent? See permits(), idempotency() and unconfirmedConnections().
+    // - Do the exception lists of a policy select it? See matches() and excludes().
+    // - Does a discarded result hold a resource? See resource().
+    //
+    // An "answer" is an outcome that counts as a success, even if it is an exception. "self" is the receiver of the
+    // call, on which the predicates run. A classifier that throws is reported by reportBroken().
+
     /** The classification for a method without settings. */
     public static final Classification DEFAULT = new Classification();
 
@@ -55,7 +65,7 @@ public final class Classification {
     private final @Nullable OutcomePredicate failIf;
     private final @Nullable OutcomePredicate retryIf;
 
-    /** Excludes the {@link Retry#answers}; null if there are none. */
+    /** Its exclusions are the exceptions in {@link Retry#answers}; null if there are none. */
     private final @Nullable FailureMatcher answers;
 
     /** Whether exception lists are matched against the whole cause chain; see {@link Classify#causes}. */
@@ -63,7 +73,8 @@ public final class Classification {
 
     private final boolean closesDiscarded;
     private final boolean inspectsResults;
-    private final Duration maxDelay;
+    private final Duration maxRetryAfter;
+    /** The method, for messages; null in {@link #DEFAULT}. */
     private final @Nullable Site site;
 
     /** The declared idempotency; null if it is not declared. */
@@ -72,7 +83,9 @@ public final class Classification {
     /** Whether one of the classifiers is for HTTP. */
     private final boolean readsHttp;
 
+    /** The value of {@link Classify#connectsOnce}. */
     private final boolean connectsOnce;
+    /** How calls of the method affect the calls that enclose them. */
     private final Effect effect;
 
     /** The names of the unreadable result types that were reported. */
@@ -86,7 +99,7 @@ public final class Classification {
         causes = false;
         closesDiscarded = true;
         inspectsResults = false;
-        maxDelay = Duration.ofMinutes(1); // the default of maxRetryAfter
+        maxRetryAfter = Duration.ofMinutes(1); // the default of maxRetryAfter
         readsHttp = false;
         connectsOnce = false;
         effect = Effect.NONE;
@@ -110,10 +123,12 @@ public final class Classification {
                 : new FailureMatcher(retryWithAnswers.retryOn(), retryWithAnswers.answers());
         causes = classify.causes();
         closesDiscarded = classify.closeDiscarded();
-        maxDelay = Duration.ofNanos(Nanos.of(classify.maxRetryAfter(), classify.maxRetryAfterUnit()));
+        maxRetryAfter = Duration.ofNanos(Nanos.of(classify.maxRetryAfter(), classify.maxRetryAfterUnit()));
         idempotent = declared == null ? null : declared.value();
         readsHttp = Arrays.stream(classifiers).anyMatch(ReadsHttp.class::isInstance);
         connectsOnce = classify.connectsOnce();
+        // A non-idempotent call marks its enclosing calls. Without a declaration, a classifier may decide for each
+        // call.
         if (idempotent != null) {
             effect = idempotent ? Effect.NONE : Effect.MARKS;
         } else {
@@ -126,7 +141,7 @@ public final class Classification {
         inspectsResults = value != Void.class
                 && ((failIf != null && failIf.inspects(value))
                         || (retryIf != null && retryIf.inspects(value))
-                        || Arrays.stream(classifiers).anyMatch(each -> inspects(each, value)));
+                        || Arrays.stream(classifiers).anyMatch(each -> classifiesResults(each, value)));
     }
 
     /**
@@ -172,7 +187,7 @@ public final class Classification {
         }
     }
 
-    private static boolean inspects(Classifier classifier, Class<?> value) {
+    private static boolean classifiesResults(Classifier classifier, Class<?> value) {
         return overrides(classifier, "classifyResult", Object.class) && classifier.inspects(value);
     }
 
@@ -183,6 +198,8 @@ public final class Classification {
             return true;
         }
     }
+
+    // ---- verdicts
 
     /**
      * Returns whether results must be classified, because some may get a verdict other than that of a normal answer.
@@ -212,7 +229,7 @@ public final class Classification {
                     && Causes.of(failure).stream()
                             .anyMatch(each -> Arrays.stream(classifiers).anyMatch(one -> one.isLocal(each)));
         } catch (RuntimeException broken) {
-            report(broken);
+            reportBroken(broken);
             return false;
         }
     }
@@ -238,7 +255,7 @@ public final class Classification {
                 }
             }
         } catch (RuntimeException broken) {
-            report(broken);
+            reportBroken(broken);
         }
         return "";
     }
@@ -251,7 +268,7 @@ public final class Classification {
 
     /** Returns the longest delay that a classifier may ask for. */
     public Duration maxRetryAfter() {
-        return maxDelay;
+        return maxRetryAfter;
     }
 
     /**
@@ -262,16 +279,16 @@ public final class Classification {
             return false;
         }
         if (failure == null) {
-            return verdict(self, result, null).delay().compareTo(maxDelay) > 0;
+            return verdict(self, result, null).delay().compareTo(maxRetryAfter) > 0;
         }
         for (Throwable each : Causes.of(failure)) {
             List<Throwable> members = Causes.members(each);
             if (!members.isEmpty()) {
                 return members.stream().allMatch(one -> asksForTooLong(self, null, one));
             }
-            Verdict verdict = ofSingle(self, each);
+            Verdict verdict = ofOneCause(self, each);
             if (verdict != null) {
-                return verdict.delay().compareTo(maxDelay) > 0;
+                return verdict.delay().compareTo(maxRetryAfter) > 0;
             }
         }
         return false;
@@ -304,18 +321,20 @@ public final class Classification {
         boolean unsent = false;
         int depth = 0;
         for (Throwable each = failure; each != null && depth++ < Causes.MAX_DEPTH; each = Causes.next(each)) {
-            verdict = verdict != null ? verdict : ofSingle(self, each);
+            verdict = verdict != null ? verdict : ofOneCause(self, each);
             hint = hint.isZero() && each instanceof RetryAfter hinted ? hinted.retryAfter() : hint;
             unsent |= Causes.precedesRequest(each) || endsUnsentRetries(self, each);
         }
         verdict = verdict == null ? Verdict.TRANSIENT : verdict;
         verdict = hint.compareTo(verdict.delay()) > 0 ? verdict.after(hint) : verdict;
+        // Now adjust the condition for a repetition, unless there can be none.
         if (verdict.repeat() == Repeat.NEVER) {
             return verdict;
         }
         if (isInDoubt(self, failure)) {
             return verdict.with(Repeat.IF_DECLARED_IDEMPOTENT);
         }
+        // This request was not executed, but an earlier one among the suppressed exceptions may have been.
         if (verdict.repeat() == Repeat.ALWAYS
                 || (unsent && Causes.of(failure).stream().noneMatch(Causes::followsRequest))) {
             return verdict.with(
@@ -346,7 +365,7 @@ public final class Classification {
     }
 
     /** Classifies one exception of a cause chain; null if it is not recognized. */
-    private @Nullable Verdict ofSingle(@Nullable Object self, Throwable failure) {
+    private @Nullable Verdict ofOneCause(@Nullable Object self, Throwable failure) {
         if (Causes.isExhaustedPool(failure)) {
             return Causes.members(failure).stream()
                     .map(each -> ofFailure(self, each, /* withSuppressed= */ false))
@@ -385,7 +404,7 @@ public final class Classification {
             Boolean fails = failIf == null ? null : failIf.test(self, outcome);
             Boolean retries = retryIf == null ? null : retryIf.test(self, outcome);
             if (fails != null || retries != null) {
-                return override(
+                return applyPredicates(
                         verdict != null ? verdict : thrown ? Verdict.TRANSIENT : Verdict.ANSWER, fails, retries);
             }
             if (verdict == null && !thrown && readsHttp) {
@@ -393,7 +412,7 @@ public final class Classification {
             }
             return verdict;
         } catch (Throwable broken) {
-            report(broken);
+            reportBroken(broken);
             return null;
         }
     }
@@ -405,13 +424,16 @@ public final class Classification {
     }
 
     /** Applies the results of {@code failIf} and {@code retryIf} to a verdict; null stands for no result. */
-    private static Verdict override(Verdict base, @Nullable Boolean fails, @Nullable Boolean retries) {
+    private static Verdict applyPredicates(Verdict base, @Nullable Boolean fails, @Nullable Boolean retries) {
         boolean failure = fails == null ? base.failure() : fails;
+        // No retry: retryIf forbids it, or has no result and the outcome is no failure.
         if (retries == null ? !failure : !retries) {
             return failure ? Verdict.PERMANENT : Verdict.ANSWER;
         }
         return new Verdict(failure, base.repeat() == Repeat.NEVER ? Repeat.IF_IDEMPOTENT : base.repeat(), base.delay());
     }
+
+    // ---- idempotency, and whether a request was sent
 
     /** Returns whether the declaration, the annotations and the arguments of a call permit another attempt. */
     public boolean permits(Repeat repeat, Method method, @Nullable Object[] arguments) {
@@ -437,11 +459,12 @@ public final class Classification {
      * Returns what is known about the idempotency of a call. Evidence of idempotency is required only if the method has
      * an HTTP classifier.
      *
-     * @param code searches the code of an undeclared call
+     * @param code searches the method's code for evidence; asked only if nothing is declared
      * @param outcome the exception or result of an attempt; null if there is none
      */
     Idempotency idempotency(
             Method method, @Nullable Object[] arguments, Supplier<Idempotency> code, @Nullable Object outcome) {
+        // A declaration takes precedence over the classifiers.
         if (idempotent != null ? !idempotent : !noClassifierDeniesIdempotency(method, arguments)) {
             return Idempotency.NOT_IDEMPOTENT;
         }
@@ -450,15 +473,16 @@ public final class Classification {
         }
         try {
             Idempotency shown =
-                    RequestMethods.ofCall(method, Arrays.asList(arguments)).or(shownBy(outcome));
+                    RequestMethods.ofCall(method, Arrays.asList(arguments)).or(idempotencyShownBy(outcome));
             return shown == Idempotency.NOT_IDEMPOTENT ? shown : shown.or(code.get());
         } catch (RuntimeException broken) {
-            report(broken);
+            reportBroken(broken);
             return Idempotency.UNKNOWN;
         }
     }
 
-    private static Idempotency shownBy(@Nullable Object outcome) {
+    /** Returns what the HTTP messages in an outcome, its causes and its pool members show about idempotency. */
+    private static Idempotency idempotencyShownBy(@Nullable Object outcome) {
         if (!(outcome instanceof Throwable failure)) {
             return HttpMessages.idempotency(outcome);
         }
@@ -467,7 +491,7 @@ public final class Classification {
             shown = shown.and(HttpMessages.idempotency(
                     each instanceof ResultRejectedException rejected ? rejected.result() : each));
             for (Throwable member : Causes.members(each)) {
-                shown = shown.and(shownBy(member));
+                shown = shown.and(idempotencyShownBy(member));
             }
         }
         return shown;
@@ -516,7 +540,7 @@ public final class Classification {
             }
             return false;
         } catch (RuntimeException broken) {
-            report(broken);
+            reportBroken(broken);
             return true;
         }
     }
@@ -530,7 +554,7 @@ public final class Classification {
             }
             return true;
         } catch (RuntimeException broken) {
-            report(broken);
+            reportBroken(broken);
             return false;
         }
     }
@@ -552,6 +576,7 @@ public final class Classification {
                         .anyMatch(each -> DoubtfulFailures.isInDoubt(each, one -> showsNotExecuted(self, one)));
     }
 
+    /** Returns whether the outermost recognized cause may always be repeated, as its request was not executed. */
     private boolean showsNotExecuted(@Nullable Object self, Throwable failure) {
         for (Throwable each : Causes.of(failure)) {
             Verdict verdict = recognize(self, each, /* thrown= */ true);
@@ -562,6 +587,8 @@ public final class Classification {
         return false;
     }
 
+    // ---- exception lists
+
     /**
      * Returns whether a policy's exception lists select a failure. For an exhausted pool, the failures of its members
      * are matched.
@@ -571,6 +598,7 @@ public final class Classification {
             return lists.matches(failure);
         }
         List<Throwable> chain = causes ? Causes.of(failure) : List.of(failure);
+        // The policy lists the exception of an exhausted pool itself, so the failures of the members are not examined.
         if (lists.lists(AllInstancesFailedException.class) && lists.matches(chain.get(chain.size() - 1))) {
             return chain.stream().noneMatch(lists::excludes);
         }
@@ -616,6 +644,8 @@ public final class Classification {
         return found;
     }
 
+    // ---- discarded results
+
     boolean closesDiscarded() {
         return closesDiscarded;
     }
@@ -635,12 +665,12 @@ public final class Classification {
                     ? found
                     : HttpMessages.connection(result);
         } catch (RuntimeException broken) {
-            report(broken);
+            reportBroken(broken);
         }
         return found;
     }
 
-    private void report(Throwable broken) {
+    private void reportBroken(Throwable broken) {
         Environment.current().publish(RuntimeCode.CLASSIFIER_FAILED.with(site, broken));
     }
 }

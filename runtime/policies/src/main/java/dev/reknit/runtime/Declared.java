@@ -34,6 +34,11 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class Declared {
+    // Terms:
+    // - A "call policy" acts on calls, like @Retry. A "state policy" is one of STATE_POLICIES.
+    // - A "place" is a method or type from which the method may get an annotation.
+    // - An attribute is "explicit" if it is written in the code or in a rule, even with its default value.
+
     /** The package of Reknit's annotations. */
     static final String OURS = Key.class.getPackageName();
 
@@ -50,8 +55,9 @@ public final class Declared {
     private final Class<?> owner;
 
     /** The method that holds the original body; null if the method is not woven. */
-    private final @Nullable Method code;
+    private final @Nullable Method body;
 
+    /** The weaver's record of the policies; null if the method is not woven, or its weaver wrote none. */
     private final @Nullable Guards guards;
 
     // The methods and types of the class hierarchy from which the method may inherit an annotation, nearest first. Like
@@ -60,10 +66,10 @@ public final class Declared {
     private volatile @Nullable List<AnnotatedElement> interfacePlaces;
     private volatile @Nullable Set<String> mentioned;
 
-    private Declared(Method method, Class<?> owner, @Nullable Method code, @Nullable Guards guards) {
+    private Declared(Method method, Class<?> owner, @Nullable Method body, @Nullable Guards guards) {
         this.method = method;
         this.owner = owner;
-        this.code = code;
+        this.body = body;
         this.guards = guards;
     }
 
@@ -74,9 +80,9 @@ public final class Declared {
 
     /** Returns the annotations of a method as a member of its declaring type, or of an interface that inherits it. */
     public static Declared of(Method method, Class<?> owner) {
-        Method code = method.isAnnotationPresent(Guards.class) ? method : wovenBody(method);
-        Guards guards = code == null ? null : code.getAnnotation(Guards.class);
-        return new Declared(method, owner, code, guards);
+        Method body = method.isAnnotationPresent(Guards.class) ? method : wovenBody(method);
+        Guards guards = body == null ? null : body.getAnnotation(Guards.class);
+        return new Declared(method, owner, body, guards);
     }
 
     private static @Nullable Method wovenBody(Method method) {
@@ -90,7 +96,7 @@ public final class Declared {
 
     /** Returns whether Reknit's weaver has put policies around the method. */
     public boolean isWoven() {
-        return code != null;
+        return body != null;
     }
 
     /** Returns the parameter types of a method as a member of a class, with the type arguments of that class. */
@@ -125,7 +131,7 @@ public final class Declared {
     /** Returns whether an annotation applies to this method alone, rather than to a whole class or interface. */
     public boolean isOfMethod(Class<? extends Annotation> type) {
         if (addsNoPolicy(type)) {
-            return place(type) instanceof Method;
+            return findPlace(type) instanceof Method;
         }
         return guards == null
                 ? MetaAnnotations.by(method, type) != null
@@ -136,7 +142,7 @@ public final class Declared {
     boolean mentions(String simpleName) {
         Set<String> names = mentioned;
         if (names == null) {
-            List<AnnotatedElement> places = new ArrayList<>(List.of(method, owner, code == null ? method : code));
+            List<AnnotatedElement> places = new ArrayList<>(List.of(method, owner, body == null ? method : body));
             if (inheritsFromClass()) {
                 places.addAll(classPlaces());
                 places.addAll(interfacePlaces());
@@ -160,27 +166,28 @@ public final class Declared {
     public <A extends Annotation> @Nullable A annotation(Class<A> type) {
         if (addsNoPolicy(type)) {
             // An annotation that adds no policy is inherited from the class even by private and static methods.
-            A found = code != null && code.isAnnotationPresent(type) ? code.getAnnotation(type) : search(type);
+            A found = body != null && body.isAnnotationPresent(type) ? body.getAnnotation(type) : search(type);
             return found != null ? found : MetaAnnotations.by(owner, type);
         }
         A own = method.getAnnotation(type);
-        if (own == null && code != null) {
-            own = code.getAnnotation(type);
+        if (own == null && body != null) {
+            own = body.getAnnotation(type);
         }
         // With a record of the weaver, the method or its body has every call policy that applies.
-        boolean isRecorded = guards != null && isOurs(type) && !isAboutState(type);
-        return own != null || isRecorded ? own : code == null ? search(type) : ofClass(type);
+        boolean isRecorded = guards != null && isOurs(type) && !isStatePolicy(type);
+        // Otherwise search for an unwoven method, and look only at the class for a woven one.
+        return own != null || isRecorded ? own : body == null ? search(type) : legacyClassAnnotation(type);
     }
 
     private static boolean addsNoPolicy(Class<?> type) {
-        return ownName(type).equals("Configured") || QUALIFIERS.contains(ownName(type));
+        return reknitName(type).equals("Configured") || QUALIFIERS.contains(reknitName(type));
     }
 
     /**
      * Returns the simple name of a type if it is one of Reknit's annotations, and otherwise "". Comparing names avoids
      * loading other annotation classes.
      */
-    private static String ownName(Class<?> type) {
+    private static String reknitName(Class<?> type) {
         return isOurs(type) ? type.getSimpleName() : "";
     }
 
@@ -196,12 +203,13 @@ public final class Declared {
             return Set.of();
         }
         Set<String> names = new HashSet<>();
+        // The weaver records attributes as "Policy.attribute". UNKNOWN means that the annotations must be examined.
         List<String> recorded = guards == null || !woven().contains(type.getSimpleName())
                 ? List.of(Guards.UNKNOWN)
                 : List.of(guards.explicit());
         if (recorded.contains(Guards.UNKNOWN)) {
-            names.addAll(explicit(code, type));
-            names.addAll(explicit(place(type), type));
+            names.addAll(explicit(body, type));
+            names.addAll(explicit(findPlace(type), type));
         }
         String prefix = type.getSimpleName() + ".";
         recorded.stream()
@@ -231,8 +239,8 @@ public final class Declared {
     }
 
     /** Returns the class's annotation, as releases without {@link Guards} applied it. */
-    private <A extends Annotation> @Nullable A ofClass(Class<A> type) {
-        return inheritsFromClass() && !ownName(type).equals("Redundant")
+    private <A extends Annotation> @Nullable A legacyClassAnnotation(Class<A> type) {
+        return inheritsFromClass() && !reknitName(type).equals("Redundant")
                 ? method.getDeclaringClass().getAnnotation(type)
                 : null;
     }
@@ -241,17 +249,17 @@ public final class Declared {
      * Returns whether an annotation is a state policy. The weaver records a state policy only if another annotation
      * carries it.
      */
-    private static boolean isAboutState(Class<?> type) {
-        return STATE_POLICIES.contains(ownName(type));
+    private static boolean isStatePolicy(Class<?> type) {
+        return STATE_POLICIES.contains(reknitName(type));
     }
 
     private <A extends Annotation> @Nullable A search(Class<A> type) {
-        AnnotatedElement place = place(type);
+        AnnotatedElement place = findPlace(type);
         return place == null ? null : MetaAnnotations.by(place, type);
     }
 
     /** Finds the method or type whose annotation applies. */
-    private @Nullable AnnotatedElement place(Class<? extends Annotation> type) {
+    private @Nullable AnnotatedElement findPlace(Class<? extends Annotation> type) {
         if (MetaAnnotations.by(method, type) != null) {
             return method;
         }
@@ -260,11 +268,11 @@ public final class Declared {
         }
         AnnotatedElement found = firstWith(type, classPlaces());
         // State belongs to objects, so interfaces cannot declare state policies.
-        return found != null || isAboutState(type) || isOfObject() ? found : firstWith(type, interfacePlaces());
+        return found != null || isStatePolicy(type) || isMethodOfObject() ? found : firstWith(type, interfacePlaces());
     }
 
     /** Returns whether the method is one of {@link Object}'s, to which an interface's annotations do not apply. */
-    private boolean isOfObject() {
+    private boolean isMethodOfObject() {
         return switch (method.getName()) {
             case "hashCode", "toString" -> method.getParameterCount() == 0;
             case "equals" -> method.getParameterCount() == 1 && method.getParameterTypes()[0] == Object.class;
@@ -276,7 +284,7 @@ public final class Declared {
             Class<? extends Annotation> type, List<AnnotatedElement> places) {
         for (AnnotatedElement each : places) {
             // On a class, @Redundant declares replicas and does not apply to methods.
-            if ((!ownName(type).equals("Redundant") || each instanceof Method)
+            if ((!reknitName(type).equals("Redundant") || each instanceof Method)
                     && (MetaAnnotations.bearer(each, type) != null || MetaAnnotations.isPart(each, type))) {
                 return each;
             }

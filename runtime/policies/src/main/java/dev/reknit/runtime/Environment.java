@@ -40,6 +40,15 @@ import org.jspecify.annotations.Nullable;
  * parallel. Thread-safe.
  */
 public final class Environment {
+    // Terms:
+    // - A "plan" is the list of policies of one method, built from its annotations and the configuration.
+    // - A "part" is a runtime component of which each environment has one instance, such as the registry of stores.
+    // - The "stand-in" is a test's environment that replaces the system environment for threads without a binding.
+    // - Attempts are "followed" while a listener or tracer needs the start and end of each.
+    //
+    // Gates cache the policies of the system environment only. So bind() disables these fast paths, and
+    // updateFastPaths() tells them whether successful calls must be seen.
+
     private static final Environment SYSTEM = new Environment(
             SystemTime.INSTANCE,
             SystemTime.INSTANCE,
@@ -48,7 +57,7 @@ public final class Environment {
             /* isSystem= */ true);
 
     /** The number of bindings in all threads. While it is 0, {@link #current} skips the thread local. */
-    private static final AtomicInteger BOUND = new AtomicInteger();
+    private static final AtomicInteger ALL_BINDINGS = new AtomicInteger();
 
     private static final ThreadLocal<@Nullable Environment> OF_THREAD = new InheritableThreadLocal<>();
 
@@ -62,9 +71,12 @@ public final class Environment {
     /** Receives the listeners that throw; null to report them on stderr. */
     private final @Nullable BiConsumer<Object, Throwable> brokenListeners;
 
+    /** The number of open bindings of this environment, in all threads. */
     private final AtomicInteger bindings = new AtomicInteger();
+    /** The number of attempts that are running or queued on the runtime's threads. */
     private final AtomicInteger strayAttempts = new AtomicInteger();
     private final States states;
+    /** The components that {@link #switchParts} leaves in place, by type. */
     private final Map<Class<?>, Object> sharedParts = new ConcurrentHashMap<>();
 
     /** The runtime components by type; see {@link #part}. */
@@ -91,7 +103,9 @@ public final class Environment {
     /** The registrations of {@link #trace}, oldest first. Guarded by this. */
     private final List<CallTrace.Subscription> tracings = new ArrayList<>();
 
+    /** The latest of {@link #tracings}; null if there is none, or it wants no spans. */
     private volatile CallTrace.@Nullable Subscription tracing;
+    /** Set by {@link #inject}; null if no test has injected faults. */
     private volatile @Nullable FaultInjection faults;
 
     /** The source of the objects that annotations name by class. Shared by all environments. */
@@ -151,21 +165,26 @@ public final class Environment {
             updateFastPaths();
         }
 
+        /** Called when a meter listener throws. */
         @Override
         public void accept(Object meterListener, Throwable failure) {
             broken(meterListener, failure);
         }
 
+        /** Called when the thread pool is exhausted. */
         @Override
         public void accept(int busyThreads) {
             publish(new Event.ThreadsExhausted(busyThreads));
         }
 
+        /** Called when a background task throws. */
         @Override
         public void accept(Throwable ofBackgroundTask) {
             current().publish(RuntimeCode.BACKGROUND_TASK_FAILED.with(ofBackgroundTask), ofBackgroundTask);
         }
     }
+
+    // ---- binding to threads
 
     /** Returns the application's environment, with the system clock and the application log. */
     public static Environment system() {
@@ -178,7 +197,7 @@ public final class Environment {
      * {@linkplain #standIn replacement}.
      */
     public static Environment current() {
-        if (BOUND.get() == 0) {
+        if (ALL_BINDINGS.get() == 0) {
             return SYSTEM;
         }
         Environment own = OF_THREAD.get();
@@ -206,12 +225,12 @@ public final class Environment {
         Environment before = OF_THREAD.get();
         OF_THREAD.set(this);
         bindings.incrementAndGet();
-        BOUND.incrementAndGet();
+        ALL_BINDINGS.incrementAndGet();
         FastPaths.close();
         return () -> {
             OF_THREAD.set(before);
             FastPaths.reopen();
-            BOUND.decrementAndGet();
+            ALL_BINDINGS.decrementAndGet();
             bindings.decrementAndGet();
         };
     }
@@ -241,6 +260,8 @@ public final class Environment {
         @Override
         void close();
     }
+
+    // ---- time, threads and randomness
 
     /** The clock. */
     public Clock clock() {
@@ -292,6 +313,8 @@ public final class Environment {
     public RandomGenerator random() {
         return random == null ? ThreadLocalRandom.current() : random;
     }
+
+    // ---- state and parts
 
     /**
      * Returns a snapshot of all policies, pools and stores. It does not slow down calls, but reads the instance source
@@ -377,6 +400,7 @@ public final class Environment {
         stateListeners.forEach(Runnable::run);
     }
 
+    /** Returns the environment that holds the parts: the system environment for a stand-in, and otherwise this one. */
     private Environment ownerOfParts() {
         return STAND_IN.get() == this ? SYSTEM : this;
     }
@@ -399,6 +423,8 @@ public final class Environment {
         return type.cast(parts.get(type));
     }
 
+    // ---- metrics and tracing
+
     /** Returns the meters. */
     public Metrics metrics() {
         return metrics;
@@ -419,16 +445,16 @@ public final class Environment {
     public synchronized Binding trace(Tracing to, Tracing.Spans spans) {
         CallTrace.Subscription added = new CallTrace.Subscription(to, spans);
         tracings.add(added);
-        traceByLatest();
+        useLatestTracing();
         return () -> {
             synchronized (this) {
                 tracings.remove(added);
-                traceByLatest();
+                useLatestTracing();
             }
         };
     }
 
-    private void traceByLatest() {
+    private void useLatestTracing() {
         CallTrace.Subscription latest = tracings.isEmpty() ? null : tracings.get(tracings.size() - 1);
         tracing = latest == null || latest.spans() == Tracing.Spans.NONE ? null : latest;
         updateFollowed();
@@ -442,6 +468,8 @@ public final class Environment {
     void broken(Object listener, Throwable failure) {
         (brokenListeners != null ? brokenListeners : BrokenListeners.REPORT).accept(listener, failure);
     }
+
+    // ---- plans and configuration
 
     /**
      * Adds a listener for plans that take effect. {@link States#methods} lists the existing ones.
@@ -529,11 +557,13 @@ public final class Environment {
     void replan(Predicate<Target> concerned) {
         GuardedField.configurationChanged();
         List<States.Entry<ReplanAware>> shared = states.all(ReplanAware.class);
+        // Shared state knows each plan that uses it by its PlanContext.
         Predicate<Object> replaced = each ->
                 each instanceof PlanContext plan && concerned.test(plan.method().configuredAs(plan.bean()));
         shared.forEach(each -> each.state().replanning(replaced));
         try {
             if (this == SYSTEM) {
+                // The gates hold the ways of the system environment themselves.
                 FastPaths.gates().forEach(each -> each.renew(concerned));
             } else {
                 ways.replaceAll((gate, known) -> known.renewed(concerned));
@@ -542,6 +572,8 @@ public final class Environment {
             shared.forEach(each -> each.state().replanned());
         }
     }
+
+    // ---- injected faults and instances
 
     /**
      * Replaces the faults that are injected into attempts. Running calls are not affected.
@@ -583,6 +615,8 @@ public final class Environment {
         FaultInjection injection = faults;
         return injection == null ? null : injection.ofMembers(method, type);
     }
+
+    // ---- listeners and events
 
     /** Adds a listener. Listeners receive events in the order in which they were added. */
     public synchronized void add(Listener listener) {

@@ -67,7 +67,18 @@ import org.jspecify.annotations.Nullable;
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class Gate {
+    // Woven code calls these methods, in this order:
+    // - To start: begin(self), enter() or detour() if the method has no slots; otherwise ownWay() or way().
+    // - After an attempt of a blocking method: failed() or returned().
+    // - After the first attempt of an asynchronous method: staged() or stageFailed().
+    //
+    // A "way" is the resolved policy chain for one receiver class. A gate is "quiet" while a successful call needs no
+    // way. The fields quiet, ownWay and way cache the result of lookUpWay(). Only FastPaths changes them, under its
+    // lock, through open(), keep() and forget(). The other begin() method creates the Run of a call that leaves the
+    // fast path.
+
     private final GuardTarget target;
+    /** The number of admissions that the woven code calls on the fast path. */
     private final int slots;
 
     /** Whether the weaver found that no policy needs to see a first attempt that succeeds. */
@@ -89,6 +100,7 @@ public final class Gate {
     /** The way of the first receiver class. Not volatile, for the same reason as {@code quiet}. */
     private Way way = Way.UNKNOWN;
 
+    /** Checks that enough stack is left for the work of the runtime. */
     private final StackReserve stack = new StackReserve();
 
     /**
@@ -144,14 +156,17 @@ public final class Gate {
         return FastPaths.register(new Gate(new GuardTarget.Named(lookup, name, descriptor), 0, quiet));
     }
 
+    // ---- the start of a call
+
     /** Begins a call of a method without slots. */
     public void enter(@Nullable Object self) {
-        if (!quiet && !isUnconfigured() && hasDetour(wayOf(self))) {
+        if (!quiet && !isUnconfigured() && mustSeeFirstAttempt(lookUpWay(self))) {
             throw Detour.TAKEN;
         }
     }
 
-    private static boolean hasDetour(Way found) {
+    /** Returns whether a way needs a run from the start, counts successes, or tracks first attempts. */
+    private static boolean mustSeeFirstAttempt(Way found) {
         return found.detours() || found.counts() || found.firstAttempts() != null;
     }
 
@@ -161,16 +176,16 @@ public final class Gate {
      * @return the way to notify when the call has {@linkplain Way#succeeded succeeded}; null if that is not needed
      */
     public @Nullable Way begin(@Nullable Object self) {
-        return quiet ? null : beginKnown(self);
+        return quiet ? null : beginWithWay(self);
     }
 
-    private @Nullable Way beginKnown(@Nullable Object self) {
+    private @Nullable Way beginWithWay(@Nullable Object self) {
         Way known = way;
         if (known.type != (self == null ? null : self.getClass())) {
             if (isUnconfigured()) {
                 return null;
             }
-            known = wayOf(self);
+            known = lookUpWay(self);
         }
         if (known.detours()) {
             throw Detour.TAKEN;
@@ -214,16 +229,17 @@ public final class Gate {
      */
     public Way ownWay(@Nullable Object self) {
         Way known = ownWay;
-        return known != null ? known : wayOf(self);
+        return known != null ? known : lookUpWay(self);
     }
 
     /** Returns the way for a receiver, which is null for a static method. */
     public Way way(@Nullable Object self) {
         Way known = way;
-        return known.type == (self == null ? null : self.getClass()) ? known : wayOf(self);
+        return known.type == (self == null ? null : self.getClass()) ? known : lookUpWay(self);
     }
 
-    private Way wayOf(@Nullable Object self) {
+    /** Finds the way for a receiver in the current environment, and caches it in this gate if possible. */
+    private Way lookUpWay(@Nullable Object self) {
         SystemTime.resume();
         Bypass bypassing = bypassOf(self);
         if (bypassing != null) {
@@ -235,28 +251,30 @@ public final class Gate {
         if (environment == Environment.system()
                 && bypass == null
                 && !WayCache.isFailed(found)
-                && isWorthKeeping(found)) {
+                && isWorthCaching(found)) {
             FastPaths.keep(this, cache, found);
         }
         return found;
     }
 
     /** Returns whether caching a way would speed up calls. Checked first, because caching takes a global lock. */
-    private boolean isWorthKeeping(Way found) {
+    private boolean isWorthCaching(Way found) {
         return way == Way.UNKNOWN
                 || (ownWay == null && found.type == target.site().owner())
-                || (slots == 0 && !quiet && !hasDetour(found));
+                || (slots == 0 && !quiet && !mustSeeFirstAttempt(found));
     }
+
+    // ---- the caches of ways
 
     WayCache ways(Environment environment) {
         if (environment != Environment.system()) {
             return environment.ways(this);
         }
         WayCache known = ways;
-        return known != null ? known : findWays();
+        return known != null ? known : createSystemWays();
     }
 
-    private synchronized WayCache findWays() {
+    private synchronized WayCache createSystemWays() {
         WayCache known = ways;
         if (known == null) {
             known = waysIn(Environment.system());
@@ -313,7 +331,7 @@ public final class Gate {
             return;
         }
         if (slots == 0) {
-            quiet = !hasDetour(found);
+            quiet = !mustSeeFirstAttempt(found);
         }
         if (found.type == null || found.type == target.site().owner()) {
             ownWay = found;
@@ -330,6 +348,8 @@ public final class Gate {
         way = Way.UNKNOWN;
     }
 
+    // ---- calls that leave the fast path
+
     /** Returns whether a call needs no {@link #detour}. */
     public boolean isQuiet() {
         return quiet;
@@ -345,8 +365,8 @@ public final class Gate {
         if (isUnconfigured()) {
             return null;
         }
-        Way found = wayOf(self);
-        Run run = hasDetour(found)
+        Way found = lookUpWay(self);
+        Run run = mustSeeFirstAttempt(found)
                 ? begin(found, /* tickets= */ null, Detour.TAKEN, self, arguments, /* body= */ null)
                 : null;
         return run == null ? null : CallDriver.failed(run, Detour.TAKEN);
@@ -398,7 +418,7 @@ public final class Gate {
             return CallDriver.ended(run);
         }
         Run begun = new Run(
-                taken == null ? wayOf(self) : taken, self, arguments, tickets, /* body= */ null, /* timedFor= */ 0);
+                taken == null ? lookUpWay(self) : taken, self, arguments, tickets, /* body= */ null, /* timedFor= */ 0);
         return CallDriver.returned(begun, result);
     }
 
@@ -416,7 +436,7 @@ public final class Gate {
     private void checkResult(@Nullable Object self, Object result, LaterWork check) {
         laterWork = check;
         String fix = check.fix(result, target instanceof GuardedLambda);
-        Way taken = fix.isEmpty() ? Way.UNKNOWN : wayOf(self);
+        Way taken = fix.isEmpty() ? Way.UNKNOWN : lookUpWay(self);
         if (!taken.plan().isEmpty()) {
             taken.environment()
                     .publish(new Event.PolicyWithoutEffect(
@@ -435,7 +455,7 @@ public final class Gate {
             @Nullable Object stage,
             @Nullable Object self,
             @Nullable Object[] arguments) {
-        Way way = taken == null ? wayOf(self) : taken;
+        Way way = taken == null ? lookUpWay(self) : taken;
         if (stage == null && tickets == null || way.plan().isEmpty()) {
             return stage;
         }
@@ -492,7 +512,8 @@ public final class Gate {
             if (failure instanceof StackOverflowError overflow) {
                 stack.requireDuring(overflow);
             }
-            Way way = taken == null ? wayOf(self) : taken;
+            Way way = taken == null ? lookUpWay(self) : taken;
+            // A deferred result, such as a publisher, is guarded by DeferredCall.
             if (way.deferred() != null) {
                 return DeferredCall.answered(way, self, arguments, body);
             }

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A call that succeeds at once allocates nothing but its lambda. Immutable and thread-safe.
  */
 public final class Guard {
+    /** The only method of {@link Attempt}. */
     static final Method MAKE = Attempt.class.getMethods()[0];
 
     /** The gate of blocking calls. */
@@ -120,12 +121,12 @@ public final class Guard {
 
     /** Creates a guard that belongs to the given class; see {@link #of(String, PolicySettings...)}. */
     public static Guard of(Class<?> owner, String name, PolicySettings<?>... policies) {
-        return of(new Site(owner, name), List.of(policies), /* ordered= */ false);
+        return create(new Site(owner, name), List.of(policies), /* ordered= */ false);
     }
 
     /** Creates a guard like {@link #of}, with its policies in the given order, outermost first. */
     public static Guard inOrder(String name, PolicySettings<?>... outermostFirst) {
-        return of(new Site(caller(), name), List.of(outermostFirst), /* ordered= */ true);
+        return create(new Site(caller(), name), List.of(outermostFirst), /* ordered= */ true);
     }
 
     /**
@@ -155,9 +156,9 @@ public final class Guard {
                         .orElse(Guard.class));
     }
 
-    private static Guard of(Site site, List<PolicySettings<?>> policies, boolean ordered) {
+    private static Guard create(Site site, List<PolicySettings<?>> policies, boolean ordered) {
         try {
-            check(policies);
+            checkPolicyTypes(policies);
             GuardedLambda blocking = new GuardedLambda(site, /* asynchronous= */ false, policies, ordered);
             GuardedLambda asynchronous = new GuardedLambda(site, /* asynchronous= */ true, policies, ordered);
             // Validates the policies as written. The configuration is applied at the first call, as for a method.
@@ -171,7 +172,7 @@ public final class Guard {
         }
     }
 
-    private static void check(List<PolicySettings<?>> policies) {
+    private static void checkPolicyTypes(List<PolicySettings<?>> policies) {
         List<Class<? extends Annotation>> known = PolicyFactories.annotations();
         Set<Class<?>> seen = new HashSet<>();
         for (PolicySettings<?> each : policies) {
@@ -210,6 +211,7 @@ public final class Guard {
         try {
             Object result =
                     SharedPath.call(calls, calls.ownWay(null), /* staged= */ false, /* self= */ null, key, body);
+            // Reports a result with unfinished work, such as a future, which the policies have not guarded.
             calls.look(null, result);
             return (T) result;
         } catch (Throwable outcome) {

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * the guard's policies as its annotations. Immutable.
  */
 final class GuardedLambda implements Guarded, GuardTarget {
-    static final Method METHOD = find("call");
+    static final Method METHOD = findMethod("call");
+    // The indexes of the two arguments of METHOD.
     private static final int KEY = 0;
     static final int BODY = 1;
 
@@ -29,6 +30,7 @@ final class GuardedLambda implements Guarded, GuardTarget {
     private final boolean asynchronous;
     private final Map<Class<?>, PolicySettings<?>> settings = new HashMap<>();
     private final Map<Class<?>, Annotation> annotations = new HashMap<>();
+    /** The simple names of the annotations, in the given order. */
     private final List<String> names = new ArrayList<>();
 
     /** The names of the policies, outermost first; empty for the standard order. */
@@ -48,6 +50,7 @@ final class GuardedLambda implements Guarded, GuardTarget {
                 names.add(MetaAnnotations.RESILIENT);
                 annotations.put(each.type(), each.annotation());
             }
+            // @Resilient adds those of its policies that are not given separately.
             for (Annotation policy : each.isResilient()
                     ? ResilientPolicies.remaining(each.annotation(), policies)
                     : List.of(each.annotation())) {
@@ -58,7 +61,7 @@ final class GuardedLambda implements Guarded, GuardTarget {
         this.order = ordered ? List.copyOf(names) : List.of();
     }
 
-    private static Method find(String name) {
+    private static Method findMethod(String name) {
         try {
             return GuardedLambda.class.getDeclaredMethod(name, Object.class, Guard.Body.class);
         } catch (NoSuchMethodException impossible) {
@@ -178,21 +181,21 @@ final class GuardedLambda implements Guarded, GuardTarget {
     @SuppressWarnings("unchecked")
     public ResultTest resultTest(String attribute, String name) {
         Predicate<@Nullable Object> test = (Predicate<@Nullable Object>)
-                lambda(Predicate.class, attribute, name, "test(" + reference(attribute) + ", result -> ...)");
+                lambda(Predicate.class, attribute, name, "test(" + asMethodReference(attribute) + ", result -> ...)");
         return (self, result) -> test.test(result);
     }
 
     @Override
     public Invoker alternate(String attribute, String name) {
         Callable<?> alternate =
-                lambda(Callable.class, attribute, name, "instead(" + reference(attribute) + ", () -> ...)");
+                lambda(Callable.class, attribute, name, "instead(" + asMethodReference(attribute) + ", () -> ...)");
         return (self, arguments) -> alternate.call();
     }
 
     @Override
     public List<Answer> answers(String attribute, String name) {
         PolicySettings.Answer answer = lambda(
-                PolicySettings.Answer.class, attribute, name, "answer(" + reference(attribute) + ", failure -> ...)");
+                PolicySettings.Answer.class, attribute, name, "answer(" + asMethodReference(attribute) + ", failure -> ...)");
         return List.of(new Answer(
                 Throwable.class, (self, arguments) -> answer.to((Throwable) arguments[arguments.length - 1])));
     }
@@ -202,7 +205,7 @@ final class GuardedLambda implements Guarded, GuardTarget {
                 OutcomePredicate.Overload.class,
                 attribute,
                 name,
-                "test(" + reference(attribute) + ", Type.class, outcome -> ...)");
+                "test(" + asMethodReference(attribute) + ", Type.class, outcome -> ...)");
     }
 
     /**
@@ -223,7 +226,7 @@ final class GuardedLambda implements Guarded, GuardTarget {
                 + ": a guard cannot refer to methods by name; allowed: a lambda, ." + allowed);
     }
 
-    private static String reference(String attribute) {
+    private static String asMethodReference(String attribute) {
         return attribute.replace(".", "::");
     }
 }

@@ -43,6 +43,16 @@ import org.jspecify.annotations.Nullable;
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class GuardedMethod implements Guarded {
+    // find() creates an instance. It has four jobs:
+    // - It describes the method: its annotations, key parameter and kind of result.
+    // - body() calls the original body, which the weaver has moved to another method.
+    // - refusal(), configured() and overridden() build a trial plan, to see the effect of the configuration.
+    // - It resolves the methods that annotations name: alternates (which run in place of this method), fallbacks and
+    //   predicates.
+    //
+    // A method "returns later" if its result is a JDK future, or is "deferred": of a type that a DeferredResult
+    // adapts, such as a publisher or the result of a Kotlin suspend function.
+
     /** The prefix of the method that holds the original body. */
     public static final String BODY_PREFIX = "reknit$";
 
@@ -57,12 +67,14 @@ public final class GuardedMethod implements Guarded {
     private final Site site;
     private final int keyParameter;
     private final Declared declared;
+    /** Whether a parameter has a type that can be read only once, such as a stream. */
     private final boolean readsOnce;
 
     /** Whether the method is guarded as blocking code although it returns a future; see {@link #blocking()}. */
     private final boolean blocking;
 
     private final boolean returnsLater;
+    /** The adapter of a deferred result; null for a plain value or a JDK future. */
     private final @Nullable DeferredResult<?> deferred;
 
     /** The invoker of the original body. Resolved on first use; a race only repeats the resolution. */
@@ -109,12 +121,12 @@ public final class GuardedMethod implements Guarded {
      */
     public static GuardedMethod find(MethodHandles.Lookup lookup, String name, String descriptor) {
         Class<?> owner = lookup.lookupClass();
-        Method found = among(owner.getDeclaredMethods(), name, descriptor);
+        Method found = findExact(owner.getDeclaredMethods(), name, descriptor);
         if (found == null && owner.isInterface()) {
-            found = among(owner.getMethods(), name, descriptor);
+            found = findExact(owner.getMethods(), name, descriptor);
         }
         if (found == null) {
-            found = relocated(owner.getDeclaredMethods(), name, descriptor);
+            found = findRelocated(owner.getDeclaredMethods(), name, descriptor);
         }
         if (found == null) {
             throw new IllegalStateException(owner.getName() + " has no method " + name + descriptor);
@@ -122,7 +134,7 @@ public final class GuardedMethod implements Guarded {
         return new GuardedMethod(lookup, found, DeferredResults.of(found), /* blocking= */ false);
     }
 
-    private static @Nullable Method among(Method[] methods, String name, String descriptor) {
+    private static @Nullable Method findExact(Method[] methods, String name, String descriptor) {
         for (Method each : methods) {
             if (each.getName().equals(name) && descriptor(each).equals(descriptor)) {
                 return each;
@@ -135,7 +147,7 @@ public final class GuardedMethod implements Guarded {
      * Finds a method whose types were relocated. Relocation moves the types of a signature to other packages, but does
      * not update the descriptor that woven code passes.
      */
-    private static @Nullable Method relocated(Method[] methods, String name, String descriptor) {
+    private static @Nullable Method findRelocated(Method[] methods, String name, String descriptor) {
         List<Method> alike = Arrays.stream(methods)
                 .filter(each -> each.getName().equals(name))
                 .filter(each -> withoutPackages(descriptor(each)).equals(withoutPackages(descriptor)))
@@ -161,6 +173,8 @@ public final class GuardedMethod implements Guarded {
         }
         return text.toString();
     }
+
+    // ---- description
 
     @Override
     public Method method() {
@@ -299,6 +313,8 @@ public final class GuardedMethod implements Guarded {
         return type == null || type == method.getDeclaringClass() ? Set.of() : SuperCalls.leftToOverrides(method, type);
     }
 
+    // ---- the body
+
     @Override
     public Invoker body() {
         Invoker known = body;
@@ -318,6 +334,8 @@ public final class GuardedMethod implements Guarded {
         }
     }
 
+    // ---- trial plans
+
     /** Validates the configuration for a receiver class, without activating a plan. Returns the error, or null. */
     public @Nullable SettingException refusal(Class<?> type, Environment environment) {
         Overrides configured = environment.configuration().overrides(configuredAs(type), method, bean(type));
@@ -327,6 +345,7 @@ public final class GuardedMethod implements Guarded {
         } catch (SettingException wrong) {
             return wrong;
         } catch (IllegalArgumentException wrong) {
+            // An error counts only if settings were applied; otherwise it lies in the annotations.
             return configured.isUsed()
                     ? new SettingException(wrong.getMessage() + "; set: " + configured.usedSettings(), wrong)
                     : null;
@@ -378,6 +397,8 @@ public final class GuardedMethod implements Guarded {
             return true;
         }
     }
+
+    // ---- methods that annotations name
 
     /** Returns an invoker for a method that {@link #named} has found. */
     Invoker invoker(Method target) {
@@ -437,7 +458,7 @@ public final class GuardedMethod implements Guarded {
                         Supertypes.parameters(each, method.getDeclaringClass()), method.getParameterTypes()))
                 .filter(each ->
                         method.getReturnType().isAssignableFrom(Supertypes.result(each, method.getDeclaringClass())))
-                .filter(this::callable)
+                .filter(this::canCall)
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(attribute + " = \"" + name + "\" on " + site
                         + ": no " + requiredKind() + method.getReturnType().getSimpleName() + " "
@@ -451,14 +472,14 @@ public final class GuardedMethod implements Guarded {
             Invoker alternate = invoker(found);
             return (self, arguments) -> Stages.await(alternate.invoke(self, arguments));
         }
-        return inScope(found, invoker(found));
+        return inStateScope(found, invoker(found));
     }
 
     /**
      * Runs an alternate under this method's state annotation. No scope encloses an alternate that would wait for the
      * object's lock on another thread or machine, or one that is a transaction.
      */
-    private Invoker inScope(Method alternate, Invoker plain) {
+    private Invoker inStateScope(Method alternate, Invoker plain) {
         Declared ofAlternate = Declared.of(alternate);
         Timeout timeout = ofAlternate.annotation(Timeout.class);
         if (asynchronous()
@@ -467,6 +488,7 @@ public final class GuardedMethod implements Guarded {
                 || lookup.lookupClass().isAnnotationPresent(Replicated.class)) {
             return plain;
         }
+        // The alternate is a transaction of its own. For a checkpointed method, only note that changes were kept.
         if (ofAlternate.annotation(Atomic.class) != null) {
             return annotation(Checkpointed.class) == null
                     ? plain
@@ -477,6 +499,7 @@ public final class GuardedMethod implements Guarded {
                     };
         }
         boolean atomic = annotation(Atomic.class) != null;
+        // A durable method lends its scope to an alternate that has no state annotation.
         if ((atomic || annotation(Journaled.class) != null)
                 && ofAlternate.annotation(Journaled.class) == null
                 && MetaAnnotations.by(alternate, Checkpointed.class) == null) {
@@ -484,6 +507,7 @@ public final class GuardedMethod implements Guarded {
                     ? durableScope().around(lookup, method, plain)
                     : durableScope().aroundLockFree(lookup, method, plain);
         }
+        // A checkpointed method gets its scope from the state module, which is loaded by name.
         return atomic || annotation(Checkpointed.class) == null
                 ? plain
                 : Parts.own(StandInScope.class, "state.AlternateScope").around(lookup, method, plain);
@@ -501,7 +525,7 @@ public final class GuardedMethod implements Guarded {
     }
 
     /** Returns whether another method can be called on this one's receiver. */
-    private boolean callable(Method other) {
+    private boolean canCall(Method other) {
         return !Modifier.isStatic(method.getModifiers()) || Modifier.isStatic(other.getModifiers());
     }
 
@@ -519,7 +543,7 @@ public final class GuardedMethod implements Guarded {
     public ResultTest resultTest(String attribute, String name) {
         List<Method> tests = named(name).stream()
                 .filter(each -> each.getParameterCount() == 1 && each.getReturnType() == boolean.class)
-                .filter(this::callable)
+                .filter(this::canCall)
                 .toList();
         if (tests.isEmpty()) {
             throw new IllegalArgumentException(attribute + " = \"" + name + "\" on " + site + ": no " + requiredKind()
@@ -527,8 +551,8 @@ public final class GuardedMethod implements Guarded {
         }
         Class<?> result = valueType();
         Method test = tests.stream()
-                .filter(each -> parameter(each).isAssignableFrom(result))
-                .reduce((one, other) -> parameter(one).isAssignableFrom(parameter(other)) ? other : one)
+                .filter(each -> boxedParameter(each).isAssignableFrom(result))
+                .reduce((one, other) -> boxedParameter(one).isAssignableFrom(boxedParameter(other)) ? other : one)
                 .orElse(tests.get(0));
         Invoker invoker = invoker(test);
         return (self, tested) -> Boolean.TRUE.equals(invoker.invoke(self, new Object[] {tested}));
@@ -557,7 +581,7 @@ public final class GuardedMethod implements Guarded {
         return raw instanceof Class<?> type ? type : Object.class;
     }
 
-    private static Class<?> parameter(Method test) {
+    private static Class<?> boxedParameter(Method test) {
         return boxed(test.getParameterTypes()[0]);
     }
 

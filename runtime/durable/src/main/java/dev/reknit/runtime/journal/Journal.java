@@ -75,6 +75,7 @@ public final class Journal {
     /** The classes that arguments may have; null until the object is recovered. */
     private @Nullable StateTypes argumentTypes;
 
+    /** The number of commands that this instance has appended. It also varies the random seed of each call. */
     private long calls;
 
     /**
@@ -104,7 +105,7 @@ public final class Journal {
     private Collection<Object> replayedParts = List.of();
 
     /** Whether the replayed entry is of {@link RecordType#CALL}, whose hash is computed differently. */
-    private boolean ofFirstVersion;
+    private boolean usesFirstFormat;
 
     /** The objects that all commands reuse, so that a call allocates nothing. */
     private final class CommandBuffers {
@@ -197,7 +198,7 @@ public final class Journal {
             return ReplayResult.NONE;
         }
         if (logged.last() > after && store().failure() == null) {
-            // Another object with this name may have existed earlier in this process.
+            // An earlier object with this name in this process may have appended records that are not yet written.
             store().awaitDurable(logged.last());
         }
         ReplayResult result = logged.last() > after
@@ -262,13 +263,13 @@ public final class Journal {
             }
         } finally {
             hash(hashNow);
-            ofFirstVersion = false;
+            usesFirstFormat = false;
         }
     }
 
     /** Accepts calls from now on. */
     public void open() {
-        ofFirstVersion = false;
+        usesFirstFormat = false;
         log.open();
     }
 
@@ -337,10 +338,12 @@ public final class Journal {
         return buffers().inputs;
     }
 
+    /** Returns the call object that is kept for reuse; null if there is none. */
     public @Nullable CommandCall outermost() {
         return outermost;
     }
 
+    /** Keeps a call object for reuse. */
     public void outermost(CommandCall call) {
         outermost = call;
     }
@@ -367,7 +370,7 @@ public final class Journal {
     public void replayNext(Entry entry, Collection<Object> parts) {
         replaying = true;
         replayedParts = parts;
-        ofFirstVersion = !entry.returned();
+        usesFirstFormat = !entry.returned();
         rolledBack = false;
     }
 
@@ -378,7 +381,7 @@ public final class Journal {
 
     /** Returns whether the running call is hashed as in the first format of the journal. */
     public boolean isOfFirstVersion() {
-        return ofFirstVersion;
+        return usesFirstFormat;
     }
 
     /** Returns whether the replayed call was rolled back. */
@@ -436,6 +439,7 @@ public final class Journal {
         CommandBuffers call = buffers();
         try {
             Region usedRegion = callInputs.regionIfAsked();
+            // A replay takes the time zone and locales from the last declaration.
             if (usedRegion != null && !usedRegion.equals(region)) {
                 region = usedRegion;
                 declare();
@@ -469,6 +473,7 @@ public final class Journal {
         return known;
     }
 
+    /** Counts an appended entry, and adds its position to the index. */
     private void noteCall(long position) {
         calls++;
         log.logged().called(position);
@@ -494,6 +499,7 @@ public final class Journal {
         return call.identities.without(call.arguments.objects());
     }
 
+    /** Appends a declaration with the methods, the region, and the argument classes that are not yet declared. */
     private void declare() {
         CommandBuffers call = buffers();
         int known = declaredClasses();
@@ -519,6 +525,7 @@ public final class Journal {
         return log.abort(entry);
     }
 
+    /** Sets the hash of the calls so far. */
     public void hash(long now) {
         log.hash(now);
     }

@@ -49,21 +49,22 @@ import org.jspecify.annotations.Nullable;
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class JournalGate {
+    /** The wait for the fsync that a call has left to {@link #awaitSafe}; null if there is none. */
     private static final ThreadLocal<@Nullable Runnable> DEFERRED_WAIT = new ThreadLocal<>();
 
     private final CheckpointGate gate;
     private final String name;
     private final String descriptor;
-    private final Class<?> owner;
+    private final Class<?> declaringClass;
 
     /** Caches the method for the class of the object that was called last. */
-    private @Nullable Known known;
+    private @Nullable CachedMethod cached;
 
-    private record Known(JournaledMethods methods, JournaledMethod method) {}
+    private record CachedMethod(JournaledMethods methods, JournaledMethod method) {}
 
     private JournalGate(MethodHandles.Lookup lookup, String name, String descriptor) {
         this.gate = CheckpointGate.of(lookup, name, descriptor);
-        this.owner = lookup.lookupClass();
+        this.declaringClass = lookup.lookupClass();
         this.name = name;
         this.descriptor = descriptor;
     }
@@ -103,17 +104,20 @@ public final class JournalGate {
      *     recovered; nothing has changed in either case, and the body must not run
      */
     public JournaledCall open(Object self) {
-        return open(self, /* waits= */ true);
+        return openScope(self, /* waits= */ true);
     }
 
-    private JournaledCall open(Object self, boolean waits) {
+    /**
+     * Locks the object and opens a scope. If {@code waits} is false, the call leaves its wait to {@link #awaitSafe}.
+     */
+    private JournaledCall openScope(Object self, boolean waits) {
         WorkflowBody.refuse(gate);
         UndoLog enclosingLog = UndoLog.current();
         if (enclosingLog != null && getsOwnRecord(self, enclosingLog)) {
             enclosingLog.beforeRepeatable(); // Makes the open scopes report their changes so far.
         }
         int scopeStart = enclosingLog == null ? 0 : enclosingLog.mark();
-        Scope scope = gate.open(self, null);
+        Scope scope = gate.open(self, /* arguments= */ null);
         UndoLog log = scope.log();
         JournalOwner owner = log == null ? null : JournalOwner.of(self);
         try {
@@ -139,7 +143,7 @@ public final class JournalGate {
      * waits} for the fsync.
      */
     public JournaledCall openWithMonitor(Object self) {
-        return open(self, /* waits= */ false);
+        return openScope(self, /* waits= */ false);
     }
 
     /**
@@ -183,14 +187,14 @@ public final class JournalGate {
                     method + " on " + journal + " is called by a journaled call on " + enclosing
                             + ". The two would commit separately. Call both from an @Atomic method, or make them one durable object");
         }
-        return new JournaledCall(scope);
+        return new JournaledCall(scope); // The enclosing call on this object logs the effects.
     }
 
     private JournaledMethod method(JournaledMethods methods) {
-        Known last = known;
+        CachedMethod last = cached;
         if (last == null || last.methods != methods) {
-            last = new Known(methods, methods.of(owner, name, descriptor));
-            known = last;
+            last = new CachedMethod(methods, methods.of(declaringClass, name, descriptor));
+            cached = last;
         }
         return last.method;
     }

@@ -50,12 +50,14 @@ public final class LogIndex implements RecordReader {
     /** The position of the last record of a clean shutdown; 0 if there is none. */
     private volatile long lastCleanShutdown;
 
+    /** The transactions that have other participants. */
     private final UnitIndex units = new UnitIndex();
+    /** Reads and caches the records of single objects for their recovery. */
     private final ObjectRecords records = new ObjectRecords();
 
     /** The keys of {@link #numbers}, in order. Null until a page of them is requested. */
     @GuardedBy("this")
-    private @Nullable NavigableSet<Named> sorted;
+    private @Nullable NavigableSet<Named> sortedNames;
 
     /** The name that was interned last. Interning is a native call, and most declarations repeat the name. */
     @GuardedBy("this")
@@ -96,6 +98,8 @@ public final class LogIndex implements RecordReader {
                 : key.compareTo(otherKey);
     }
 
+    // ---- indexing records
+
     @Override
     public void read(long position, int type, ByteBuffer data) {
         read(JournalRecord.read(position, type, data));
@@ -110,7 +114,7 @@ public final class LogIndex implements RecordReader {
             for (CommitRecord.Section each : commit.sections()) {
                 // The changes are in this record or in earlier ones, unless they were erased.
                 if (each.isInline() || each.spilledAt() != 0) {
-                    object(each.object())
+                    findOrAdd(each.object())
                             .committed(
                                     position,
                                     each.spilledAt(),
@@ -122,11 +126,11 @@ public final class LogIndex implements RecordReader {
         } else if (record instanceof JournalRecord.Declared declared) {
             LoggedObject unused = declared(position, declared.declaration());
         } else if (record instanceof JournalRecord.Call call) {
-            object(call.object()).called(position);
+            findOrAdd(call.object()).called(position);
         } else if (record instanceof JournalRecord.Abort abort) {
-            object(abort.object()).aborted(position, abort.target());
+            findOrAdd(abort.object()).aborted(position, abort.target());
         } else if (record instanceof JournalRecord.CheckpointPart part) {
-            object(part.object()).checkpointed(position, part.part());
+            findOrAdd(part.object()).checkpointed(position, part.part());
         } else if (record instanceof JournalRecord.Unit unit) {
             unit(position, unit.unit());
         } else if (record instanceof JournalRecord.Run run && !run.isStart()) {
@@ -145,25 +149,25 @@ public final class LogIndex implements RecordReader {
     public synchronized LoggedObject name(long number, String name, @Nullable String key) {
         lastName = name.equals(lastName) ? lastName : name.intern();
         Named named = new Named(lastName, key);
-        LoggedObject object = object(number);
+        LoggedObject object = findOrAdd(number);
         if (!named.equals(object.named())) {
             object.named(named);
         }
-        put(named, number);
+        putName(named, number);
         return object;
     }
 
     @GuardedBy("this")
-    private void put(Named named, long number) {
-        if (numbers.put(named, number) == null && sorted != null) {
-            sorted.add(named);
+    private void putName(Named named, long number) {
+        if (numbers.put(named, number) == null && sortedNames != null) {
+            sortedNames.add(named);
         }
     }
 
     @GuardedBy("this")
-    private void remove(Named named, long number) {
-        if (numbers.remove(named, number) && sorted != null) {
-            sorted.remove(named);
+    private void removeName(Named named, long number) {
+        if (numbers.remove(named, number) && sortedNames != null) {
+            sortedNames.remove(named);
         }
     }
 
@@ -216,9 +220,11 @@ public final class LogIndex implements RecordReader {
         return units;
     }
 
-    private LoggedObject object(long number) {
+    private LoggedObject findOrAdd(long number) {
         return objects.computeIfAbsent(number, LoggedObject::new);
     }
+
+    // ---- lookups
 
     /**
      * Reads the declarations, calls and checkpoints of one object. Records of other objects may be among them.
@@ -246,21 +252,23 @@ public final class LogIndex implements RecordReader {
         return numbers.getOrDefault(new Named(name, key), 0L);
     }
 
+    // ---- renaming and removal
+
     /** Makes a lookup of the name {@code to} find the object, instead of {@code from}, unless that name is taken. */
     public synchronized void pass(String from, String to, @Nullable String key, long number) {
         if (number != 0) {
-            remove(new Named(from, key), number);
+            removeName(new Named(from, key), number);
             if (numberOf(to, key) == 0) {
-                put(new Named(to, key), number);
+                putName(new Named(to, key), number);
             }
         }
     }
 
-    /** Like {@link #pass}, for use after the new name has been written to the journal. */
+    /** Like {@link #pass}, but also renames the object itself. Call it once the journal has the new name. */
     public synchronized void renamed(String from, String to, @Nullable String key, long number) {
         pass(from, to, key, number);
         if (number != 0) {
-            object(number).named(new Named(to, key));
+            findOrAdd(number).named(new Named(to, key));
         }
     }
 
@@ -269,7 +277,7 @@ public final class LogIndex implements RecordReader {
         Named named = new Named(name.intern(), key);
         removed.put(named, position);
         long number = numberOf(name, key);
-        remove(named, number);
+        removeName(named, number);
         objects.remove(number);
         otherNumbers.forEach(objects::remove);
         pendingRemovals.remove(number);
@@ -321,7 +329,7 @@ public final class LogIndex implements RecordReader {
     @Deprecated
     public synchronized void forget(String name, @Nullable String key) {
         long number = numberOf(name, key);
-        remove(new Named(name, key), number);
+        removeName(new Named(name, key), number);
         objects.remove(number);
     }
 
@@ -332,6 +340,8 @@ public final class LogIndex implements RecordReader {
     public Map<Named, Long> removed() {
         return removed;
     }
+
+    // ---- eviction and listing
 
     /**
      * Discards the records up to a position, which are now in packs, and the objects that are not live and have no
@@ -358,15 +368,15 @@ public final class LogIndex implements RecordReader {
 
     private synchronized void removeIfEvicted(Named named, long number) {
         if (!objects.containsKey(number)) {
-            remove(named, number);
+            removeName(named, number);
         }
     }
 
     /** Returns up to {@code limit} declared objects that follow {@code previous} in the order of name and key. */
     public synchronized List<Named> after(Named previous, int limit) {
-        sorted = sorted == null ? new TreeSet<>(numbers.keySet()) : sorted;
+        sortedNames = sortedNames == null ? new TreeSet<>(numbers.keySet()) : sortedNames;
         List<Named> page = new ArrayList<>();
-        for (Iterator<Named> rest = sorted.tailSet(previous, false).iterator();
+        for (Iterator<Named> rest = sortedNames.tailSet(previous, false).iterator();
                 page.size() < limit && rest.hasNext(); ) {
             page.add(rest.next());
         }

@@ -27,10 +27,12 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class LoggedObject {
+    /** Writes {@link #last} without the cost of a volatile store. */
     private static final AtomicLongFieldUpdater<LoggedObject> LAST =
             AtomicLongFieldUpdater.newUpdater(LoggedObject.class, "last");
 
     private final long number;
+    /** The positions of the object's records in the journal. */
     private final Positions positions = new Positions();
 
     // The fields without a comment are described at their accessors.
@@ -71,17 +73,17 @@ public final class LoggedObject {
 
     synchronized void declared(long position) {
         isWhole |= position == number; // An object's number is the position of its first declaration.
-        note(position);
+        addPosition(position);
     }
 
     synchronized void called(long position) {
         calls++;
-        note(position);
+        addPosition(position);
     }
 
     synchronized void aborted(long position, long target) {
         noteAbort(position, target);
-        note(position);
+        addPosition(position);
     }
 
     @GuardedBy("this")
@@ -102,10 +104,11 @@ public final class LoggedObject {
             lastCheckpoint = position;
             lastImage = base == 0 ? position : lastImage;
             lastUnit = objects > 1 ? position : lastUnit;
-            note(position);
+            addPosition(position);
         }
     }
 
+    /** Notes a part of a logged checkpoint. Its last part completes it, unless a later record has to commit it. */
     synchronized void checkpointed(long position, LoggedPart part) {
         if (part.isLast() && part.ofUnit()) {
             undecided = undecided == null ? new TreeSet<>() : undecided;
@@ -113,7 +116,7 @@ public final class LoggedObject {
         } else if (part.isLast()) {
             lastCheckpoint = position;
         }
-        note(position);
+        addPosition(position);
     }
 
     /** Notes the record that commits the logged checkpoint of an atomic call. */
@@ -121,11 +124,11 @@ public final class LoggedObject {
         if (undecided != null && undecided.remove(checkpoint)) {
             lastCheckpoint = checkpoint;
             lastUnit = hasOtherParticipants ? position : lastUnit;
-            note(position);
+            addPosition(position);
         }
     }
 
-    private void note(long position) {
+    private void addPosition(long position) {
         positions.add(position);
         LAST.lazySet(this, Math.max(last, position));
     }

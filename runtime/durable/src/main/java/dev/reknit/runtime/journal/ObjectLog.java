@@ -42,10 +42,13 @@ public final class ObjectLog {
     private final @Nullable String key;
 
     /** A position before that of the record that is being appended; 0 if there is none. Read by any thread. */
-    private final AtomicLong appending = new AtomicLong();
+    private final AtomicLong appendingFrom = new AtomicLong();
 
+    /** The object's id in the journal; 0 until it is declared. */
     private long number;
+    /** The object's entry in the index; null while it has none. */
     private @Nullable LoggedObject logged;
+    /** The hash of the calls that were logged as commands, which {@link Journal} updates. */
     private long hash;
 
     /** Whether this process has declared the object since its last checkpoint file. */
@@ -108,6 +111,7 @@ public final class ObjectLog {
         isDeclared = false;
     }
 
+    /** Returns whether the next command must declare its methods and classes again, and clears the flag. */
     boolean takeNeedsMethodDeclaration() {
         boolean was = needsMethodDeclaration;
         needsMethodDeclaration = false;
@@ -157,7 +161,7 @@ public final class ObjectLog {
             } catch (StoreException unwritten) {
                 throw notMade(method, unwritten);
             }
-            inMemoryOnly = true;
+            inMemoryOnly = true; // The failed store has accepted the declaration, so it discards records.
         }
     }
 
@@ -165,6 +169,7 @@ public final class ObjectLog {
         return Objects.requireNonNull(logged);
     }
 
+    /** Appends a record and indexes it, without waiting until it is durable. Returns its position. */
     long append(int type, RecordWriter record, LongConsumer addToIndex) {
         beginAppend();
         try {
@@ -178,7 +183,7 @@ public final class ObjectLog {
 
     /** Prevents the next records from being pruned until they have been indexed and {@link #endAppend} is called. */
     public void beginAppend() {
-        appending.setRelease(store().durable() + 1);
+        appendingFrom.setRelease(store().durable() + 1);
     }
 
     /** Enters a {@link CommitRecord} into the index. See {@link CommitRecord.Section} for the two other positions. */
@@ -189,7 +194,7 @@ public final class ObjectLog {
 
     /** Ends the protection from pruning that {@link #beginAppend} started. */
     public void endAppend() {
-        appending.setRelease(0);
+        appendingFrom.setRelease(0);
     }
 
     /**
@@ -235,6 +240,7 @@ public final class ObjectLog {
                 int at = from;
                 int length = Math.min(maxChunkBytes, record.length - at);
                 boolean isLast = i == records.size() - 1 && at + length == record.length;
+                // The flags: first and last part of the checkpoint, and whether the part continues a split record.
                 LoggedPart part = new LoggedPart(number, i == 0 && at == 0, isLast, at > 0, ofUnit, types.get(i));
                 last = append(
                         RecordType.CHECKPOINT,
@@ -255,7 +261,7 @@ public final class ObjectLog {
      * object's durable records.
      */
     public long unsettledFrom() {
-        return appending.getAcquire();
+        return appendingFrom.getAcquire();
     }
 
     /**

@@ -51,6 +51,15 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class OrderedCalls {
+    // The layout of an encoded call:
+    // 1. Optionally, SECRET and a UuidSecret, which withSecret() prepends.
+    // 2. The "head": the method's name, version, signature and parameter names.
+    // 3. The random seed, and the "region": the time zone and two locales.
+    // 4. Optionally, NOTES and the FieldNotes.
+    // 5. The length of the class descriptors, the descriptors, and the values.
+    // An encoded result consists of 4 and 5.
+
+    /** Treats no object as a part of the state, so that all are encoded by value. */
     private static final CallEncoding.Known NO_KNOWN_PARTS = (object, number) -> false;
     private static final CallShape RESULT = CallShape.of("result", List.of("result"), List.of("Ljava/lang/Object;"));
 
@@ -75,10 +84,10 @@ public final class OrderedCalls {
     private final Map<DeclaredMethod, EntryInvoker> invokers = new ConcurrentHashMap<>();
 
     /** Caches of the parts of the last call, which the next call most likely shares. */
-    private final Repeated<EntryInvoker> lastInvoker = new Repeated<>();
+    private final LastDecoded<EntryInvoker> lastInvoker = new LastDecoded<>();
 
-    private final Repeated<Region> lastRegion = new Repeated<>();
-    private final Repeated<CallDecoding> lastClasses = new Repeated<>();
+    private final LastDecoded<Region> lastRegion = new LastDecoded<>();
+    private final LastDecoded<CallDecoding> lastClasses = new LastDecoded<>();
 
     /** Submits calls for execution by every process. */
     @FunctionalInterface
@@ -99,10 +108,10 @@ public final class OrderedCalls {
         this.journal = journal;
         this.types = types;
         this.sender = sender;
-        use();
+        markUsed();
     }
 
-    private static void use() {
+    private static void markUsed() {
         used = true;
     }
 
@@ -161,13 +170,13 @@ public final class OrderedCalls {
 
         /** Sends the call, waits until it has been executed, and returns its result. */
         public @Nullable Object answer() throws Throwable {
-            Head head = heads.computeIfAbsent(method, each -> new Head(head(each), each.toString()));
+            Head head = heads.computeIfAbsent(method, each -> new Head(encodeHead(each), each.toString()));
             return sender.send(
-                    encoded(head.bytes(), classes, arguments), head.name(), CallMemory.of(self, method.method()));
+                    encodeCall(head.bytes(), classes, arguments), head.name(), CallMemory.of(self, method.method()));
         }
     }
 
-    private static byte[] head(JournaledMethod method) {
+    private static byte[] encodeHead(JournaledMethod method) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream to = new DataOutputStream(bytes)) {
             to.writeUTF(method.name());
@@ -184,7 +193,7 @@ public final class OrderedCalls {
     }
 
     /** Returns a whole call: its head, a new random seed, the region, and the arguments with their classes. */
-    private byte[] encoded(byte[] head, ClassTable classes, CallEncoding arguments) {
+    private byte[] encodeCall(byte[] head, ClassTable classes, CallEncoding arguments) {
         int length = arguments.end(NO_KNOWN_PARTS);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(head.length + length + 64);
         try (DataOutputStream to = new DataOutputStream(bytes)) {
@@ -194,7 +203,7 @@ public final class OrderedCalls {
             to.writeUTF(region.zone());
             to.writeUTF(region.locale().toLanguageTag());
             to.writeUTF(region.format().toLanguageTag());
-            write(classes, arguments.bytes(), length, to);
+            writeClassesAndValues(classes, arguments.bytes(), length, to);
             return bytes.toByteArray();
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
@@ -202,7 +211,7 @@ public final class OrderedCalls {
     }
 
     /** Writes the descriptors of the classes, followed by the encoded values. */
-    private void write(ClassTable classes, byte[] values, int length, DataOutputStream to) throws IOException {
+    private void writeClassesAndValues(ClassTable classes, byte[] values, int length, DataOutputStream to) throws IOException {
         byte[] described = classes.describe(0);
         FieldNotes notes = classes.size() == 0 ? FieldNotes.NONE : FieldNotes.of(List.of(described), types);
         if (!notes.equals(FieldNotes.NONE)) {
@@ -247,7 +256,7 @@ public final class OrderedCalls {
                     in -> new Region(
                             in.readUTF(), Locale.forLanguageTag(in.readUTF()), Locale.forLanguageTag(in.readUTF())));
             JournaledMethod method = Replay.method(/* position= */ 0, invoker);
-            @Nullable Object[] arguments = arguments(call, from, invoker);
+            @Nullable Object[] arguments = readArguments(call, from, invoker);
             given.accept(arguments);
             RecordedInputs inputs =
                     new RecordedInputs(millis, TimeUnit.MILLISECONDS.toNanos(millis), seed, secret, region);
@@ -281,11 +290,12 @@ public final class OrderedCalls {
         return new DeclaredMethod(name, version, signature, parameters);
     }
 
-    private @Nullable Object[] arguments(byte[] call, DataInputStream from, EntryInvoker invoker) throws IOException {
+    private @Nullable Object[] readArguments(byte[] call, DataInputStream from, EntryInvoker invoker) throws IOException {
         try {
             @Nullable
             Object[] values =
-                    read(lastClasses.read(call, from, this::readClasses), from, invoker.stored(), invoker.today());
+                    readValues(lastClasses.read(call, from, this::readClasses), from, invoker.stored(), invoker.today());
+            // Adapt the arguments to the generic types that the parameters have now.
             invoker.generic().convert(values, List.of());
             return values;
         } catch (StateReadException unreadable) {
@@ -305,7 +315,7 @@ public final class OrderedCalls {
         return decoding;
     }
 
-    private static @Nullable Object[] read(
+    private static @Nullable Object[] readValues(
             CallDecoding decoding, DataInputStream from, CallShape stored, CallShape today) throws IOException {
         byte[] values = new byte[from.available()];
         from.readFully(values);
@@ -340,7 +350,7 @@ public final class OrderedCalls {
     }
 
     /** A part of a call that is decoded only if its bytes differ from the previous call's. Not thread-safe. */
-    private static final class Repeated<T> {
+    private static final class LastDecoded<T> {
         private byte[] bytes = {};
         private @Nullable T value;
 
@@ -391,7 +401,7 @@ public final class OrderedCalls {
         try (DataOutputStream to = new DataOutputStream(bytes)) {
             encoding.begin().putReference(result);
             int length = encoding.end(NO_KNOWN_PARTS);
-            write(classes, encoding.bytes(), length, to);
+            writeClassesAndValues(classes, encoding.bytes(), length, to);
             return bytes.toByteArray();
         } catch (RuntimeException refused) {
             return null;
@@ -407,7 +417,7 @@ public final class OrderedCalls {
      */
     public @Nullable Object decode(byte[] result) {
         try (DataInputStream from = new DataInputStream(new ByteArrayInputStream(result))) {
-            return Objects.requireNonNull(read(readClasses(from), from, RESULT, RESULT))[0];
+            return Objects.requireNonNull(readValues(readClasses(from), from, RESULT, RESULT))[0];
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }

@@ -49,7 +49,7 @@ public final class Recorded {
      * returned unchanged.
      */
     public static Clock clock(Clock clock) {
-        return SYSTEM_CLOCK.isInstance(clock) && CurrentCall.moment() != null ? clock(clock.getZone()) : clock;
+        return SYSTEM_CLOCK.isInstance(clock) && CurrentCall.moment() != null ? clockIn(clock.getZone()) : clock;
     }
 
     /** As {@link #clock(Clock)}, for a source without a zone. */
@@ -143,7 +143,7 @@ public final class Recorded {
 
     /** In place of {@link LocalDate#now(ZoneId)}. */
     public static LocalDate localDateNow(ZoneId zone) {
-        return LocalDate.now(clock(zone));
+        return LocalDate.now(clockIn(zone));
     }
 
     /** In place of {@link LocalTime#now()}. */
@@ -153,7 +153,7 @@ public final class Recorded {
 
     /** In place of {@link LocalTime#now(ZoneId)}. */
     public static LocalTime localTimeNow(ZoneId zone) {
-        return LocalTime.now(clock(zone));
+        return LocalTime.now(clockIn(zone));
     }
 
     /** In place of {@link LocalDateTime#now()}. */
@@ -163,7 +163,7 @@ public final class Recorded {
 
     /** In place of {@link LocalDateTime#now(ZoneId)}. */
     public static LocalDateTime localDateTimeNow(ZoneId zone) {
-        return LocalDateTime.now(clock(zone));
+        return LocalDateTime.now(clockIn(zone));
     }
 
     /** In place of {@link ZonedDateTime#now()}. */
@@ -173,7 +173,7 @@ public final class Recorded {
 
     /** In place of {@link ZonedDateTime#now(ZoneId)}. */
     public static ZonedDateTime zonedDateTimeNow(ZoneId zone) {
-        return ZonedDateTime.now(clock(zone));
+        return ZonedDateTime.now(clockIn(zone));
     }
 
     /** In place of {@link OffsetDateTime#now()}. */
@@ -183,7 +183,7 @@ public final class Recorded {
 
     /** In place of {@link OffsetDateTime#now(ZoneId)}. */
     public static OffsetDateTime offsetDateTimeNow(ZoneId zone) {
-        return OffsetDateTime.now(clock(zone));
+        return OffsetDateTime.now(clockIn(zone));
     }
 
     /** In place of {@link OffsetTime#now()}. */
@@ -193,7 +193,7 @@ public final class Recorded {
 
     /** In place of {@link OffsetTime#now(ZoneId)}. */
     public static OffsetTime offsetTimeNow(ZoneId zone) {
-        return OffsetTime.now(clock(zone));
+        return OffsetTime.now(clockIn(zone));
     }
 
     /** In place of {@link Year#now()}. */
@@ -203,7 +203,7 @@ public final class Recorded {
 
     /** In place of {@link Year#now(ZoneId)}. */
     public static Year yearNow(ZoneId zone) {
-        return Year.now(clock(zone));
+        return Year.now(clockIn(zone));
     }
 
     /** In place of {@link YearMonth#now()}. */
@@ -213,7 +213,7 @@ public final class Recorded {
 
     /** In place of {@link YearMonth#now(ZoneId)}. */
     public static YearMonth yearMonthNow(ZoneId zone) {
-        return YearMonth.now(clock(zone));
+        return YearMonth.now(clockIn(zone));
     }
 
     /** In place of {@link MonthDay#now()}. */
@@ -223,7 +223,7 @@ public final class Recorded {
 
     /** In place of {@link MonthDay#now(ZoneId)}. */
     public static MonthDay monthDayNow(ZoneId zone) {
-        return MonthDay.now(clock(zone));
+        return MonthDay.now(clockIn(zone));
     }
 
     /** In place of {@link Calendar#getInstance()}. */
@@ -243,7 +243,7 @@ public final class Recorded {
 
     /** In place of {@link Calendar#getInstance(TimeZone, Locale)}. */
     public static Calendar calendar(TimeZone zone, Locale locale) {
-        return recorded(Calendar.getInstance(zone, locale));
+        return withRecordedTime(Calendar.getInstance(zone, locale));
     }
 
     /** In place of {@link ZoneId#systemDefault}. */
@@ -292,12 +292,12 @@ public final class Recorded {
         return inputs == null ? null : inputs.region();
     }
 
-    private static Clock clock(ZoneId zone) {
+    private static Clock clockIn(ZoneId zone) {
         RecordedInputs inputs = CurrentCall.moment();
         return inputs == null ? Clock.system(zone) : Clock.fixed(Instant.ofEpochMilli(inputs.millis()), zone);
     }
 
-    private static Calendar recorded(Calendar calendar) {
+    private static Calendar withRecordedTime(Calendar calendar) {
         RecordedInputs inputs = CurrentCall.moment();
         if (inputs != null) {
             calendar.setTimeInMillis(inputs.millis());

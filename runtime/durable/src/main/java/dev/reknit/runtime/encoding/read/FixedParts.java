@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * Fills the mutable objects that a final field reaches through an immutable one: the list in a record, the dates in a
  * {@code List.of}, the array in an {@code Optional}. The objects that the constructor created are paired with the saved
  * ones by name, key or position. Not thread-safe.
+ *
+ * <p>{@link #refill} chooses the rule: the components of a record pair by name, the values of a map by key, the
+ * elements of a set by class and final fields, and everything else by position. Each rule ends in {@link #pair}.
  */
 final class FixedParts {
     /** The largest set whose elements are paired; pairing takes quadratic time. */
@@ -40,7 +43,7 @@ final class FixedParts {
     private final StoredGraph stored;
 
     /** The slots from which no mutable object is reachable. */
-    private final BitSet constant = new BitSet();
+    private final BitSet deeplyImmutable = new BitSet();
 
     /** Receives the pairs, and decides what to fill. If null, each mutable part must be paired, and is filled here. */
     private final @Nullable Pairing pairing;
@@ -77,12 +80,12 @@ final class FixedParts {
             refillMap(in, map);
         } else {
             List<Long> saved = new ArrayList<>();
-            stored.scan().made(type, in, saved::add);
-            List<Object> held = held(to -> Serializers.of(existing).write(existing, to));
+            stored.scan().made(type, in, saved::add); // The objects that the saved one is created from.
+            List<Object> held = referredObjects(to -> Serializers.of(existing).write(existing, to));
             if (existing instanceof Set && (saved.size() > 1 || held.size() > 1)) {
                 saved.stream()
                         .filter(this::reachesMutable)
-                        .forEach(each -> pair(List.of(each), alike(each, held), existing));
+                        .forEach(each -> pair(List.of(each), matchingElements(each, held), existing));
             } else {
                 pair(saved, held, existing);
             }
@@ -97,19 +100,20 @@ final class FixedParts {
         List<Long> saved = new ArrayList<>();
         stored.scan().made(type, new ByteInput(in.bytes, in.at, in.end), saved::add);
         List<@Nullable Object> contents = FormSerializer.contents(existing);
+        // The first value is the form's bytes; the references follow.
         stored.scan().skip('L', in, /* numbers= */ null);
         boolean isAligned = true;
         for (Object each : contents.subList(Math.min(1, contents.size()), contents.size())) {
             isAligned = isAligned && !in.atEnd() && matches(in, each);
         }
-        pair(saved, isAligned ? held(to -> Serializers.of(existing).write(existing, to)) : List.of(), existing);
+        pair(saved, isAligned ? referredObjects(to -> Serializers.of(existing).write(existing, to)) : List.of(), existing);
     }
 
     /** Reads a saved value, and returns whether it fits a constructed one. Inline values must be equal. */
     private boolean matches(ByteInput in, @Nullable Object value) {
         boolean isObject = in.bytes[in.at] == Tag.OBJECT;
         if (isObject || in.bytes[in.at] == Tag.NULL || !Serializers.isInline(value)) {
-            return nextReferences('L', in).isEmpty() == Serializers.isInline(value);
+            return readReferences('L', in).isEmpty() == Serializers.isInline(value);
         }
         return loader.value(in).equals(value);
     }
@@ -118,7 +122,7 @@ final class FixedParts {
      * Returns the elements of a set that match a saved object. A set has no order, so elements are matched by their
      * classes and the values of their final fields, such as a name.
      */
-    private List<Object> alike(long saved, List<Object> elements) {
+    private List<Object> matchingElements(long saved, List<Object> elements) {
         if (elements.size() > MAX_SET_SIZE) {
             return List.of();
         }
@@ -136,14 +140,14 @@ final class FixedParts {
 
     private void refillRecord(StoredClass type, ByteInput in, Record existing) {
         List<List<Long>> saved = new ArrayList<>();
-        type.fields().forEach(each -> saved.add(nextReferences(each.letter(), in)));
+        type.fields().forEach(each -> saved.add(readReferences(each.letter(), in)));
         FieldMapping mapping = ResolvedClass.of(type).mapping();
         RecordComponent[] components = existing.getClass().getRecordComponents();
         for (int i = 0; i < components.length; i++) {
             int source = mapping == null ? i : mapping.sources()[i];
             if (source >= 0 && !saved.get(source).isEmpty()) {
                 Object value = get(components[i], existing);
-                pair(saved.get(source), held(to -> to.putReference(value)), existing);
+                pair(saved.get(source), referredObjects(to -> to.putReference(value)), existing);
             }
         }
     }
@@ -161,18 +165,19 @@ final class FixedParts {
     private void refillMap(ByteInput in, Map<?, ?> existing) {
         while (!in.atEnd()) {
             ByteInput key = new ByteInput(in.bytes, in.at, in.end);
-            List<Long> ofKey = nextReferences('L', in);
-            List<Long> saved = nextReferences('L', in);
+            List<Long> ofKey = readReferences('L', in);
+            List<Long> saved = readReferences('L', in);
             pair(ofKey, List.of(), existing); // A mutable key cannot be paired; this throws if it has to be.
             if (saved.stream().anyMatch(this::reachesMutable)) {
                 Object value =
                         ofKey.isEmpty() && key.bytes[key.at] != Tag.NULL ? existing.get(loader.value(key)) : null;
-                pair(saved, held(to -> to.putReference(value)), existing);
+                pair(saved, referredObjects(to -> to.putReference(value)), existing);
             }
         }
     }
 
-    private List<Long> nextReferences(char letter, ByteInput in) {
+    /** Reads one saved value, and returns the numbers of the objects that it refers to. 'L' denotes a reference. */
+    private List<Long> readReferences(char letter, ByteInput in) {
         List<Long> numbers = new ArrayList<>(1);
         stored.scan().skip(letter, in, numbers::add);
         return numbers;
@@ -207,7 +212,7 @@ final class FixedParts {
     }
 
     /** Returns the objects that a write action refers to, in the order in which they are written. */
-    private static List<Object> held(Consumer<StateWriter> write) {
+    private static List<Object> referredObjects(Consumer<StateWriter> write) {
         List<Object> held = new ArrayList<>();
         StateWriter to = new StateWriter(new ClassTable(), new Numbers() {
             @Override
@@ -238,11 +243,11 @@ final class FixedParts {
         List<Integer> visited = new ArrayList<>();
         for (Integer slot = toVisit.poll(); slot != null; slot = toVisit.poll()) {
             if (!stored.typeOf(slot).descriptor.isFixed()) {
-                visited.forEach(constant::clear); // They were set only provisionally, to end cycles.
+                visited.forEach(deeplyImmutable::clear); // They were set only provisionally, to end cycles.
                 return true;
             }
-            if (!constant.get(slot)) {
-                constant.set(slot);
+            if (!deeplyImmutable.get(slot)) {
+                deeplyImmutable.set(slot);
                 visited.add(slot);
                 stored.scan().object(stored, slot, each -> toVisit.add(stored.slot(each)));
             }

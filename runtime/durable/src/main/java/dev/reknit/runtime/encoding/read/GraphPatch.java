@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
  * recovery would; {@link PatchClasses} and {@link PatchEntries} have the conditions. The graph may be partly changed by
  * then, so the caller has to recover it.
  *
+ * <p>The caller checks {@link #isPossible}, calls {@link #apply} for each encoding, and then {@link #finish}. A
+ * collection that a caller may be iterating over is copied, and the copy is changed; {@link #publish} puts it in place
+ * of the original. Between patches, {@link #written} and {@link #forgetObjects} keep {@link #objects} up to date.
+ *
  * <p>Guarded by the graph's lock.
  */
 public final class GraphPatch {
@@ -45,7 +49,11 @@ public final class GraphPatch {
     /** Null until a collection may have to be copied. */
     private @Nullable CollectionCopies copies;
 
-    /** @param independent the classes whose unsaved fields do not depend on the state */
+    /**
+     * Creates the patcher of one graph.
+     *
+     * @param independent the classes whose unsaved fields do not depend on the state
+     */
     public GraphPatch(ObjectTable table, StateTypes types, Object root, InstanceLock lock, Set<Class<?>> independent) {
         this.table = table;
         this.types = types;
@@ -86,6 +94,7 @@ public final class GraphPatch {
         ObjectLoader loader = new ObjectLoader(types);
         loader.stored().classes().addAll(classes.all());
         ByteArrayOutputStream entries = new ByteArrayOutputStream();
+        // The loader takes the class descriptors at once. The entries of objects are joined for PatchEntries.
         records.accept((type, bytes, length) -> {
             if (type == RecordSink.OBJECTS || type == RecordSink.BEGINNING) {
                 entries.write(bytes, 0, length);
@@ -148,6 +157,7 @@ public final class GraphPatch {
         return table.number(root);
     }
 
+    /** Returns the saved objects by number. The first call walks the whole graph. */
     Map<Long, Object> objects() {
         if (objects == null) {
             objects = new HashMap<>();

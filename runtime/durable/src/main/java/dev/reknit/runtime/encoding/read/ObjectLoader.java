@@ -53,6 +53,10 @@ import org.jspecify.annotations.Nullable;
  * {@link #make} creates it from its final fields. Its other fields and contents follow in {@link #load}, as scheduled
  * by {@link LoadOrder}, so cycles and long chains need no recursion. Collections that hash or compare incomplete
  * objects wait in {@link DeferredContents}. Finally, {@link #finish} runs all queued work, and completes the objects.
+ *
+ * <p>A slot is first {@link #begun}, and finally {@link #restored}. Its object is created from its record, is {@link
+ * #given} by a constructor of the application, or is a live one that {@link PartReuse} keeps. An <i>eager</i> object
+ * needs its parts complete when it is created; see {@link EagerObjects}. A <i>lenient</i> read accepts unknown classes.
  */
 public final class ObjectLoader implements ReadContext {
     private final StateTypes types;
@@ -61,7 +65,7 @@ public final class ObjectLoader implements ReadContext {
     /** The class names of the maps and sets that have lost entries, because keys are now equal or are not found. */
     public final Set<String> collapsed = new TreeSet<>();
 
-    private final List<CopiedComponent> copies = new ArrayList<>(0);
+    private final List<CopiedComponent> copies = new ArrayList<>(0); // Completed by finish().
     final StateReader reader = new StateReader(this);
     private final DeferredContents deferred = new DeferredContents(this, stored);
     private final LibraryTables libraryTables = new LibraryTables();
@@ -69,16 +73,17 @@ public final class ObjectLoader implements ReadContext {
     /** The comparators and clocks that the root's constructor has set. */
     private Map<ConstructorValues.Name, Object> constructed = Map.of();
 
+    /** Whether the state refers to such values by name. */
     private boolean hasNamedValues;
 
     /** The slots whose objects are created or under construction. */
-    private final BitSet underWay = new BitSet();
+    private final BitSet begun = new BitSet();
 
     /** The slots whose objects were created by application constructors, and are only refilled. */
     final BitSet given = new BitSet();
 
     final EagerObjects eager = new EagerObjects(stored);
-    private final LoadOrder order = new LoadOrder(this, stored, eager, underWay);
+    private final LoadOrder order = new LoadOrder(this, stored, eager, begun);
 
     /** The {@link #depth} at which {@link #loadWithoutEager} is running; -1 if it is not. */
     private int depthWithoutEager = -1;
@@ -103,7 +108,7 @@ public final class ObjectLoader implements ReadContext {
     /** The slots of objects that have their own durable state, but that an earlier version saved in this graph. */
     private final BitSet durableSlots = new BitSet();
 
-    private final BitSet lenientSlots = new BitSet();
+    private final BitSet lenientSlots = new BitSet(); // The slots whose objects were created while lenient.
 
     /** Whether {@link dev.reknit.AfterRecovery} methods are called. */
     private boolean runsCallbacks;
@@ -125,6 +130,7 @@ public final class ObjectLoader implements ReadContext {
     /** Null unless the objects are read only to check them. */
     private final @Nullable ReadRehearsal rehearsal;
 
+    /** Null unless live objects are kept. */
     @Nullable
     PartReuse reuse;
 
@@ -203,6 +209,7 @@ public final class ObjectLoader implements ReadContext {
         return values;
     }
 
+    /** Admits the stored classes, and collects the {@link #constructed} values if the state names any. */
     void prepare(Object durable) {
         types.admit(stored.classes());
         for (StoredClass each : stored.classes()) {
@@ -220,7 +227,7 @@ public final class ObjectLoader implements ReadContext {
         stored.scan().fields(call.descriptor, in, /* numbers= */ null);
         stored.only(bytes, in);
         bound.forEach((number, object) -> slots.objects[slots.of(number)] = object);
-        underWay.clear();
+        begun.clear(); // The loader is reused, so forget the previous call.
         given.clear();
         durableSlots.clear();
         restored.clear();
@@ -264,7 +271,7 @@ public final class ObjectLoader implements ReadContext {
 
     /** Returns whether application code has not yet seen an object, other than in {@code hashCode} or comparisons. */
     boolean isNew(int slot) {
-        return underWay.get(slot) && !restored.get(slot) && !durableSlots.get(slot);
+        return begun.get(slot) && !restored.get(slot) && !durableSlots.get(slot);
     }
 
     @Override
@@ -286,7 +293,7 @@ public final class ObjectLoader implements ReadContext {
 
     /** Returns whether an object was created from its record, rather than by a constructor of the application. */
     boolean isFromRecord(int slot) {
-        return underWay.get(slot) && !given.get(slot) && slots.objects[slot] != null;
+        return begun.get(slot) && !given.get(slot) && slots.objects[slot] != null;
     }
 
     private boolean canResolve(StoredClass type, ByteInput in) {
@@ -356,10 +363,7 @@ public final class ObjectLoader implements ReadContext {
         return place;
     }
 
-    /**
-     * Returns the serializer to read an object with. A library object is read the way it was stored, regardless of how
-     * its class is currently saved.
-     */
+    /** Returns the serializer for an object. A library object is read as it was stored, not as it is saved now. */
     Serializer serializerFor(int slot, Object made) {
         if (made instanceof UnknownObject unknown) {
             return unknown.serializer;
@@ -395,10 +399,7 @@ public final class ObjectLoader implements ReadContext {
         return serializer;
     }
 
-    /**
-     * Like {@link #object}, for the value of a field. Within {@link #loadWithoutEager}, returns null instead of
-     * creating an eager object; the field is then assigned later.
-     */
+    /** Like {@link #object}, for a field. Within {@link #loadWithoutEager}, null stands for a missing eager object. */
     @Override
     public @Nullable Object referred(long number) {
         if (conversions != null) {
@@ -428,9 +429,10 @@ public final class ObjectLoader implements ReadContext {
             }
             return made;
         }
+        // Avoid a stack overflow: create a long chain of final fields from its far end.
         if (depth > MAX_DEPTH / 2) {
             FinalFields.deepestFirst(
-                    stored, slot, each -> slots.objects[each] == null && !underWay.get(each), this::make);
+                    stored, slot, each -> slots.objects[each] == null && !begun.get(each), this::make);
             made = slots.objects[slot];
             return made != null ? made : make(slot);
         }
@@ -442,12 +444,12 @@ public final class ObjectLoader implements ReadContext {
             opaque.set(slot);
         }
         StoredClass type = typeOf(slot);
-        if (underWay.get(slot)) {
+        if (begun.get(slot)) {
             throw new StateReadException("The saved state has an object of the class " + type.descriptor.name()
                     + " in a reference cycle that cannot be rebuilt: it consists of final fields, components of"
                     + " records, or elements of Set.of and keys of Map.of. Make one of the fields not final.");
         }
-        underWay.set(slot);
+        begun.set(slot);
         if (lenient) {
             lenientSlots.set(slot);
         }
@@ -455,7 +457,7 @@ public final class ObjectLoader implements ReadContext {
         if (serializer instanceof SaveableSerializer saveable
                 && saveable.owns()
                 && types.owners() != StateOwners.NONE) {
-            return owner(slot, type, serializer.type());
+            return findOwner(slot, type, serializer.type());
         }
         Object live = reuse == null || opaque.get(slot) ? null : reuse.take(slot);
         if (live != null) {
@@ -481,7 +483,7 @@ public final class ObjectLoader implements ReadContext {
     }
 
     /** Resolves an embedded copy of a durable object to the live object, using the key stored in the copy. */
-    private Object owner(int slot, StoredClass type, Class<?> declared) {
+    private Object findOwner(int slot, StoredClass type, Class<?> declared) {
         Object owner = types.owners().find(declared, FinalFields.key(this, slot, type, declared));
         if (rehearsal == null) {
             refill(slots.number(slot), owner);
@@ -512,6 +514,7 @@ public final class ObjectLoader implements ReadContext {
         copies.clear();
         finals.complete();
         eager.forEachBroken(given, collapsed::add);
+        // Settling converts the elements whose declared type has changed, and finds the callbacks.
         List<Object> recovered = new ArrayList<>();
         BitSet evolved = new BitSet(0); // The new objects whose class has other fields than were stored.
         for (int i = 0; i < slots.count(); i++) {
@@ -524,7 +527,7 @@ public final class ObjectLoader implements ReadContext {
                         i,
                         runsCallbacks
                                 && !given.get(i)
-                                && underWay.get(i)
+                                && begun.get(i)
                                 && ResolvedClass.of(typeOf(i)).mapping() != null);
                 if (runsCallbacks && made != root && settling.hasCallbacks()) {
                     recovered.add(made);
@@ -604,7 +607,7 @@ public final class ObjectLoader implements ReadContext {
         if (serializer instanceof FieldsSerializer) {
             libraryTables.add(made);
         }
-        lenient = true;
+        lenient = true; // The values of removed fields may have classes that are gone.
         reader.keepUnknown(made);
         lenient = false;
         reader.passFields();
@@ -662,8 +665,7 @@ public final class ObjectLoader implements ReadContext {
     }
 
     /**
-     * Like {@link #fill(int, int, int, int)}, but returns false if the application's {@code hashCode} or comparator
-     * throws, because it may depend on objects that are loaded later.
+     * Like {@code fill}, but returns false if a {@code hashCode} or comparator throws, as it may need later objects.
      */
     boolean tryToFill(int slot, int from, int at, int count) {
         StateReader.Place place = reader.leave();
@@ -694,12 +696,11 @@ public final class ObjectLoader implements ReadContext {
         int before = serializer instanceof FormSerializer ? -1 : keyCount(made);
         int reached = serializer.fill(made, reader, index);
         if (before >= 0 && keyCount(made) - before < reached - index) {
-            deferred.collapsed(slot);
+            deferred.collapsed(slot); // Keys were equal, perhaps only because they are still incomplete.
         }
         return reached;
     }
 
-    /** Returns the size of a map or set; -1 for other objects. */
     private static int keyCount(Object made) {
         return made instanceof Map<?, ?> map ? map.size() : made instanceof Set<?> set ? set.size() : -1;
     }
@@ -715,9 +716,8 @@ public final class ObjectLoader implements ReadContext {
     }
 
     /**
-     * Returns whether the object in a final field receives its saved data. A container's bean receives its data only if
-     * the root holds the bean; the bean then remains part of the state, because the next checkpoint would otherwise
-     * discard that data.
+     * Returns whether the object in a final field receives its saved data. A container's bean does only if the root
+     * holds it; the bean then remains part of the state, or the next checkpoint would discard that data.
      */
     @Override
     public boolean claim(int holder, @Nullable Object existing) {
@@ -749,7 +749,7 @@ public final class ObjectLoader implements ReadContext {
     void bindConstructed(int slot, Object existing) {
         slots.objects[slot] = existing;
         given.set(slot);
-        underWay.set(slot);
+        begun.set(slot);
     }
 
     /** Binds a slot to a complete object of a live graph, to which a {@link GraphPatch} is applied. */

@@ -61,7 +61,9 @@ final class PatchEntries {
     private final ObjectTable table;
     private final ObjectLoader loader;
     private final InstanceLock lock;
+    /** The collections that calls have returned, over which a caller may still be iterating. */
     private final ReturnedCollections returned;
+    /** Receives each object that is changed or created. */
     private final Consumer<Object> changed;
 
     /** Whether a collection was copied instead of changed, because a caller may be iterating over it. */
@@ -138,8 +140,8 @@ final class PatchEntries {
             }
         }
         bind(wholeCount);
-        // This applies only until an object has been replaced, so that a series of such records does not cause a reload
-        // for each of them.
+        // Decline only until an object has been replaced, so that a series of such records does not cause a reload for
+        // each of them.
         if (changesSharedPart && copiesCollection && !returned.isAnyReplaced()) {
             throw declined("changes of a part that another object may hold"); // A reload gives each holder its own.
         }
@@ -150,7 +152,7 @@ final class PatchEntries {
                     loader.update(slot);
                 }
             }
-            changes.forEach(this::change);
+            changes.forEach(this::applyChange);
             loader.drain();
             if (loader.deferred().isAnyWaiting() || loader.eager.isAny()) {
                 // The hash or order of a key may depend on a collection that it holds.
@@ -168,13 +170,14 @@ final class PatchEntries {
     // ---- before any object changes
 
     /** Returns the object that receives the changes: the given one, or its copy. */
-    private Object toChange(Object object) {
+    private Object targetOfChanges(Object object) {
         Object target = patch.toChange(object, returned);
         copiesCollection |= target != object;
         changesSharedPart |= object.getClass().isArray() || table.keeper().sharesWithOthers(object);
         return target;
     }
 
+    /** Returns whether a whole object is the new state of an existing mutable one. */
     private boolean isRefilled(int slot) {
         return slots.number(slot) <= highestOldNumber
                 && !stored.typeOf(slot).descriptor.isFixed();
@@ -193,15 +196,19 @@ final class PatchEntries {
             } else if (!body.atEnd()) {
                 // Plain changes by key have no byte for their kind, and are applied like STORED_KEYS.
                 byte kind = in.bytes[body.at] < EditEntries.EDITS ? EditEntries.STORED_KEYS : body.one();
-                takeChange(toChange(live(number)), number, kind, body, whole);
+                takeChange(targetOfChanges(liveObject(number)), number, kind, body, whole);
             }
         }
         return Arrays.copyOf(whole.bytes(), whole.length());
     }
 
+    /**
+     * Adds an entry to {@link #changes}. If its edits cannot be applied directly, writes the edited collection to
+     * {@code whole} instead.
+     */
     private void takeChange(Object object, long number, byte kind, ByteInput body, ByteOutput whole) {
         if (kind != EditEntries.EDITS) {
-            changes.add(new Change(object, number, kind, body, null, null));
+            changes.add(new Change(object, number, kind, body, /* edited= */ null, /* splices= */ null));
             return;
         }
         Serializer serializer = Serializers.of(object);
@@ -222,7 +229,7 @@ final class PatchEntries {
         }
     }
 
-    private Object live(long number) {
+    private Object liveObject(long number) {
         Object object = patch.find(number);
         if (object == null) {
             throw declined("object " + number + ", which is not in memory,");
@@ -234,37 +241,40 @@ final class PatchEntries {
     private void bind(int wholeCount) {
         stored.onMissing(number -> {
             int slot = slots.of(number);
-            loader.bindLive(slot, live(number));
+            loader.bindLive(slot, liveObject(number));
             return slot;
         });
         for (int slot = 0; slot < wholeCount; slot++) {
             if (slots.number(slot) > highestOldNumber) {
                 stored.scan().object(stored, slot, stored::slot); // The loader expects that no slot is added later.
             } else {
-                bindKnown(slot);
+                bindExisting(slot);
             }
         }
     }
 
-    /** An immutable object may be written again without a change. It need not be in memory, unless it is used. */
-    private void bindKnown(int slot) {
+    /**
+     * Binds the slot of a whole object that has an old number. An immutable one may be written again without a change,
+     * and need not be in memory unless it is used.
+     */
+    private void bindExisting(int slot) {
         Descriptor type = stored.typeOf(slot).descriptor;
         if (type.isFixed() && patch.find(slots.number(slot)) == null) {
             absent.set(slot);
             return;
         }
-        Object object = live(slots.number(slot));
+        Object object = liveObject(slots.number(slot));
         Serializer serializer = Serializers.of(object);
         boolean isRefillable = serializer.fillsLater() && serializer.shown(object) == null;
         if (!serializer.descriptor().equals(type) || (!type.isFixed() && !isRefillable)) {
             throw declined("a new state of a " + type.name());
         }
-        loader.bindLive(slot, type.isFixed() ? object : toChange(object));
+        loader.bindLive(slot, type.isFixed() ? object : targetOfChanges(object));
     }
 
     // ---- direct changes
 
-    private void change(Change change) {
+    private void applyChange(Change change) {
         StateReader.Place place = reader.leave();
         reader.enter(change.body.bytes, change.body.at, change.body.end, /* slotOfObject= */ -1);
         reader.begin(StoredClass.NONE);
@@ -275,7 +285,7 @@ final class PatchEntries {
                 if (change.splices != null) {
                     change.splices.apply(reader);
                 } else {
-                    edit(change.object);
+                    applyEditsByIndex(change.object);
                 }
             }
             default -> throw declined("changes of kind " + change.kind);
@@ -289,6 +299,7 @@ final class PatchEntries {
         while (!reader.atEnd()) {
             int index = reader.count();
             int length = reader.count();
+            // Final fields come first, and are not assigned.
             if (index < type.finals()) {
                 int unused = reader.skip(length);
                 continue;
@@ -323,11 +334,12 @@ final class PatchEntries {
     }
 
     /** Applies edits, which {@link ForeignEdits} has already checked against the encoded copy. */
-    private void edit(Object collection) {
+    private void applyEditsByIndex(Object collection) {
         Descriptor type = Serializers.of(collection).descriptor();
         int end = reader.end;
         int unused = reader.four(); // The revision.
         while (!reader.atEnd()) {
+            // An edit has its length, the collection's fields, its new size, and its splices.
             int editEnd = reader.count() + reader.at;
             stored.scan().fields(type, reader, /* numbers= */ null);
             unused = reader.count(); // The size after the edit.
@@ -343,6 +355,7 @@ final class PatchEntries {
 
     @SuppressWarnings("unchecked") // The elements are those that the list has in the other process.
     private void splice(Object collection, Descriptor type, int index, int removed) {
+        // The bytes of each element of a primitive array; 0 for references.
         int width = type.contents().size;
         if (width > 0) {
             checkSameLength(reader.left() / width, removed);

@@ -59,21 +59,22 @@ public final class ReadRehearsal {
 
     private final ObjectLoader loader;
     private final StoredGraph stored;
-    private final Consumer<Difference> to;
+    private final Consumer<Difference> findings;
 
     /** The checks that need the contents of collections. */
     private final List<Runnable> afterContents = new ArrayList<>(0);
 
+    /** The root's {@link Checkpointed#recoverFinals}. */
     private boolean recoversFinals;
 
     /** Whether the objects in the root's final fields are being created, which is the constructor's job in recovery. */
     private boolean isInFinals;
 
     /** Creates a rehearsal that passes its findings to a consumer, possibly more than once. */
-    public ReadRehearsal(StateTypes types, Consumer<Difference> to) {
+    public ReadRehearsal(StateTypes types, Consumer<Difference> findings) {
         this.loader = new ObjectLoader(types, this);
         this.stored = loader.stored();
-        this.to = to;
+        this.findings = findings;
     }
 
     /** Returns the loader, which takes the records. */
@@ -95,7 +96,7 @@ public final class ReadRehearsal {
             FinalFields.checkRoot(
                     root, stored.typeOf(slot).descriptor, saved instanceof SaveableSerializer ? saved : null);
             isInFinals = true;
-            restore(slot, root, /* isGenerated= */ false);
+            restoreBlank(slot, root, /* isGenerated= */ false);
             isInFinals = false;
             loader.finish();
             afterContents.forEach(Runnable::run);
@@ -105,11 +106,15 @@ public final class ReadRehearsal {
 
     /** Restores the copy of another durable object that is embedded in this state. */
     void restoreOwner(int slot, Object blank) {
-        restore(slot, blank, /* isGenerated= */ false);
+        restoreBlank(slot, blank, /* isGenerated= */ false);
     }
 
-    /** @param isGenerated whether a {@linkplain AssignedFinals generated} final field leads to the object */
-    private void restore(int slot, Object blank, boolean isGenerated) {
+    /**
+     * Binds a blank instance to a slot, assigns its final fields, and queues the loading of the rest.
+     *
+     * @param isGenerated whether a {@linkplain AssignedFinals generated} final field leads to the object
+     */
+    private void restoreBlank(int slot, Object blank, boolean isGenerated) {
         StoredClass type = stored.typeOf(slot);
         loader.bindConstructed(slot, blank);
         ByteInput fields = stored.input(slot);
@@ -122,6 +127,7 @@ public final class ReadRehearsal {
         loader.loadLater(slot, place);
     }
 
+    /** Assigns one final field. The input is at its saved value. */
     private void assign(Field field, Object holder, Shape.Field saved, StateReader in, boolean isGenerated) {
         boolean getsSavedValue = (recoversFinals || isGenerated) && !field.isAnnotationPresent(Key.class);
         boolean isNull = saved.letter() == 'L' && in.bytes[in.at] == Tag.NULL;
@@ -130,6 +136,7 @@ public final class ReadRehearsal {
             return;
         }
         in.at -= saved.letter() == 'L' ? 1 : 0; // Steps back over the tag.
+        // The field keeps the constructor's value. Report that, except for a key, or a final field saved as null.
         if (!getsSavedValue && !field.isAnnotationPresent(Key.class) && !(isNull && saved.isFinal())) {
             reportConstructed(field, saved);
         }
@@ -159,7 +166,7 @@ public final class ReadRehearsal {
             reportConstructed(field, saved);
             return;
         }
-        to.accept(ASSUMPTION);
+        findings.accept(ASSUMPTION);
         substituteCollection(number);
         List<Long> parts = new ArrayList<>();
         // If the class of an immutable holder is gone, the field stays unset, and only the remaining parts are read.
@@ -172,7 +179,7 @@ public final class ReadRehearsal {
                 && (isMutable || !getsSavedValue)
                 && loader.serializer(stored.typeOf(slot)) instanceof SaveableSerializer woven
                 && !woven.owns()) {
-            restore(slot, Instances.blank(woven.type()), isGenerated);
+            restoreBlank(slot, Instances.blank(woven.type()), isGenerated);
         }
         Object value = loader.object(number);
         if (!field.getType().isInstance(value) && isSameFamily(field.getType(), value)) {
@@ -199,6 +206,7 @@ public final class ReadRehearsal {
         ByteInput fields = stored.input(slot);
         in.enter(fields.bytes, fields.at, fields.end, /* slotOfObject= */ -1);
         try {
+            // Try to read the values that the collection is created from.
             for (Shape.Field each : type.fields().subList(0, type.finals)) {
                 if (each.letter() == 'L' && in.bytes[in.at] == Tag.OBJECT) {
                     in.at++;
@@ -235,7 +243,7 @@ public final class ReadRehearsal {
         if (ResolvedClass.of(type).serializer(loader.types()) instanceof UnknownSerializer) {
             String name = type.descriptor.name();
             if (new FixedParts(loader, /* pairing= */ null).reachesMutable(number)) {
-                to.accept(new Difference(
+                findings.accept(new Difference(
                         Effect.UNREAD,
                         name,
                         "The class is gone, so a final field keeps what the constructor has created. If the class was"
@@ -255,7 +263,7 @@ public final class ReadRehearsal {
     /** Reports a final field that keeps the value which the constructor gives it. */
     private void reportConstructed(Field field, Shape.Field saved) {
         String subject = field.getDeclaringClass().getName() + '.' + field.getName();
-        to.accept(
+        findings.accept(
                 saved.isFinal()
                         ? new Difference(
                                 Effect.UNCHECKED,
@@ -269,6 +277,7 @@ public final class ReadRehearsal {
                                         + FinalFields.OR_RECOVER));
     }
 
+    /** Returns whether a declared type and a value are both maps, or both collections. */
     private static boolean isSameFamily(Class<?> declared, Object value) {
         return value instanceof Map
                 ? Map.class.isAssignableFrom(declared)
@@ -295,7 +304,7 @@ public final class ReadRehearsal {
         if (!isInFinals && (owner == null || !loader.types().isRoot(owner.getName()))) {
             return null;
         }
-        to.accept(new Difference(
+        findings.accept(new Difference(
                 Effect.UNCHECKED,
                 name.owner() + '.' + name.field(),
                 "The constructor is assumed to set the comparator or clock of this field."));
@@ -312,6 +321,6 @@ public final class ReadRehearsal {
 
     /** Reports how the classes that have been read so far differ from the stored ones. */
     public void reportClasses() {
-        new ReadDifferences(loader, to).report(/* isRecovery= */ false);
+        new ReadDifferences(loader, findings).report(/* isRecovery= */ false);
     }
 }

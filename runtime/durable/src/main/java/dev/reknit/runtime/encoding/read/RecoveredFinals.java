@@ -52,6 +52,10 @@ import org.jspecify.annotations.Nullable;
  * order of a collection. Every other value is replaced. Immutable objects are never overwritten, since the application
  * may share them.
  *
+ * <p>The <i>constructed</i> object of a field is the one that the constructor has put there. To <i>fill</i> it is to
+ * load the saved data into it, and to <i>pair</i> is to find the saved object that it stands for. A <i>fixed</i> object
+ * cannot change after its creation, but may hold mutable ones.
+ *
  * <p>{@link ConstructedObjects} drives these steps:
  *
  * <ol>
@@ -70,6 +74,7 @@ final class RecoveredFinals {
     private final ObjectLoader loader;
     private final StoredGraph stored;
     private final FixedParts fixed;
+    /** The tasks that {@link ConstructedObjects} runs once the constructed objects have taken their slots. */
     private final List<Runnable> afterFinals;
 
     /** The slots of the objects that will be assigned to final fields. */
@@ -82,9 +87,10 @@ final class RecoveredFinals {
     private final Deque<Assignment> unpaired = new ArrayDeque<>();
 
     /** The assignments that have replaced a record whose constructor copies a filled component. */
-    private final List<Assignment> copying = new ArrayList<>(0);
+    private final List<Assignment> withCopiedComponent = new ArrayList<>(0);
 
     private final ConstructedCollections collections;
+    /** The result of {@link #discarded()}. */
     private final Set<String> discarded = new TreeSet<>();
 
     RecoveredFinals(ObjectLoader loader, FixedParts fixed, List<Runnable> afterFinals) {
@@ -151,7 +157,7 @@ final class RecoveredFinals {
             if (!isKept) {
                 replace(field, holder, loader.object(number));
                 if (hasFilledParts && hasCopied(constructed, loader.object(number))) {
-                    copying.add(this);
+                    withCopiedComponent.add(this);
                 }
             }
         }
@@ -191,11 +197,15 @@ final class RecoveredFinals {
         int slot = collections.backing(saved);
         Object existing = ConstructedCollections.backing(constructed);
         StoredClass type = stored.typeOf(slot);
+        // Only for a fixed value, such as a record or immutable collection, that is not created yet and leads to
+        // mutable objects.
         if (type.descriptor.isFixed()
                 && type.descriptor.kind() != Kind.OBJECT
                 && stored.slots().objects[slot] == null
                 && fixed.reachesMutable(stored.slots().number(slot))) {
             Serializer current = loader.serializerFor(slot, existing);
+            // The two must be of the same class and no view, or be immutable collections with the same kind of
+            // contents.
             if ((current == loader.serializer(type) && current.shown(existing) == null)
                     || (current instanceof ImmutableCollectionSerializers
                             && current.descriptor().contents() == type.descriptor.contents())) {
@@ -222,8 +232,8 @@ final class RecoveredFinals {
     /** Performs the steps that need the contents of the recovered objects. */
     void complete() {
         collections.copyContents();
-        copying.forEach(Assignment::keepIfEqual);
-        copying.clear();
+        withCopiedComponent.forEach(Assignment::keepIfEqual);
+        withCopiedComponent.clear();
     }
 
     /** Returns the fields, as {@code Class.field}, that have lost a mutable object which the constructor created. */
@@ -251,6 +261,7 @@ final class RecoveredFinals {
                 || !seen.add(existing)) {
             return false;
         }
+        // shown() is the collection behind a view. An empty array has no state to lose.
         if (!type.isFixed() || serializer.shown(existing) != null) {
             return !existing.getClass().isArray() || Array.getLength(existing) > 0;
         }
@@ -280,10 +291,11 @@ final class RecoveredFinals {
         // The key has selected the saved state, and a bean is not state.
         if (field.isAnnotationPresent(Key.class)
                 || SaveableSerializer.isInjected(constructed)
-                || (constructed != null && saved.letter() == 'L' && isSavedAs(constructed, in))) {
+                || (constructed != null && saved.letter() == 'L' && standsForConstructed(constructed, in))) {
             return;
         }
         in.at = start;
+        // 'L' is the letter of a reference field. Tag.OBJECT precedes the number of an object; other values are inline.
         if (saved.letter() == 'L' && in.one() == Tag.OBJECT) {
             long number = in.number();
             assigned.set(stored.slot(number));
@@ -300,7 +312,7 @@ final class RecoveredFinals {
      * Returns whether a saved value stands for the constructed object. That is the case for the values whose contents are
      * not saved: a lock object, a comparator or clock that is saved by name, and another durable object.
      */
-    private boolean isSavedAs(Object constructed, StateReader in) {
+    private boolean standsForConstructed(Object constructed, StateReader in) {
         boolean isLock = constructed.getClass() == Object.class || constructed instanceof Monitor;
         byte tag = in.one();
         if (tag != Tag.OBJECT && tag != Tag.VALUE) {
@@ -360,6 +372,7 @@ final class RecoveredFinals {
         set(field, holder, recovered);
     }
 
+    /** Sets a final field, or throws if the value does not fit its current type. */
     static void set(Field field, Object holder, @Nullable Object value) {
         Class<?> type = field.getType();
         if (value == null ? type.isPrimitive() : !type.isPrimitive() && !type.isInstance(value)) {
@@ -373,6 +386,7 @@ final class RecoveredFinals {
         Instances.set(field, holder, value);
     }
 
+    /** Copies the final transient fields of woven classes, and the fields that are left to the application. */
     private static void copyUnsaved(Object from, Object to) {
         for (Class<?> level : FieldsSerializer.levels(from.getClass())) {
             for (Field each : Shape.isWoven(level) ? Instances.fieldsOf(level) : List.<Field>of()) {
@@ -412,7 +426,7 @@ final class RecoveredFinals {
                 || current.descriptor().name().equals(Descriptor.AS_LIST)) {
             return collections.canTake(slot, existing, current);
         }
-        if (!isAlike(slot, existing, current)) {
+        if (!hasSavedClass(slot, existing, current)) {
             return false;
         }
         if (existing.getClass().isArray()) {
@@ -428,7 +442,7 @@ final class RecoveredFinals {
     }
 
     /** Returns whether an object has the class of the saved one and, if it is an atomic array, its length. */
-    private boolean isAlike(int slot, Object existing, Serializer current) {
+    private boolean hasSavedClass(int slot, Object existing, Serializer current) {
         Descriptor saved = stored.typeOf(slot).descriptor;
         Serializer savedWith = loader.serializer(stored.typeOf(slot));
         return current.fillsLater()

@@ -8,15 +8,17 @@ public class ByteOutput {
     private static final int MAX_NUMBER_BYTES = 9;
 
     private byte[] bytes = new byte[64];
+    /** The number of bytes written. */
     private int at;
 
     /** The number of references written for the current object. It identifies the field of a rejected value. */
     protected int references;
 
     /** Ends a record that has become long; null if records are never split. */
-    private @Nullable Runnable cut;
+    private @Nullable Runnable endRecord;
 
-    private int cutAt = Integer.MAX_VALUE;
+    /** The length from which {@link #between} ends the record. */
+    private int splitLength = Integer.MAX_VALUE;
 
     public void putBoolean(boolean value) {
         putByte((byte) (value ? 1 : 0));
@@ -69,15 +71,16 @@ public class ByteOutput {
     /** Writes a number in the variable-length format of {@link ByteInput#number}. */
     void putNumber(long value) {
         ensure(MAX_NUMBER_BYTES);
-        at = write(value, bytes, at);
+        at = writeNumber(value, bytes, at);
     }
 
+    /** Writes a tag, followed by a number. */
     protected void putTagged(int tag, long value) {
         ensure(1 + MAX_NUMBER_BYTES);
         byte[] to = bytes;
         int offset = at;
         to[offset] = (byte) tag;
-        at = write(value, to, offset + 1);
+        at = writeNumber(value, to, offset + 1);
     }
 
     /**
@@ -88,13 +91,13 @@ public class ByteOutput {
     public int putHead(long number, int type) {
         ensure(2 * MAX_NUMBER_BYTES + 1);
         byte[] to = bytes;
-        int offset = write(type, to, write(number, to, at));
+        int offset = writeNumber(type, to, writeNumber(number, to, at));
         at = offset + 1;
         return offset;
     }
 
     /** Writes a number into an array that has enough space, and returns the offset after it. */
-    private static int write(long value, byte[] to, int from) {
+    private static int writeNumber(long value, byte[] to, int from) {
         if ((value & ~0x7fL) == 0) {
             to[from] = (byte) value;
             return from + 1;
@@ -112,6 +115,7 @@ public class ByteOutput {
         return writeLarge(value, to, from);
     }
 
+    /** Writes up to eight groups of 7 bits, lowest first, whose high bit says that more follow; then a full byte. */
     private static int writeLarge(long value, byte[] to, int from) {
         int offset = from;
         long rest = value;
@@ -137,7 +141,7 @@ public class ByteOutput {
         ensure(length + MAX_NUMBER_BYTES + 1);
         byte[] to = bytes;
         to[at] = Tag.LATIN;
-        int offset = write(length, to, at + 1);
+        int offset = writeNumber(length, to, at + 1);
         text.getBytes(0, length, to, offset);
         at = offset + length;
     }
@@ -193,8 +197,8 @@ public class ByteOutput {
 
     /** Called between the elements of an object's contents, where the record may be split. */
     public void between() {
-        if (at >= cutAt && cut != null) {
-            cut.run();
+        if (at >= splitLength && endRecord != null) {
+            endRecord.run();
         }
     }
 
@@ -206,8 +210,8 @@ public class ByteOutput {
 
     /** Sets the action by which {@link #between} ends a record that has reached a size. */
     void cutAt(int size, Runnable action) {
-        cutAt = size;
-        cut = action;
+        splitLength = size;
+        endRecord = action;
     }
 
     /**
@@ -242,6 +246,7 @@ public class ByteOutput {
         return new Refusal(found, null);
     }
 
+    /** Returns the internal array, which is valid up to {@link #length}. */
     public byte[] bytes() {
         return bytes;
     }
@@ -259,6 +264,7 @@ public class ByteOutput {
         return references;
     }
 
+    /** Sets the number of references written for the current object. */
     public void references(int count) {
         references = count;
     }

@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The elements are ranges of blocks in a randomized search tree, so a splice takes expected logarithmic time at any
  * position. When the pieces take more memory than the body, they are copied into one block again, which is amortized
  * constant time for each byte of an edit.
+ *
+ * <p>A <i>block</i> is an indexed run of encoded elements: those of the body, or those that one splice has added. A
+ * <i>piece</i> is a range of one block. An edit consists of the collection's fields, its new size, and splices; a
+ * splice has an index, the number of removed elements, and the bytes of the added ones.
  */
 public final class PieceTable {
     /** The approximate heap that one splice takes, in bytes. */
@@ -30,7 +34,9 @@ public final class PieceTable {
     /** The elements of that body; null until they are needed, since most collections are never edited. */
     private @Nullable ElementBlock block;
 
+    /** The encoded fields of the last edit. */
     private byte[] fields = {};
+    /** The tree of the current elements; null if there are none, or the body is not yet indexed. */
     private @Nullable Piece root;
     /** The approximate heap that the edits in the tree take; 0 if {@link #body} is up to date. */
     private long editBytes;
@@ -65,7 +71,7 @@ public final class PieceTable {
      * @throws StateReadException if the edit does not match the body; the table is then unusable
      */
     public void apply(byte[] edit, @Nullable Observer observer) {
-        ElementBlock all = index();
+        ElementBlock all = indexedBody();
         ByteInput in = new ByteInput(edit, 0, edit.length);
         scan.fields(type, in, /* numbers= */ null);
         fields = Arrays.copyOf(edit, in.at);
@@ -108,7 +114,7 @@ public final class PieceTable {
         editBytes += SPLICE_BYTES;
         ElementBlock added = new ElementBlock(new ByteInput(in.bytes, from, in.at), type.contents(), scan);
         Halves halves = split(root, index);
-        root = join(join(halves.left, piece(added, 0, added.count)), split(halves.right, removed).right);
+        root = join(join(halves.left, leaf(added, 0, added.count)), split(halves.right, removed).right);
     }
 
     /** Returns the fields of the collection, as the last edit has set them. */
@@ -129,7 +135,7 @@ public final class PieceTable {
         if (editBytes > 0) {
             compact();
         }
-        return index();
+        return indexedBody();
     }
 
     /** Returns the end offsets of the entries into which the {@linkplain #flatten flat} body is split; at least one. */
@@ -147,18 +153,20 @@ public final class PieceTable {
         return ends;
     }
 
-    private ElementBlock index() {
+    /** Returns the elements of {@link #body}. The first call indexes them, and starts the tree with one piece. */
+    private ElementBlock indexedBody() {
         ElementBlock all = block;
         if (all == null) {
             ByteInput in = new ByteInput(body, 0, body.length);
             scan.fields(type, in, /* numbers= */ null);
             all = new ElementBlock(in, type.contents(), scan);
-            root = piece(all, 0, all.count);
+            root = leaf(all, 0, all.count);
             block = all;
         }
         return all;
     }
 
+    /** Copies the fields and all pieces into a new body, and discards the tree. */
     private void compact() {
         ByteBuffer to = ByteBuffer.allocate(Math.toIntExact(length())).put(fields);
         copy(root, 0, size(root), to::put);
@@ -168,12 +176,12 @@ public final class PieceTable {
         editBytes = 0;
     }
 
-    private interface Bytes {
+    private interface ByteSink {
         void put(byte[] bytes, int from, int length);
     }
 
     /** Copies the elements of a tree that are within a range of indexes. */
-    private static void copy(@Nullable Piece tree, int from, int end, Bytes to) {
+    private static void copy(@Nullable Piece tree, int from, int end, ByteSink to) {
         if (tree == null || end <= 0 || from >= tree.size) {
             return;
         }
@@ -193,7 +201,7 @@ public final class PieceTable {
         final int end;
         private @Nullable Piece left;
         private @Nullable Piece right;
-        int pieces;
+        int pieces; // The number of nodes.
         int size; // In elements.
         long length; // In bytes.
 
@@ -219,7 +227,7 @@ public final class PieceTable {
 
     private record Halves(@Nullable Piece left, @Nullable Piece right) {}
 
-    private static @Nullable Piece piece(ElementBlock block, int from, int end) {
+    private static @Nullable Piece leaf(ElementBlock block, int from, int end) {
         return from == end ? null : new Piece(block, from, end).setChildren(null, null);
     }
 
@@ -246,8 +254,8 @@ public final class PieceTable {
             return new Halves(tree.setChildren(tree.left, halves.left), halves.right);
         }
         return new Halves(
-                join(tree.left, piece(tree.block, tree.from, tree.from + within)),
-                join(piece(tree.block, tree.from + within, tree.end), tree.right));
+                join(tree.left, leaf(tree.block, tree.from, tree.from + within)),
+                join(leaf(tree.block, tree.from + within, tree.end), tree.right));
     }
 
     private static @Nullable Piece join(@Nullable Piece left, @Nullable Piece right) {

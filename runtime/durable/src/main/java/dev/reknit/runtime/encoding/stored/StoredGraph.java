@@ -38,12 +38,14 @@ public final class StoredGraph {
     /** The minimum number of superseded bytes that justifies a compaction. */
     private static final long COMPACTION_THRESHOLD = 1 << 23;
 
+    /** The minimum length of the arrays that {@link #compact} allocates. */
     private static final int PACKED_ARRAY_BYTES = 1 << 18;
 
     /** The arrays that hold the records. In this class, a <i>part</i> is one of them, or its index. */
     private final List<byte[]> parts = new ArrayList<>();
 
     private final List<StoredClass> classes = new ArrayList<>();
+    /** The further chunks of each object that has any. The keys of this map and the next two are slots. */
     private final Map<Integer, List<Piece>> pieces = new HashMap<>();
     private final Map<Integer, EditedCollection> edited = new HashMap<>();
     private final Map<Integer, EditedFields> editedFields = new HashMap<>();
@@ -59,18 +61,21 @@ public final class StoredGraph {
     private @Nullable Observer observer;
 
     /** Creates the slot of an object that has no record here; null if all objects must have one. */
-    private @Nullable LongToIntFunction missing;
+    private @Nullable LongToIntFunction slotOfMissing;
 
+    /** The total length of the object records that were added. */
     private long size;
+    /** Whether any entry has gone to {@link #collectEdit}. */
     private boolean hasEdits;
 
     /** The total length of {@link #parts}, including the bytes of superseded records. */
     private long held;
 
+    /** The bytes in {@link #parts} that are no longer needed. */
     private long supersededBytes;
 
     /** The leading chunks of a record that was too long to be written in one piece. */
-    private ByteArrayOutputStream beginning = new ByteArrayOutputStream();
+    private ByteArrayOutputStream leadingChunks = new ByteArrayOutputStream();
 
     /** A continuation of an object's contents, or a set of changes to them. */
     public record Piece(int kind, int part, int from, int to) {}
@@ -84,6 +89,8 @@ public final class StoredGraph {
         void splice(int index, ByteInput removed, ByteInput added);
     }
 
+    // ---- adding records
+
     /**
      * Adds a record. The array is not copied.
      *
@@ -95,7 +102,7 @@ public final class StoredGraph {
         if (type == RecordSink.CLASSES) {
             readDescriptors(in);
         } else if (type == RecordSink.BEGINNING) {
-            beginning.writeBytes(bytes);
+            leadingChunks.writeBytes(bytes);
         } else if (type == RecordSink.OBJECTS) {
             byte[] whole = withBeginning(bytes);
             size += whole.length;
@@ -111,12 +118,12 @@ public final class StoredGraph {
     }
 
     private byte[] withBeginning(byte[] end) {
-        if (beginning.size() == 0) {
+        if (leadingChunks.size() == 0) {
             return end;
         }
-        beginning.writeBytes(end);
-        byte[] whole = beginning.toByteArray();
-        beginning = new ByteArrayOutputStream();
+        leadingChunks.writeBytes(end);
+        byte[] whole = leadingChunks.toByteArray();
+        leadingChunks = new ByteArrayOutputStream();
         return whole;
     }
 
@@ -145,13 +152,15 @@ public final class StoredGraph {
             if (observer != null) {
                 observer.entry(slot, type, new ByteInput(in.bytes, from, from + length));
             }
+            // A first byte below EDITS begins plain changes by key, which are kept as a piece.
             if (type == DescriptorTable.CHANGES && length > 0 && in.bytes[from] >= EditEntries.EDITS) {
-                edit(slot, part, new ByteInput(in.bytes, from, from + length));
+                collectEdit(slot, part, new ByteInput(in.bytes, from, from + length));
             } else if (type < DescriptorTable.FIRST) {
                 pieces.computeIfAbsent(slot, any -> new ArrayList<>()).add(new Piece(type, part, from, from + length));
             } else {
                 stored(type); // Throws if the class is not described.
                 supersede(slot);
+                // A whole object also supersedes the earlier edits. A class number of 0 means that there is no record.
                 if (hasEdits && (slots.classes[slot] != 0 || withPendingEdits.get(slot))) {
                     edited.remove(slot);
                     editedFields.remove(slot);
@@ -163,7 +172,10 @@ public final class StoredGraph {
         }
     }
 
-    private void edit(int slot, int part, ByteInput entry) {
+    // ---- edits
+
+    /** Keeps an entry with edits for {@link #applyEdits}. Its first byte is the kind of edit. */
+    private void collectEdit(int slot, int part, ByteInput entry) {
         hasEdits = true;
         withPendingEdits.set(slot);
         switch (entry.bytes[entry.at]) {
@@ -247,14 +259,14 @@ public final class StoredGraph {
         EditedFields fields = editedFields.remove(slot);
         if (fields != null) {
             Descriptor type = typeOf(slot).descriptor;
-            replace(slot, List.of(fields.applyTo(input(slot), type, scan)));
+            replaceRecord(slot, List.of(fields.applyTo(input(slot), type, scan)));
         } else if (byStoredKey.get(slot)) {
-            foldKeys(slot);
+            mergeChangesByKey(slot);
         }
     }
 
     /** Merges the changes by key into an object's contents, and stores the result as its new record. */
-    private void foldKeys(int slot) {
+    private void mergeChangesByKey(int slot) {
         Contents contents = typeOf(slot).descriptor.contents();
         if (contents != Contents.ELEMENTS && contents != Contents.ENTRIES) {
             throw damaged("changes by key of a " + typeOf(slot).descriptor.name());
@@ -269,10 +281,11 @@ public final class StoredGraph {
         new KeyFold(this).write(slot, to);
         cut.run();
         edited.remove(slot);
-        replace(slot, chunks);
+        replaceRecord(slot, chunks);
     }
 
-    private void replace(int slot, List<byte[]> chunks) {
+    /** Makes the first chunk the object's record, and the others its pieces. */
+    private void replaceRecord(int slot, List<byte[]> chunks) {
         supersede(slot);
         slots.record(slot, slots.classes[slot], addPart(chunks.get(0)), 0, chunks.get(0).length);
         for (byte[] each : chunks.subList(1, chunks.size())) {
@@ -287,6 +300,8 @@ public final class StoredGraph {
         return parts.size() - 1;
     }
 
+    // ---- observers and queries
+
     /** Passes each entry to an observer before it is applied. Null removes the observer. */
     public void observe(@Nullable Observer changes) {
         observer = changes;
@@ -294,12 +309,12 @@ public final class StoredGraph {
 
     /** Sets the function that creates the slot of a referenced object without a record. */
     public void onMissing(LongToIntFunction slotOf) {
-        missing = slotOf;
+        slotOfMissing = slotOf;
     }
 
     /** Returns whether a slot has no record, because the function of {@link #onMissing} has created it. */
     boolean isExternal(int slot) {
-        return missing != null && slots.classes[slot] == 0;
+        return slotOfMissing != null && slots.classes[slot] == 0;
     }
 
     public boolean hasEdits() {
@@ -311,6 +326,8 @@ public final class StoredGraph {
         EditedCollection collection = edited.isEmpty() ? null : edited.get(slot);
         return collection == null ? null : collection.revision();
     }
+
+    // ---- discarding bytes
 
     /** Removes the pieces of an object, and counts them and its record as garbage for {@link #compact}. */
     private void supersede(int slot) {
@@ -381,10 +398,13 @@ public final class StoredGraph {
         readEntries(objects);
     }
 
+    // ---- reading
+
     public List<StoredClass> classes() {
         return classes;
     }
 
+    /** Returns the class with a class number. */
     public StoredClass stored(int number) {
         int index = number - DescriptorTable.FIRST;
         if (index < 0 || index >= classes.size()) {
@@ -401,15 +421,16 @@ public final class StoredGraph {
     public int slot(long number) {
         int slot = slots.find(number);
         if (slot < 0) {
-            if (missing == null) {
+            if (slotOfMissing == null) {
                 throw damaged("a reference to object " + number + ", which is not there");
             }
-            slot = missing.applyAsInt(number);
+            slot = slotOfMissing.applyAsInt(number);
         }
         applyEdits(slot);
         return slot;
     }
 
+    /** Returns the class of the object in a slot. */
     public StoredClass typeOf(int slot) {
         applyEdits(slot);
         if (slots.classes[slot] == 0) {
@@ -449,6 +470,7 @@ public final class StoredGraph {
         return pieces.isEmpty() ? List.of() : pieces.getOrDefault(slot, List.of());
     }
 
+    /** Returns the first piece of an object, without applying its pending edits; null if it has none. */
     @Nullable
     Piece firstPiece(int slot) {
         List<Piece> more = pieces.get(slot);

@@ -22,7 +22,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The stream from which a library class's Java deserialization code reads what a {@link FormOutput} has recorded. */
+/**
+ * The stream from which a library class's Java deserialization code reads what a {@link FormOutput} has recorded.
+ *
+ * <p>{@link #play} creates one for each class in an object's hierarchy. Its recording has three separate parts: the
+ * fields by name, the primitive data of calls such as {@code writeInt}, and the objects of {@code writeObject}. A
+ * <i>known</i> class is one of a library that {@link LibraryTypes} supports; changes of its fields are not reported.
+ */
 final class FormInput extends ObjectInputStream {
     /** The stored fields that their classes no longer read, so that each is reported once. */
     private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
@@ -47,7 +53,9 @@ final class FormInput extends ObjectInputStream {
     /** The result of {@link #readFields}; null until that is called. */
     private @Nullable Fields byName;
 
+    /** Whether the recording has a field that the class no longer reads. */
     private boolean hasDroppedField;
+    /** Whether the class has a field that the recording lacks. */
     private boolean hasMissingField;
 
     /** The recording of one class. */
@@ -251,6 +259,7 @@ final class FormInput extends ObjectInputStream {
     @Override
     public void close() {}
 
+    /** The stored fields, for a {@code readObject} method that reads them by name. */
     private final class Fields extends GetField {
         /** The stored names of the values that were read. */
         private final Set<String> read = new HashSet<>();

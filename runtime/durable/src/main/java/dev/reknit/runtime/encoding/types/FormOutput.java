@@ -21,7 +21,9 @@ final class FormOutput extends ObjectOutputStream {
     /** The name of the class whose data is recorded. */
     final String name;
 
+    /** The values that {@code defaultWriteObject} or {@code putFields} has written, by field name. */
     final Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+    /** The objects that were passed to {@code writeObject}, in order. */
     final List<@Nullable Object> objects = new ArrayList<>();
 
     private final Object source;

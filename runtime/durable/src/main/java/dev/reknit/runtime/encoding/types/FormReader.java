@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** Creates a library object from the output of a {@link FormWriter}. It instantiates allowed classes only. */
 final class FormReader {
     /** The class of the library object. Its <i>form</i> is what it writes for Java serialization. */
-    private final Class<?> host;
+    private final Class<?> libraryClass;
 
     private final StateTypes types;
     private final DataInputStream in;
@@ -33,11 +33,12 @@ final class FormReader {
     private final List<@Nullable Object> embedded = new ArrayList<>();
 
     private final List<FormInput.Validation> validations = new ArrayList<>(0);
+    /** Cleared if a class leaves stored data unread, or lacks a stored value for a field. */
     private boolean isComplete = true;
 
     /** Creates a reader over the bytes and the references of a form. */
-    FormReader(Class<?> host, StateTypes types, String bytes, Iterator<@Nullable Object> references) {
-        this.host = host;
+    FormReader(Class<?> libraryClass, StateTypes types, String bytes, Iterator<@Nullable Object> references) {
+        this.libraryClass = libraryClass;
         this.types = types;
         this.in = new DataInputStream(new ByteArrayInputStream(bytes.getBytes(StandardCharsets.ISO_8859_1)));
         this.references = references;
@@ -71,18 +72,18 @@ final class FormReader {
     private @Nullable Object readValue(int tag) throws IOException, ClassNotFoundException {
         return switch (tag) {
             case FormWriter.REFERENCE -> references.next();
-            case FormWriter.OBJECT -> readInstance(null);
+            case FormWriter.OBJECT -> readInstance(/* target= */ null);
             case FormWriter.ARRAY -> readArray(readClass());
             case FormWriter.CLASS -> readClass();
             case FormWriter.EARLIER -> embedded.get(in.readInt());
             case FormWriter.LIST -> readValues();
             case FormWriter.SET -> new LinkedHashSet<>(readValues());
-            case FormWriter.MAP -> map(readValues());
+            case FormWriter.MAP -> toMap(readValues());
             default -> throw new InvalidObjectException("tag " + tag);
         };
     }
 
-    private static Map<@Nullable Object, @Nullable Object> map(List<@Nullable Object> entries) {
+    private static Map<@Nullable Object, @Nullable Object> toMap(List<@Nullable Object> entries) {
         Map<@Nullable Object, @Nullable Object> map = new LinkedHashMap<>();
         for (int i = 0; i < entries.size(); i += 2) {
             map.put(entries.get(i), entries.get(i + 1));
@@ -105,6 +106,7 @@ final class FormReader {
     }
 
     private @Nullable Object readInstance(@Nullable Object target) throws IOException, ClassNotFoundException {
+        // Create the object as Java serialization does, or reuse the target.
         Class<?> type = readClass();
         boolean isReadable = Serializable.class.isAssignableFrom(type)
                 && !StateTypes.isPlatform(type)
@@ -121,12 +123,14 @@ final class FormReader {
         }
         int handle = embedded.size();
         embedded.add(object);
+        // Read the data of each class of the hierarchy, and initialize the classes that have none.
         List<SerialClass.Level> levels = SerialClass.of(type).levels();
         int next = 0;
         for (int left = in.readUnsignedByte(); left > 0; left--) {
             next = readLevel(object, levels, next);
         }
         initialize(object, levels.subList(next, levels.size()));
+        // Later back references lead to the result of readResolve.
         Method readResolve = SerialClass.of(type).readResolve();
         embedded.set(handle, readResolve == null ? object : SerialClass.call(readResolve, object));
         return embedded.get(handle);
@@ -154,6 +158,7 @@ final class FormReader {
                 return Math.max(next, i + 1);
             }
         }
+        // The stored class has left the hierarchy, which is harmless only if it had no data.
         if (!fields.isEmpty()
                 || recording.data().length > 0
                 || !recording.objects().isEmpty()) {
@@ -194,8 +199,8 @@ final class FormReader {
 
     private Class<?> readClass() throws IOException, ClassNotFoundException {
         String name = in.readUTF();
-        Class<?> type = name.isEmpty() ? host : types.load(name, host);
-        if (!types.isAllowedInForm(type, host)) {
+        Class<?> type = name.isEmpty() ? libraryClass : types.load(name, libraryClass);
+        if (!types.isAllowedInForm(type, libraryClass)) {
             throw new InvalidClassException(name, "is not among the allowed classes");
         }
         return type;

@@ -46,16 +46,17 @@ final class FormWriter {
     static final int MAP = 7;
 
     /** The class of the library object. */
-    private final Class<?> host;
+    private final Class<?> libraryClass;
 
     private final @Nullable StateTypes types;
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private final DataOutputStream out = new DataOutputStream(bytes);
     private final List<@Nullable Object> references = new ArrayList<>();
+    /** The number of each embedded object or array, for {@link #EARLIER}. */
     private final Map<Object, Integer> embedded = new IdentityHashMap<>(4);
 
-    /** Yields the counterpart of a value in the second recording. */
-    private interface Counterpart {
+    /** Yields the twin of a value, which may be null. */
+    private interface TwinValue {
         @Nullable
         Object get() throws IOException;
     }
@@ -65,8 +66,8 @@ final class FormWriter {
         T get() throws IOException;
     }
 
-    private FormWriter(Class<?> host, @Nullable StateTypes types) {
-        this.host = host;
+    private FormWriter(Class<?> libraryClass, @Nullable StateTypes types) {
+        this.libraryClass = libraryClass;
         this.types = types;
     }
 
@@ -77,13 +78,13 @@ final class FormWriter {
      */
     static List<@Nullable Object> write(Object object, @Nullable StateTypes types) throws IOException {
         FormWriter writer = new FormWriter(object.getClass(), types);
-        Object replaced = replace(object);
+        Object replaced = applyWriteReplace(object);
         if (replaced == object) {
             writer.writeInstance(object, () -> object);
         } else if (types != null && isJdkCollection(replaced)) {
             throw new IOException("it would be recovered as a collection of the JDK, which its field may not accept");
         } else {
-            writer.writeValue(replaced, () -> replace(object), /* mayReplace= */ false);
+            writer.writeValue(replaced, () -> applyWriteReplace(object), /* mayReplace= */ false);
         }
         writer.references.add(0, writer.bytes.toString(StandardCharsets.ISO_8859_1));
         return writer.references;
@@ -99,7 +100,7 @@ final class FormWriter {
     }
 
     /** Applies {@code writeReplace} as Java serialization does: until the class no longer changes. */
-    private static @Nullable Object replace(@Nullable Object object) throws IOException {
+    private static @Nullable Object applyWriteReplace(@Nullable Object object) throws IOException {
         Object current = object;
         while (current instanceof Serializable && CapturableTypes.hasLibraryState(current.getClass())) {
             Class<?> before = current.getClass();
@@ -112,7 +113,7 @@ final class FormWriter {
         return current;
     }
 
-    private void writeValue(@Nullable Object value, Counterpart twin, boolean mayReplace) throws IOException {
+    private void writeValue(@Nullable Object value, TwinValue twin, boolean mayReplace) throws IOException {
         if (value instanceof Class<?> type) {
             out.write(CLASS);
             writeClass(type);
@@ -122,14 +123,16 @@ final class FormWriter {
             out.write(EARLIER);
             out.writeInt(embedded.get(value));
         } else {
+            // A value that is its own twin is held by the library object. Any other is temporary, and is embedded after
+            // writeReplace has been applied to it.
             Object other = twin.get();
-            Object replaced = mayReplace && other != value ? replace(value) : value;
+            Object replaced = mayReplace && other != value ? applyWriteReplace(value) : value;
             if (other == value) {
                 writeReference(value);
             } else if (replaced != value) {
-                writeValue(replaced, () -> replace(other), /* mayReplace= */ false);
+                writeValue(replaced, () -> applyWriteReplace(other), /* mayReplace= */ false);
             } else if (other == null || other.getClass() != value.getClass()) {
-                throw unstable();
+                throw changedWhileSaved();
             } else {
                 embed(value, other);
             }
@@ -141,6 +144,7 @@ final class FormWriter {
         references.add(value);
     }
 
+    /** Writes a temporary object into the bytes. */
     private void embed(Object value, Object twin) throws IOException {
         Class<?> type = value.getClass();
         if (type.isArray()) {
@@ -161,6 +165,7 @@ final class FormWriter {
         }
     }
 
+    /** Returns the keys and values of a map, alternating. */
     private static List<@Nullable Object> entries(Object map) {
         List<@Nullable Object> entries = new ArrayList<>();
         ((Map<?, ?>) map).forEach((key, value) -> Collections.addAll(entries, key, value));
@@ -224,7 +229,7 @@ final class FormWriter {
                     values.get(i),
                     () -> {
                         if (others.get().size() != values.size()) {
-                            throw unstable();
+                            throw changedWhileSaved();
                         }
                         return others.get().get(index);
                     },
@@ -237,13 +242,13 @@ final class FormWriter {
      * descriptor already names it.
      */
     private void writeClass(Class<?> type) throws IOException {
-        if (types != null && !types.isAllowedInForm(type, host)) {
+        if (types != null && !types.isAllowedInForm(type, libraryClass)) {
             throw new InvalidClassException(type.getName(), "is not among the allowed classes");
         }
-        out.writeUTF(type == host ? "" : type.getName());
+        out.writeUTF(type == libraryClass ? "" : type.getName());
     }
 
-    private static IOException unstable() {
+    private static IOException changedWhileSaved() {
         return new IOException("it changed while it was saved");
     }
 

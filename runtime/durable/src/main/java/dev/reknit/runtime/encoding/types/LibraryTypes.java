@@ -79,15 +79,18 @@ public final class LibraryTypes {
             }
             String refusal = refusal(type);
             if (refusal != null) {
+                // For a data class outside the known libraries, prefer the message about inherited state.
                 String inherited =
                         isKnown(type) || !CapturableTypes.isData(type) ? null : Serializers.inheritedState(type);
                 return inherited != null ? new RefusedSerializer(type, inherited) : refused(type, refusal);
             }
+            // An anonymous or local class is saved only if it is a library class with a form of its own.
             boolean isUnnamed = type.isAnonymousClass() || type.isLocalClass();
             if (isUnnamed && !(CapturableTypes.isLibrary(type) && SerialClass.definesForm(type))) {
                 return new RefusedSerializer(type, Serializers.UNNAMED);
             }
-            if (SerialClass.definesForm(type) && !isAnyOf(type, INEXACT_FORM)) {
+            // Use the form unless it loses data, and otherwise the fields.
+            if (SerialClass.definesForm(type) && !isSubtypeOfAny(type, INEXACT_FORM)) {
                 return new FormSerializer(
                         type,
                         isImmutable(type, new HashSet<>())
@@ -134,6 +137,7 @@ public final class LibraryTypes {
         if (!CapturableTypes.isData(type)) {
             return "which is not data";
         }
+        // The nearest JDK superclass must have no state of its own.
         Class<?> base = type;
         while (base != null && !StateTypes.isPlatform(base)) {
             base = base.getSuperclass();
@@ -186,15 +190,15 @@ public final class LibraryTypes {
 
     /** Returns whether a class is immutable by contract, or has only final fields of immutable types. */
     private static boolean isImmutable(Class<?> type, Set<Class<?>> seen) {
-        return isAnyOf(type, IMMUTABLE)
+        return isSubtypeOfAny(type, IMMUTABLE)
                 || !seen.add(type)
                 || FieldsSerializer.levels(type).stream()
                         .flatMap(each -> Stream.of(each.getDeclaredFields()))
                         .filter(each -> !Modifier.isStatic(each.getModifiers()))
-                        .allMatch(each -> Modifier.isFinal(each.getModifiers()) && isValue(each.getType(), seen));
+                        .allMatch(each -> Modifier.isFinal(each.getModifiers()) && isImmutableFieldType(each.getType(), seen));
     }
 
-    private static boolean isValue(Class<?> type, Set<Class<?>> seen) {
+    private static boolean isImmutableFieldType(Class<?> type, Set<Class<?>> seen) {
         if (type.isPrimitive() || type.isEnum() || type.isArray()) {
             return !type.isArray();
         }
@@ -203,10 +207,10 @@ public final class LibraryTypes {
                 : Modifier.isFinal(type.getModifiers()) && isImmutable(type, seen);
     }
 
-    private static boolean isAnyOf(@Nullable Class<?> type, Set<String> names) {
+    private static boolean isSubtypeOfAny(@Nullable Class<?> type, Set<String> names) {
         return type != null
                 && (names.contains(type.getName())
-                        || isAnyOf(type.getSuperclass(), names)
-                        || Stream.of(type.getInterfaces()).anyMatch(each -> isAnyOf(each, names)));
+                        || isSubtypeOfAny(type.getSuperclass(), names)
+                        || Stream.of(type.getInterfaces()).anyMatch(each -> isSubtypeOfAny(each, names)));
     }
 }

@@ -30,12 +30,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The serializer of a woven class. It calls the {@link Saveable} methods and the constructor that the weaver has added.
+ *
+ * <p>{@link #put} writes a reference to an object, and {@link #write} its fields. A new object is read by {@link #make}
+ * (final fields) and {@link #load} (the others). For an object that the application has constructed, {@link #refill}
+ * and {@link #reload} take their places. An <i>owner</i> is a durable object, which has its own stored state.
  */
 public final class SaveableSerializer extends Serializer {
     /** The woven classes of the hierarchy, in the order of {@link #shapes}. */
     private final List<Class<?>> classes;
 
+    /** The cache of {@link #field}, by index in the descriptor. */
     private final Map<Integer, Field> fields = new ConcurrentHashMap<>();
+    /** The woven constructor that reads the final fields; null for an abstract or durable class. */
     private final @Nullable MethodHandle constructor;
 
     /** Whether the class is durable, so that each object has its own stored state. */
@@ -106,7 +112,7 @@ public final class SaveableSerializer extends Serializer {
             }
         }
         try {
-            return new SaveableSerializer(type, List.copyOf(shapes), List.copyOf(classes), constructor(type));
+            return new SaveableSerializer(type, List.copyOf(shapes), List.copyOf(classes), readerConstructor(type));
         } catch (NoSuchMethodException noReaderConstructor) {
             return new RefusedSerializer(
                     type, "which is a Spring component rather than state: mark the field that refers to it @Ephemeral");
@@ -118,7 +124,7 @@ public final class SaveableSerializer extends Serializer {
     /**
      * Returns the constructor for saved state. Null for abstract and durable classes, which are never created that way.
      */
-    private static @Nullable MethodHandle constructor(Class<?> type) throws ReflectiveOperationException {
+    private static @Nullable MethodHandle readerConstructor(Class<?> type) throws ReflectiveOperationException {
         if (Modifier.isAbstract(type.getModifiers()) || type.isAnnotationPresent(Checkpointed.class)) {
             return null;
         }
@@ -161,6 +167,7 @@ public final class SaveableSerializer extends Serializer {
     private boolean hasConstants() {
         Boolean known = hasConstants;
         if (known == null) {
+            // Only an object whose saved fields are all final is saved as a constant.
             known = !isDurable
                     && descriptor().finals() == descriptor().fields().size()
                     && ConstantSerializer.hasAny(type());
@@ -211,10 +218,10 @@ public final class SaveableSerializer extends Serializer {
 
     @Override
     public Field field(int index) {
-        return fields.computeIfAbsent(index, this::find);
+        return fields.computeIfAbsent(index, this::findField);
     }
 
-    private Field find(int index) {
+    private Field findField(int index) {
         Shape.Field wanted = descriptor().fields().get(index);
         for (int level = 0; level < classes.size(); level++) {
             for (Shape.Field each : descriptor().levels().get(level).fields()) {

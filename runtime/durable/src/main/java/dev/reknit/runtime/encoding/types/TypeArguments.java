@@ -38,14 +38,16 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class TypeArguments {
+    /** The maximum number of objects whose fields or elements one check visits. */
     private static final int MAX_OBJECTS = 32;
+    /** The maximum number of non-null elements visited in an array or collection. */
     private static final int MAX_ELEMENTS = 4;
 
     /** The maximum number of elements visited in an array or collection, most of which may be null. */
     private static final int MAX_VISITED = 1 << 10;
 
     /** The saved fields of a class whose types have arguments or are variables. */
-    private static final ClassValue<List<Field>> GENERIC = new ClassValue<>() {
+    private static final ClassValue<List<Field>> GENERIC_FIELDS = new ClassValue<>() {
         @Override
         protected List<Field> computeValue(Class<?> type) {
             List<Field> generic = new ArrayList<>();
@@ -63,8 +65,10 @@ public final class TypeArguments {
         }
     };
 
+    /** An object whose parts are yet to be visited, with its declared type. */
     private record Declared(ResolvedType type, Object value) {}
 
+    /** The field or parameter that messages name. */
     private final Variable variable;
 
     /**
@@ -80,23 +84,24 @@ public final class TypeArguments {
 
     /** Returns the fields of a class that need this check, with their resolved types. */
     public static Map<Field, ResolvedType> of(Class<?> type) {
-        return of(type, TypeArguments::isFinalOfPlatform);
+        return checkedFields(type, TypeArguments::isFinalOfPlatform);
     }
 
     /** Returns a test that reports where an object of a class has numbers or strings in place of the application's types. */
     public static Consumer<Object> reporter(Class<?> type, Consumer<Difference> to) {
-        Map<Field, ResolvedType> fields = of(type, each -> !isOfPlatform(each));
+        Map<Field, ResolvedType> fields = checkedFields(type, each -> !isOfPlatform(each));
         return object -> fields.forEach((field, declared) -> {
             String name = field.getDeclaringClass().getName() + '.' + field.getName();
             // An entry with such a key is never found. Any other value may be a sentinel of the container.
             BiConsumer<String, Boolean> mismatches =
                     (text, isKey) -> to.accept(new Difference(Difference.Effect.UNREAD, name, text, isKey));
-            check(new TypeArguments(Variable.of(field), mismatches), declared, Instances.get(field, object));
+            walk(new TypeArguments(Variable.of(field), mismatches), declared, Instances.get(field, object));
         });
     }
 
-    private static Map<Field, ResolvedType> of(Class<?> type, Predicate<Class<?>> isChecked) {
-        List<Field> fields = GENERIC.get(type);
+    /** Returns the fields with a type argument that {@code isChecked} accepts, with their resolved types. */
+    private static Map<Field, ResolvedType> checkedFields(Class<?> type, Predicate<Class<?>> isChecked) {
+        List<Field> fields = GENERIC_FIELDS.get(type);
         if (fields.isEmpty()) {
             return Map.of();
         }
@@ -143,27 +148,31 @@ public final class TypeArguments {
      * @throws StateReadException if it has different type arguments
      */
     public static void check(Variable variable, ResolvedType declared, @Nullable Object value) {
-        check(new TypeArguments(variable, null), declared, value);
+        walk(new TypeArguments(variable, /* mismatches= */ null), declared, value);
     }
 
-    private static void check(TypeArguments check, ResolvedType declared, @Nullable Object value) {
+    /** Visits a value and its parts breadth first, up to {@link #MAX_OBJECTS}. */
+    private static void walk(TypeArguments checker, ResolvedType declared, @Nullable Object value) {
         Queue<Declared> pending = new ArrayDeque<>();
-        check.add(declared, value, /* isKey= */ false, pending);
+        checker.visit(declared, value, /* isKey= */ false, pending);
         try {
             for (int left = MAX_OBJECTS; left > 0 && !pending.isEmpty(); left--) {
                 Declared next = pending.remove();
-                check.addParts(next.type(), next.value(), pending);
+                checker.visitParts(next.type(), next.value(), pending);
             }
         } catch (IllegalAccessException impossible) {
             throw new AssertionError(impossible);
         }
     }
 
-    private void add(ResolvedType type, @Nullable Object value, boolean isKey, Queue<Declared> pending) {
+    /** Throws or reports if a value does not fit its type. Queues one that fits a type with arguments. */
+    private void visit(ResolvedType type, @Nullable Object value, boolean isKey, Queue<Declared> pending) {
         if (value == null) {
             return;
         }
         if (!type.raw().isInstance(value)) {
+            // The mode selects the declared types that count: those outside the JDK when reporting, and final JDK
+            // classes when throwing.
             if ((mismatches != null ? !isOfPlatform(type.raw()) : isFinalOfPlatform(type.raw()))
                     && isFinalOfPlatform(value.getClass())) {
                 String text = "The saved state has a " + value.getClass().getName() + " within " + variable.name()
@@ -178,34 +187,35 @@ public final class TypeArguments {
         }
     }
 
-    private void addParts(ResolvedType type, Object value, Queue<Declared> pending) throws IllegalAccessException {
+    /** Visits the generic fields of an application object, or the contents of a JDK container. */
+    private void visitParts(ResolvedType type, Object value, Queue<Declared> pending) throws IllegalAccessException {
         List<ResolvedType> arguments = type.argumentsAs(ElementTypes.container(value));
         if (!isOfPlatform(type.raw())) {
             Map<Type, ResolvedType> bound = type.variablesOf(value.getClass());
-            for (Field each : GENERIC.get(value.getClass())) {
-                add(ResolvedType.of(each.getGenericType(), bound), each.get(value), /* isKey= */ false, pending);
+            for (Field each : GENERIC_FIELDS.get(value.getClass())) {
+                visit(ResolvedType.of(each.getGenericType(), bound), each.get(value), /* isKey= */ false, pending);
             }
         } else if (arguments.isEmpty()) {
             return; // The declared type, such as Supplier, says nothing about the contents.
         } else if (value instanceof Map<?, ?> map && arguments.size() == 2) {
-            addSome(arguments.get(0), map.keySet(), pending);
-            addSome(arguments.get(1), map.values(), pending);
+            visitSample(arguments.get(0), map.keySet(), pending);
+            visitSample(arguments.get(1), map.values(), pending);
         } else if (value instanceof Collection<?> all) {
-            addSome(arguments.get(0), all, pending);
+            visitSample(arguments.get(0), all, pending);
         } else if (value instanceof Object[] all) {
-            addSome(arguments.get(0), Arrays.asList(all), pending);
+            visitSample(arguments.get(0), Arrays.asList(all), pending);
         } else if (value instanceof Optional<?> optional) {
-            add(arguments.get(0), optional.orElse(null), /* isKey= */ false, pending);
+            visit(arguments.get(0), optional.orElse(null), /* isKey= */ false, pending);
         } else if (value instanceof AtomicReference<?> reference) {
-            add(arguments.get(0), reference.get(), /* isKey= */ false, pending);
+            visit(arguments.get(0), reference.get(), /* isKey= */ false, pending);
         }
     }
 
-    private void addSome(ResolvedType type, Collection<?> all, Queue<Declared> pending) {
+    private void visitSample(ResolvedType type, Collection<?> all, Queue<Declared> pending) {
         int visitsLeft = MAX_VISITED;
         int valuesLeft = MAX_ELEMENTS;
         for (Object each : all) {
-            add(type, each, all instanceof Set, pending);
+            visit(type, each, all instanceof Set, pending);
             if (--visitsLeft == 0 || (each != null && --valuesLeft == 0)) {
                 return;
             }

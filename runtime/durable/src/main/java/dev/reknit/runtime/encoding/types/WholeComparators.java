@@ -33,6 +33,10 @@ import org.jspecify.annotations.Nullable;
  * from the constructed durable object is therefore used only if that object's own constructor has given it, to the same
  * comparator or to one with the same wrappers. Thread-safe.
  *
+ * <p>A {@link Name} has a class, a field and an index. An <i>origin</i> is a name that a comparator may be saved under,
+ * and a <i>wrapper</i> is a comparator around another, such as {@code nullsFirst}. A comparator without a name is saved
+ * <i>as data</i>: by its class and fields.
+ *
  * <p>The class has two weak registries, which {@link #assigned} fills while constructors run:
  *
  * <ul>
@@ -92,13 +96,15 @@ public final class WholeComparators {
 
     private WholeComparators() {}
 
+    // ---- registering comparators and collections
+
     /** Returns the outermost comparators in a value, and their reverses, by index. */
     public static Map<Integer, Object> indexed(@Nullable Object value) {
-        return indexed(value, new IdentityHashMap<>(1));
+        return findComparators(value, new IdentityHashMap<>(1));
     }
 
-    /** @param collections receives the sorted collections of the JDK, with their comparators */
-    private static Map<Integer, Object> indexed(@Nullable Object value, Map<Object, Object> collections) {
+    /** Like {@link #indexed}, and adds the sorted collections of the JDK to a map, with their comparators. */
+    private static Map<Integer, Object> findComparators(@Nullable Object value, Map<Object, Object> collections) {
         Map<Integer, Object> found = new HashMap<>();
         ComparatorSearch.search(
                 value,
@@ -114,6 +120,7 @@ public final class WholeComparators {
                     @Override
                     public void putReference(@Nullable Object each) {
                         if (each instanceof Comparator<?> order) {
+                            // The comparator gets an even index, and its reverse the next one.
                             found.put(FIRST + found.size(), order);
                             found.put(FIRST + found.size(), Collections.reverseOrder(order));
                         } else {
@@ -128,10 +135,10 @@ public final class WholeComparators {
     /** Names those comparators in the value of a field that cannot be saved as data. */
     public static void assigned(@Nullable Object value, String owner, String field, boolean hasInitializer) {
         Map<Object, Object> collections = new IdentityHashMap<>(1);
-        indexed(value, collections).forEach((index, order) -> {
+        findComparators(value, collections).forEach((index, order) -> {
             // Reversing creates a new wrapper, or else returns the wrapped comparator, which others may hold.
             if ((index % 2 == 0 || !ComparatorConstants.isReversing(order)) && ConstructorValues.needsName(order)) {
-                add(order, new Origin(new Name(owner, field, index), hasInitializer));
+                addOrigin(order, new Origin(new Name(owner, field, index), hasInitializer));
             }
         });
         collections.forEach((collection, order) -> {
@@ -139,7 +146,7 @@ public final class WholeComparators {
             if (names != null) {
                 Name name = new Name(owner, field, 0);
                 synchronized (names) {
-                    names.collectionFields = with(names.collectionFields, name);
+                    names.collectionFields = withField(names.collectionFields, name);
                 }
                 assignToField(collection, name);
             }
@@ -177,12 +184,12 @@ public final class WholeComparators {
         }
     }
 
-    private static boolean contains(List<Name> fields, Name name) {
+    private static boolean containsField(List<Name> fields, Name name) {
         return fields.contains(new Name(name.owner(), name.field(), 0));
     }
 
     private static void assignToField(Object collection, Name field) {
-        List<Name> fields = with(fieldsOf(collection), field);
+        List<Name> fields = withField(fieldsOf(collection), field);
         if (!Shown.setLabel(collection, fields)) {
             FIELDS.put(collection, fields);
         }
@@ -194,7 +201,8 @@ public final class WholeComparators {
         return label != null ? (List<Name>) label : FIELDS.getOrDefault(collection, List.of());
     }
 
-    private static List<Name> with(List<Name> fields, Name added) {
+    /** Returns a list that also has the given field. Equal lists share one instance. */
+    private static List<Name> withField(List<Name> fields, Name added) {
         if (fields.contains(added)) {
             return fields;
         }
@@ -202,6 +210,8 @@ public final class WholeComparators {
         more.add(added);
         return INTERNED.computeIfAbsent(more, List::copyOf);
     }
+
+    // ---- choosing a name
 
     /**
      * Returns the constant that names a comparator outside the collection of its field, since an edit of that field
@@ -213,8 +223,8 @@ public final class WholeComparators {
             Object order, Name name, @Nullable Object collection, StateTypes types) {
         Names names = NAMES.get(order);
         if (names == null
-                || !contains(names.collectionFields, name)
-                || (collection != null && contains(fieldsOf(collection), name))) {
+                || !containsField(names.collectionFields, name)
+                || (collection != null && containsField(fieldsOf(collection), name))) {
             return null;
         }
         List<Name> constants = names.constants;
@@ -252,13 +262,14 @@ public final class WholeComparators {
             if (names != null) {
                 tokens.put(new Name(owner, field, index), names);
                 if (names.wrappers == null) {
-                    names.wrappers = wrappers(order);
+                    names.wrappers = describeWrappers(order);
                 }
             }
         });
     }
 
-    private static String wrappers(Object order) {
+    /** Returns a text that is equal for comparators with the same wrapper classes and data; empty for a bare lambda. */
+    private static String describeWrappers(Object order) {
         if (Serializers.of(order.getClass()) instanceof RefusedSerializer) {
             return "";
         }
@@ -311,11 +322,11 @@ public final class WholeComparators {
     public static void recovered(Object order, StateTypes types) {
         Name constant = isNamed(order) ? null : ComparatorConstants.find(order, types);
         if (constant != null) {
-            add(order, new Origin(constant, /* hasInitializer= */ false));
+            addOrigin(order, new Origin(constant, /* hasInitializer= */ false));
         }
     }
 
-    private static void add(Object order, Origin origin) {
+    private static void addOrigin(Object order, Origin origin) {
         NAMES.computeIfAbsent(order, any -> new Names()).origins.addIfAbsent(origin);
     }
 

@@ -46,6 +46,7 @@ public final class EditHistories {
     List<History> ofFile = List.of();
 
     private final ObjectTable table;
+    /** The reused key for lookups. */
     private final Key probe = new Key();
     private Map<Key, History> byNumber = new HashMap<>();
 
@@ -57,10 +58,10 @@ public final class EditHistories {
      * resumed history numbers its revisions from a checksum instead, while the process that wrote those edits continues
      * its count. This map lets the next edits of that process be recognized.
      */
-    private Map<Long, Integer> counted = Map.of();
+    private Map<Long, Integer> storedRevisions = Map.of();
 
-    private @Nullable FieldValues values;
-    private long encodings;
+    private @Nullable FieldValues reusedValues;
+    private long lastEncodingId;
 
     /** The total size of new byte arrays since the whole graph was last written. */
     private long binaryBytes;
@@ -97,7 +98,7 @@ public final class EditHistories {
     }
 
     long nextEncoding() {
-        return ++encodings;
+        return ++lastEncodingId;
     }
 
     public @Nullable History get(long number) {
@@ -132,21 +133,24 @@ public final class EditHistories {
     public void setAside() {
         previous = byNumber;
         byNumber = new HashMap<>();
-        counted = Map.of();
+        storedRevisions = Map.of();
         binaryBytes = 0;
     }
 
+    /** Notes the revision that a collection's stored edits lead to. */
     void counted(long number, int revision) {
-        if (counted.isEmpty()) {
-            counted = new HashMap<>();
+        if (storedRevisions.isEmpty()) {
+            storedRevisions = new HashMap<>();
         }
-        counted.put(number, revision);
+        storedRevisions.put(number, revision);
     }
 
+    /** Returns whether a collection's stored edits lead to the given revision. */
     boolean isCounted(long number, int revision) {
-        return Objects.equals(counted.get(number), revision);
+        return Objects.equals(storedRevisions.get(number), revision);
     }
 
+    /** Returns the history that {@link #setAside} has set aside for an object; null if there is none. */
     @Nullable
     History previous(long number) {
         return previous.isEmpty() ? null : previous.get(probe.of(number));
@@ -172,11 +176,11 @@ public final class EditHistories {
 
     /** Reads the fields of a woven object; the caller releases them. */
     FieldValues read(Object object, Serializer serializer) {
-        if (values == null) {
-            values = new FieldValues(table);
+        if (reusedValues == null) {
+            reusedValues = new FieldValues(table);
         }
-        values.read(object, serializer);
-        return values;
+        reusedValues.read(object, serializer);
+        return reusedValues;
     }
 
     /** Returns whether a woven object has the fields of its newest revision. */
@@ -214,6 +218,10 @@ public final class EditHistories {
         }
     }
 
+    /**
+     * Creates the history of a recovered woven object. Changes can build on it only if the object still encodes to the
+     * stored bytes.
+     */
     private History resumeFields(Object object, long number, Serializer serializer, byte[] body) {
         FieldHistory history = new FieldHistory(number, serializer.descriptor());
         FieldValues fields = read(object, serializer);

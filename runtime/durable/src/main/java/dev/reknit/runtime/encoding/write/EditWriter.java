@@ -50,6 +50,7 @@ public final class EditWriter {
     /** The encoded size below which a collection is always written whole, since an edit would hardly be smaller. */
     private static final int MIN_COLLECTION_BYTES = 64;
 
+    /** The encoded size above which a woven object that was saved before gets a history. */
     private static final int MIN_OBJECT_BYTES = 256;
 
     /**
@@ -66,11 +67,12 @@ public final class EditWriter {
     private final boolean forFile;
 
     /** The id of the current encoding. {@link #write} stamps it on each history, for {@link #hasWritten}. */
-    private long encoding;
+    private long encodingId;
 
     /** The histories whose revisions readers will have once this encoding is committed. */
     private final List<History> written = new ArrayList<>();
 
+    /** The result of {@link #edited()}. */
     private final Map<Object, byte @Nullable []> edited = new IdentityHashMap<>(2);
 
     /** @param forFile whether the encoding is for a checkpoint file, rather than for the journal */
@@ -82,7 +84,7 @@ public final class EditWriter {
         this.lock = lock;
         this.finder = new EditFinder(to, lock);
         this.forFile = forFile;
-        this.encoding = histories.nextEncoding();
+        this.encodingId = histories.nextEncoding();
         if (forFile) {
             histories.ofFile = written;
         }
@@ -99,7 +101,7 @@ public final class EditWriter {
     /** Returns whether this encoding has all changes of an object already. */
     public boolean hasWritten(long number) {
         History history = written.isEmpty() ? null : histories.get(number);
-        return history != null && history.encoding == encoding;
+        return history != null && history.encoding == encodingId;
     }
 
     /** Returns the objects that were not written whole, each with its body if that was encoded for a comparison. */
@@ -108,7 +110,7 @@ public final class EditWriter {
     }
 
     public void restart() {
-        encoding = histories.nextEncoding();
+        encodingId = histories.nextEncoding();
         written.clear();
         if (!edited.isEmpty()) {
             edited.clear();
@@ -146,7 +148,7 @@ public final class EditWriter {
         }
         if (after != null) {
             histories.put(after);
-            after.encoding = encoding;
+            after.encoding = encodingId;
             after.encoded(forFile);
             written.add(after);
         }
@@ -180,6 +182,7 @@ public final class EditWriter {
 
     // ---- woven objects
 
+    /** Writes the changed fields of a woven object, or all of them if readers have no earlier revision. */
     private @Nullable History writeObject(
             Object object, long number, Serializer serializer, boolean isSaved, @Nullable FieldHistory before) {
         int from = to.length();
@@ -228,6 +231,7 @@ public final class EditWriter {
         if (history == null) {
             return writeWithNewHistory(collection, number, serializer, isSaved);
         }
+        // The recorder has seen all changes: write the edits that readers lack, or else the whole collection.
         if (finder.addRecorded(collection, serializer, history)) {
             if (isSaved && history.writeMissing(forFile, output)) {
                 edited.put(collection, null);
@@ -235,6 +239,7 @@ public final class EditWriter {
             }
             return writeRecordedWhole(collection, serializer, history);
         }
+        // Otherwise find the changes by comparison, and make the same choice.
         PieceTable contents = compare(collection, serializer, history);
         if (contents == null) {
             return writeWithNewHistory(collection, number, serializer, isSaved);
@@ -261,6 +266,7 @@ public final class EditWriter {
             // Attach the recorder before reading the elements, so that a concurrent change by another thread
             // invalidates the recorder.
             history.recorder = SpliceRecorder.attach(collection, /* minSize= */ 0, lock);
+            // Encode the collection without adding it to the output.
             byte[] body = output.aside(() -> serializer.write(collection, to));
             if (body.length > EditHistory.MAX_BYTES) {
                 return null;
@@ -277,6 +283,7 @@ public final class EditWriter {
         }
     }
 
+    /** Writes a collection whole, and starts a history if that is worthwhile. */
     private @Nullable History writeWithNewHistory(
             Object collection, long number, Serializer serializer, boolean isSaved) {
         SpliceRecorder recorder = SpliceRecorder.attach(collection, MIN_RECORDED, lock);
@@ -310,6 +317,7 @@ public final class EditWriter {
         return history;
     }
 
+    /** Writes a live collection whole, as the revision that its recorder has led to. */
     private @Nullable History writeRecordedWhole(Object collection, Serializer serializer, EditHistory history) {
         output.begin(history.number, to.classOf(serializer));
         serializer.write(collection, to);
@@ -320,6 +328,7 @@ public final class EditWriter {
         return unchanged ? writeRevision(history, length) : null;
     }
 
+    /** Writes the body that a comparison has encoded, in the same chunks. */
     private void writeWhole(long number, Serializer serializer, PieceTable contents) {
         output.begin(number, to.classOf(serializer));
         int from = 0;

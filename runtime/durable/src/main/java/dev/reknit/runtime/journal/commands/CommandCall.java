@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A <i>replay</i> has only {@code journal}. It hashes its effects for comparison, and appends nothing.
  *   <li>A call on a <i>standby replica</i> has only {@code newInputs}, which it supplies to the body.
  *   <li>A call that is <i>nested</i> in another on the same object has neither, and only ends its scope.
- *   <li>A call that is <i>sent to a cluster</i> has {@code ordered}. {@link #answer} replaces its body.
+ *   <li>A call that is <i>sent to a cluster</i> has {@code clusterCall}. {@link #answer} replaces its body.
  * </ul>
  *
  * <p>The first two kinds add themselves to the undo log, so that {@link #rolledBack} runs if their own scope or an
@@ -52,6 +52,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
     /** The journal; null for a call that writes no entry of its own. */
     private final @Nullable Journal journal;
 
+    /** The thread's state, through which the body gets its time and randomness; null for a nested or sent call. */
     private final @Nullable CurrentCall current;
 
     /**
@@ -82,7 +83,9 @@ public final class CommandCall extends JournalGate.JournaledCall {
     /** Where the call's changes begin in the undo log; -1 before its body runs. */
     private int changesStart = -1;
 
+    /** The journal's hash before this call. */
     private long hashBefore;
+    /** The journal's hash with this call; 0 until the body has returned. */
     private long hashAfter;
 
     /**
@@ -92,7 +95,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
     private @Nullable WrittenHash writtenHash;
 
     /** The call as it is sent to a cluster, all of whose members apply it; null for a local call. */
-    private OrderedCalls.@Nullable Sent ordered;
+    private OrderedCalls.@Nullable Sent clusterCall;
 
     /** Creates a call that has neither a journal nor inputs. */
     private CommandCall(Scope scope) {
@@ -142,8 +145,9 @@ public final class CommandCall extends JournalGate.JournaledCall {
         }
         call.reset(method, newInputs, from);
         if (newInputs == null) {
+            // A replay encodes no arguments, so written() is not called, and the body begins here.
             journal.reachReplayed(log);
-            call.begin();
+            call.beginBody();
         } else {
             owner.beforeCall(log, from);
             current.enter(journal, newInputs);
@@ -162,7 +166,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
     /** Creates a call that every member of a cluster applies. */
     public static CommandCall ordered(Scope scope, OrderedCalls.Sent sent) {
         CommandCall call = new CommandCall(scope);
-        call.ordered = sent;
+        call.clusterCall = sent;
         return call;
     }
 
@@ -188,8 +192,8 @@ public final class CommandCall extends JournalGate.JournaledCall {
 
     @Override
     public @Nullable StateWriter arguments() {
-        if (ordered != null) {
-            return ordered.arguments();
+        if (clusterCall != null) {
+            return clusterCall.arguments();
         }
         return newInputs == null || journal == null ? null : journal.arguments(Objects.requireNonNull(method));
     }
@@ -197,11 +201,12 @@ public final class CommandCall extends JournalGate.JournaledCall {
     /** Prepares the entry, after the woven method has written the arguments and before the body runs. */
     @Override
     public void written() {
-        if (ordered != null) {
+        if (clusterCall != null) {
             return;
         }
         Journal journal = Objects.requireNonNull(this.journal);
         journal.prepare(Objects.requireNonNull(method), Objects.requireNonNull(owner), Objects.requireNonNull(log));
+        // The objects that the arguments lead to, except the parts of the state.
         List<Object> objects = journal.given();
         if (!objects.isEmpty()) {
             argumentObjects = objects;
@@ -209,21 +214,21 @@ public final class CommandCall extends JournalGate.JournaledCall {
         if (method.isAwaitedByReaders()) {
             owner.beginsAwaited();
         }
-        begin();
+        beginBody();
     }
 
     @Override
     public boolean isAnswered() {
-        return ordered != null;
+        return clusterCall != null;
     }
 
     @Override
     public @Nullable Object answer() throws Throwable {
-        return Objects.requireNonNull(ordered).answer();
+        return Objects.requireNonNull(clusterCall).answer();
     }
 
     /** Adds an undo entry that cancels the call if any scope rolls it back, and starts to hash the written values. */
-    private void begin() {
+    private void beginBody() {
         UndoLog log = Objects.requireNonNull(this.log);
         hashBefore = Objects.requireNonNull(journal).hash();
         log.begin(/* moreReferences= */ 1, /* moreNumbers= */ 0);
@@ -263,6 +268,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
         if (changesStart >= 0) {
             write(result);
         }
+        // Copy the fields first: once the scope has ended, another call may reuse this instance.
         long entry = position;
         JournaledMethod called = method;
         scope().succeeded(result);
@@ -376,6 +382,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
         }
     }
 
+    /** The undo entry that calls {@link CommandCall#rolledBack}. */
     private static class CallUndo extends Undo {
         @Override
         protected void undo(UndoLog log) {

@@ -40,6 +40,7 @@ public final class RecordedInputs {
     /** The call's first reading of the nanosecond clock, or the recorded value of that reading. */
     private long nanos;
 
+    /** Whether {@link #nanos} is set. */
     private boolean hasNanos;
     private boolean timeRead;
     private long seed;
@@ -53,8 +54,10 @@ public final class RecordedInputs {
      */
     private @Nullable RecordedInputs repeated;
 
+    /** The number of calls of {@link #nanoTime} so far. */
     private long nanoReadings;
     private @Nullable RandomGenerator numbers;
+    /** The number of seeds that {@link #nextSeed} has returned. */
     private long seedCount;
 
     /**
@@ -63,6 +66,7 @@ public final class RecordedInputs {
      */
     private @Nullable RecordedInputs outer;
 
+    /** The index of the seed that this call got from {@link #outer}. It also selects the derived secret. */
     private long indexInOuter;
 
     /** Whether these are the inputs of a new, outermost call. Only such inputs may generate a secret. */
@@ -154,6 +158,7 @@ public final class RecordedInputs {
         return seed;
     }
 
+    /** Returns the time zone and locales, which the entry then has to record. */
     public Region region() {
         Region known = region;
         if (known == null) {
@@ -168,6 +173,7 @@ public final class RecordedInputs {
         return region;
     }
 
+    /** Returns the next reading in place of {@link System#nanoTime}, a microsecond after the previous one. */
     public long nanoTime() {
         timeRead = true;
         if (!hasNanos) {

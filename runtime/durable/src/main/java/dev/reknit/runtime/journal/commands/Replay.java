@@ -53,11 +53,12 @@ public final class Replay implements RecordReader {
     private final ReplayListener listener;
     private final StateTypes types;
     private final LongFunction<@Nullable Object> partsByNumber;
-    private CallDecoding arguments;
+    private CallDecoding decoding;
 
     /** The invokers, indexed by the method numbers of the last declaration. */
     private final List<EntryInvoker> invokers = new ArrayList<>();
 
+    /** The reused buffer for the arguments of an entry. */
     private byte[] bytes = new byte[1024];
 
     /**
@@ -67,7 +68,7 @@ public final class Replay implements RecordReader {
     private boolean isDeclared;
 
     private long replayedCalls;
-    private long diverged;
+    private long divergedCalls;
 
     /** The methods that have diverged. */
     private final Set<String> divergedMethods = new HashSet<>();
@@ -75,6 +76,7 @@ public final class Replay implements RecordReader {
     /** The methods for which a call could be compared only in part. */
     private final Set<JournaledMethod> uncompared = Collections.newSetFromMap(new IdentityHashMap<>(2));
 
+    /** The position of the call that was replayed last; 0 before the first call. */
     private long lastReplayedPosition;
 
     /** The invoker of the call that was replayed last; null before the first call. */
@@ -97,7 +99,7 @@ public final class Replay implements RecordReader {
         this.checkpointPosition = checkpointPosition;
         this.types = types;
         this.partsByNumber = partsByNumber;
-        this.arguments = new CallDecoding(types);
+        this.decoding = new CallDecoding(types);
         this.listener = listener;
     }
 
@@ -109,7 +111,7 @@ public final class Replay implements RecordReader {
      */
     public ReplayResult run(RecordSource records) {
         CurrentCall.ofThread().runOutsideOfCall(() -> records.read(checkpointPosition, this));
-        return new ReplayResult(replayedCalls, diverged);
+        return new ReplayResult(replayedCalls, divergedCalls);
     }
 
     @Override
@@ -119,7 +121,7 @@ public final class Replay implements RecordReader {
         }
         JournalRecord record = JournalRecord.read(position, type, data);
         if (record instanceof JournalRecord.Declared declared && declared.object() == logged.number()) {
-            declared(declared.declaration(), declared.classes());
+            applyDeclaration(declared.declaration(), declared.classes());
         } else if (record instanceof JournalRecord.Call call
                 && call.object() == logged.number()
                 && !logged.isAborted(position)) {
@@ -131,7 +133,7 @@ public final class Replay implements RecordReader {
      * Applies a declaration. Its methods replace the methods declared earlier. Its classes either replace the earlier
      * classes, or are added to them.
      */
-    private void declared(Declaration declaration, byte[] classes) {
+    private void applyDeclaration(Declaration declaration, byte[] classes) {
         invokers.clear();
         for (DeclaredMethod each : declaration.methods()) {
             invokers.add(EntryInvoker.of(each, journal.methods()));
@@ -139,18 +141,21 @@ public final class Replay implements RecordReader {
         region = declaration.region();
         if (declaration.isAnew()) {
             isDeclared = true;
-            arguments = new CallDecoding(types);
+            decoding = new CallDecoding(types);
         }
-        arguments.classes(classes);
+        decoding.classes(classes);
     }
 
+    /** Replays one entry, or cancels it if it cannot be replayed and the user has allowed that. */
     private void call(long position, Entry entry, ByteBuffer data) {
         checkBefore(position, entry);
         EntryInvoker invoker = invoker(position, entry);
+        // The numbers of the arguments that are parts of the state. Entries of the first format, for which returned()
+        // is false, have none.
         Map<Integer, Long> numbers = entry.returned() ? Identities.read(data) : Map.of();
         try {
             Map<Integer, Object> parts = Identities.find(numbers, partsByNumber, position, invoker);
-            run(position, entry, method(position, invoker), arguments(position, invoker, parts, data), parts.values());
+            invoke(position, entry, method(position, invoker), decodeArguments(position, invoker, parts, data), parts.values());
         } catch (ReplayException impossible) {
             if (!listener.isGivenUp(position)) { // Only the user may allow an entry to be discarded.
                 throw impossible;
@@ -183,14 +188,14 @@ public final class Replay implements RecordReader {
                     null);
         }
         if (!same) {
-            diverged(lastReplayedPosition, lastInvoker == null ? "nothing" : lastInvoker.called(), entry.before());
+            reportDivergence(lastReplayedPosition, lastInvoker == null ? "nothing" : lastInvoker.called(), entry.before());
         }
     }
 
     /** Reports a divergence, and continues with the original's hash, so that later calls can still be compared. */
-    private void diverged(long position, String method, long hash) {
+    private void reportDivergence(long position, String method, long hash) {
         journal.hash(hash);
-        diverged++;
+        divergedCalls++;
         if (divergedMethods.add(method)) {
             listener.diverged(position, method);
         }
@@ -228,7 +233,7 @@ public final class Replay implements RecordReader {
         return method;
     }
 
-    private @Nullable Object[] arguments(
+    private @Nullable Object[] decodeArguments(
             long position, EntryInvoker invoker, Map<Integer, Object> parts, ByteBuffer data) {
         int length = data.remaining();
         if (bytes.length < length) {
@@ -236,7 +241,7 @@ public final class Replay implements RecordReader {
         }
         data.get(bytes, 0, length);
         try {
-            @Nullable Object[] values = arguments.arguments(bytes, 0, length, invoker.stored(), invoker.today(), parts);
+            @Nullable Object[] values = decoding.arguments(bytes, 0, length, invoker.stored(), invoker.today(), parts);
             invoker.generic().convert(values, parts.values());
             return values;
         } catch (StateReadException unreadable) {
@@ -245,7 +250,7 @@ public final class Replay implements RecordReader {
         }
     }
 
-    private void run(
+    private void invoke(
             long position, Entry entry, JournaledMethod method, @Nullable Object[] values, Collection<Object> parts) {
         CurrentCall current = CurrentCall.ofThread();
         current.enter(journal, entry.inputs(region));
@@ -263,7 +268,7 @@ public final class Replay implements RecordReader {
                     position, method.toString(), "it did not run: the call was intercepted before its body", thrown);
         }
         if (thrown != null) {
-            throw threw(position, entry, method, thrown);
+            throw failureOfCall(position, entry, method, thrown);
         }
         if (!journal.wasTakenBack()) {
             compare(position, entry, method);
@@ -278,7 +283,7 @@ public final class Replay implements RecordReader {
     private void compare(long position, Entry entry, JournaledMethod method) {
         Done now = journal.lastDone();
         if (!now.isAs(entry)) {
-            diverged(position, method.toString(), entry.after());
+            reportDivergence(position, method.toString(), entry.after());
             return;
         }
         if (entry.returned()) {
@@ -293,7 +298,7 @@ public final class Replay implements RecordReader {
      * Creates the exception for a replayed call that threw. For an entry of the first format, later records show that
      * the original call returned, since a failure would have left an abort record.
      */
-    private ReplayException threw(long position, Entry entry, JournaledMethod method, Throwable failure) {
+    private ReplayException failureOfCall(long position, Entry entry, JournaledMethod method, Throwable failure) {
         boolean returned = entry.returned() || position < logged.last() || journal.hasEndedWellAfter(position);
         String found = "it throws " + failure
                 + (returned

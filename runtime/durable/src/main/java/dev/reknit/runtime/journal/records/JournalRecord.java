@@ -176,6 +176,7 @@ public sealed interface JournalRecord {
             return (intAt(METHOD) & RecordType.SECRET_FLAG) != 0;
         }
 
+        /** Returns the length of the fixed fields. Those of older stores end before {@link #HASH_AFTER}. */
         private int fixedBytes() {
             return hasReturned ? SECRET : HASH_AFTER;
         }
@@ -278,6 +279,7 @@ public sealed interface JournalRecord {
 
         private static Erasure read(long position, ByteBuffer from) {
             Map<Long, Long> tombstones = new HashMap<>();
+            // The first long is NO_OBJECT.
             for (from.getLong(); from.hasRemaining(); ) {
                 tombstones.put(from.getLong(), from.getLong());
             }
