@@ -75,7 +75,7 @@ public final class Engines {
      * Returns the engines of the current environment or, if it has none, of the system environment. So a test with its
      * own environment also reaches the workflows that a container serves.
      */
-    private static Map<String, Engine> visible() {
+    private static Map<String, Engine> visibleEngines() {
         Map<String, Engine> own = current().engines;
         return own.isEmpty() ? Environment.system().part(Engines.class, Engines::new).engines : own;
     }
@@ -97,10 +97,12 @@ public final class Engines {
         return () -> following.forEach(Environment.Binding::close);
     }
 
+    // ---- Serving workflows
+
     /** Registers the receiver of workflows: an object, or a class for static methods. */
     public static Registration register(Object receiver) {
         Class<?> type = receiver instanceof Class<?> given ? given : receiver.getClass();
-        List<Method> methods = workflows(type)
+        List<Method> methods = workflowMethods(type)
                 // A class as the receiver serves only its static methods.
                 .filter(each -> receiver != type || Modifier.isStatic(each.getModifiers()))
                 .toList();
@@ -109,10 +111,11 @@ public final class Engines {
                     + " has no @Workflow method to serve. Pass an object that has one, or a class with a static one");
         }
         Overrides.check(type);
-        return current().register(receiver, methods);
+        return current().serve(receiver, methods);
     }
 
-    private synchronized Registration register(Object receiver, List<Method> methods) {
+    private synchronized Registration serve(Object receiver, List<Method> methods) {
+        // Check every method before adding any, so that a rejected receiver serves nothing.
         Map<String, Served> all = new LinkedHashMap<>();
         for (Method method : methods) {
             if (!Declared.of(method).isWoven()) {
@@ -121,7 +124,7 @@ public final class Engines {
                                 + " is not woven, so its runs would not be recorded. Weave it with Reknit's build plugin, or start with its agent");
             }
             Operation operation = Operation.of(method);
-            Engine engine = engine(operation.workflow().store(), operation.values.loader);
+            Engine engine = getOrCreateEngine(operation.workflow().store(), operation.values.loader);
             Served other = all.getOrDefault(operation.versionedName(), engine.served.get(operation.versionedName()));
             if (other != null && (other.receiver != receiver || !other.operation.method.equals(method))) {
                 throw new IllegalStateException("The workflow " + operation.versionedName() + " is already served by "
@@ -135,10 +138,10 @@ public final class Engines {
 
     /** Returns whether a class declares or inherits a workflow. */
     public static boolean hasWorkflows(Class<?> type) {
-        return workflows(type).findAny().isPresent();
+        return workflowMethods(type).findAny().isPresent();
     }
 
-    private static Stream<Method> workflows(Class<?> type) {
+    private static Stream<Method> workflowMethods(Class<?> type) {
 
         return Overrides.methods(type)
                 .filter(each -> !Modifier.isAbstract(each.getModifiers()))
@@ -146,22 +149,23 @@ public final class Engines {
                 .filter(each -> Overrides.target(each, type).equals(each));
     }
 
-    private Engine engine(String name, @Nullable ClassLoader loader) {
+    private Engine getOrCreateEngine(String name, @Nullable ClassLoader loader) {
         Engine engine = engines.get(name);
         if (engine == null) {
             WorkflowSettings settings = WorkflowSettings.of(Stores.of(environment), name, loader);
-            engine = new Engine(name, open(name, loader), settings, environment, EngineUnderTest::new);
+            engine = new Engine(name, openStore(name, loader), settings, environment, EngineUnderTest::new);
             engines.put(name, engine);
         }
         return engine;
     }
 
-    private RunStore open(String name, @Nullable ClassLoader loader) {
+    private RunStore openStore(String name, @Nullable ClassLoader loader) {
         Stores stores = Stores.of(environment);
         if (!closesWithStores) {
             closesWithStores = true;
             stores.drainFirst(this::close);
         }
+        // A store that only this process uses is a folder store. Any other kind needs a provider.
         if (stores.replicated(name, loader) == null && stores.shared(name, loader) == null) {
             stores.named(name, loader); // Opens the store, with the application's class loader.
             return new FolderRunStore(name);
@@ -184,12 +188,14 @@ public final class Engines {
         }
     }
 
+    // ---- Starting runs
+
     /**
      * Handles the application's call of a workflow method. Within a body, the call is only captured, for a child or a
      * continuation. Within {@link #start}, it begins a background run. Otherwise it waits for the run's outcome.
      */
     static @Nullable Object call(Operation workflow, @Nullable Object self, @Nullable Object[] arguments) {
-        Engine engine = visible().get(workflow.workflow().store());
+        Engine engine = visibleEngines().get(workflow.workflow().store());
         Served served = engine == null ? null : engine.served.get(workflow.versionedName());
         if (served == null
                 || (self != null && self != served.receiver)
@@ -247,6 +253,8 @@ public final class Engines {
         }
         return started.get(0);
     }
+
+    // ---- Calls of a body
 
     /** Implements {@link Workflows#sleep}. */
     public static void sleep(Duration duration) {
@@ -306,6 +314,8 @@ public final class Engines {
         return execution;
     }
 
+    // ---- Messages and queries
+
     /** Implements {@link Workflows#send}. */
     public static Delivery send(String workflow, Object key, String name, Object payload, String id) {
         if (inBody()) {
@@ -343,7 +353,7 @@ public final class Engines {
 
     /** Implements {@link Workflows#runs}. */
     public static RunSelection runs() {
-        List<Engine> engines = List.copyOf(visible().values());
+        List<Engine> engines = List.copyOf(visibleEngines().values());
         if (engines.isEmpty()) {
             throw new IllegalStateException("No workflow is served, so no store is open. Call Workflows.serve first");
         }
@@ -371,7 +381,7 @@ public final class Engines {
     }
 
     static Stream<Served> served() {
-        return visible().values().stream().flatMap(each -> each.served.values().stream());
+        return visibleEngines().values().stream().flatMap(each -> each.served.values().stream());
     }
 
     /** Returns whether a step that this thread calls now is recorded. */
@@ -382,7 +392,7 @@ public final class Engines {
     /** Returns the open stores by name. */
     public static Map<String, RunStore> stores() {
         Map<String, RunStore> stores = new TreeMap<>();
-        visible().forEach((name, engine) -> stores.put(name, engine.store));
+        visibleEngines().forEach((name, engine) -> stores.put(name, engine.store));
         return stores;
     }
 }

@@ -64,6 +64,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FolderRunStore implements RunStore {
     private static final int SHARDS = 16;
+
+    /** The key in {@link #queues} of the ended runs, which are due when their retention expires. */
     private static final String ENDED_QUEUE = "";
     private static final Comparator<StoredRun> BY_KEY =
             Comparator.comparing(StoredRun::name).thenComparing(StoredRun::key);
@@ -88,8 +90,10 @@ public final class FolderRunStore implements RunStore {
     /** The prefix that a claim adds to the reason of a run, by workflow version; see {@link #markClaims}. */
     private final Map<String, String> patchMarks = new ConcurrentHashMap<>();
 
+    /** How far a test has moved {@link #now} ahead of the clock; set by {@link #putAhead}. */
     private volatile LongSupplier testOffsetMillis = () -> 0;
 
+    /** A copy of the flag that shard 0 saves, so that a claim need not read that shard. */
     private volatile boolean paused;
 
     /** False once no run from a backup waits for an operator, so that the shards need not be asked. */
@@ -101,8 +105,9 @@ public final class FolderRunStore implements RunStore {
             for (int i = 0; i < SHARDS; i++) {
                 shards.add(new RunShard(store, i));
             }
-            forEach(this::enqueue);
+            forEachRun(this::enqueue);
             paused = shards.get(0).isPaused();
+            // On the first opening after a restore, hold the unfinished runs until an operator releases them.
             RestoreGuard guard = new RestoreGuard(Stores.of(environment).named(store));
             if (guard.isRestored()) {
                 for (RunShard each : shards) {
@@ -125,6 +130,8 @@ public final class FolderRunStore implements RunStore {
     public static Sink sink(String store) {
         return new FolderRunSink(store);
     }
+
+    // ---- Access to the shards
 
     /** Returns the key of a run in the maps of its shard, which is unrelated to {@link StoredRun#id}. */
     static String id(String name, String key) {
@@ -187,7 +194,7 @@ public final class FolderRunStore implements RunStore {
         }
     }
 
-    private void forEach(Consumer<StoredRun> action) {
+    private void forEachRun(Consumer<StoredRun> action) {
         for (RunShard each : shards) {
             List<StoredRun> runs = new ArrayList<>();
             read(each, shard -> {
@@ -197,6 +204,8 @@ public final class FolderRunStore implements RunStore {
             runs.forEach(action);
         }
     }
+
+    // ---- Queues and rows
 
     private NavigableSet<StoredRun> queue(String name) {
         return queues.computeIfAbsent(name, any -> new ConcurrentSkipListSet<>(BY_DUE));
@@ -208,11 +217,12 @@ public final class FolderRunStore implements RunStore {
         }
     }
 
-    private Stream<StoredRun> due(String queue) {
+    private Stream<StoredRun> dueEntries(String queue) {
         long now = now();
         return queue(queue).stream().takeWhile(each -> each.due() <= now);
     }
 
+    /** Stores a row: as owned by this session, or else without an owner and queued. */
     private StoredRun put(RunShard shard, StoredRun run, boolean owned) {
         shard.put(id(run), run, owned ? session : null);
         if (!owned) {
@@ -259,13 +269,13 @@ public final class FolderRunStore implements RunStore {
     }
 
     /** Rereads a run; null if it was deleted, or another run has taken its key. */
-    private static @Nullable StoredRun current(RunShard shard, StoredRun run) {
+    private static @Nullable StoredRun reread(RunShard shard, StoredRun run) {
         StoredRun current = shard.get(id(run));
         return current != null && current.id().equals(run.id()) ? current : null;
     }
 
     private StoredRun requireOwned(RunShard shard, StoredRun run) {
-        StoredRun current = current(shard, run);
+        StoredRun current = reread(shard, run);
         if (current == null || current.epoch() != run.epoch() || !shard.isOwned(run, session)) {
             throw new FencedException(run);
         }
@@ -282,6 +292,8 @@ public final class FolderRunStore implements RunStore {
         return environment.clock().instant().toEpochMilli() + testOffsetMillis.getAsLong();
     }
 
+    // ---- Starting runs, and the writes of their owner
+
     @Override
     public StoredRun begin(StoredRun run, StoredRecord start) {
         return stage(new StagingSlot.Start(run, RunShard.Entry.of(start), null));
@@ -292,6 +304,7 @@ public final class FolderRunStore implements RunStore {
         return stage(new StagingSlot.Start(run, RunShard.Entry.of(start), ended));
     }
 
+    /** Hands a new run to {@link Staging}, and returns the run that has the key, which may be an earlier one. */
     private StoredRun stage(StagingSlot.Start start) {
         StoredRun run = start.run();
         RunShard shard = shard(run.key());
@@ -310,6 +323,7 @@ public final class FolderRunStore implements RunStore {
         return found;
     }
 
+    /** Writes a staged run to its shard, after removing the ended run that it replaces, if any. */
     private void insert(StagingSlot.Start start) {
         StoredRun run = start.run();
         RunShard shard = shard(run.key());
@@ -345,7 +359,7 @@ public final class FolderRunStore implements RunStore {
             if (current.state() != state
                     || current.claims() != 0
                     || !current.reason().equals(reason)) {
-                put(shard, changed(current, state, current.due(), current.epoch(), 0, reason), /* owned= */ true);
+                put(shard, changed(current, state, current.due(), current.epoch(), /* claims= */ 0, reason), /* owned= */ true);
             }
             return current.cancelled();
         });
@@ -362,7 +376,7 @@ public final class FolderRunStore implements RunStore {
             boolean wakes = state == RunState.WAITING
                     && (current.cancelled() || shard.hasUnreceived(id(run), run.id(), reason));
             long next = wakes ? now() : due;
-            return put(shard, changed(current, state, next, current.epoch(), 0, reason), /* owned= */ false);
+            return put(shard, changed(current, state, next, current.epoch(), /* claims= */ 0, reason), /* owned= */ false);
         });
     }
 
@@ -386,6 +400,8 @@ public final class FolderRunStore implements RunStore {
         });
     }
 
+    // ---- Claims
+
     @Override
     public List<StoredRun> claim(Set<String> workflows, int limit, boolean oneSuspect) {
         List<StoredRun> claimed = new ArrayList<>();
@@ -405,11 +421,14 @@ public final class FolderRunStore implements RunStore {
         return claimed;
     }
 
-    /** Returns the queue entries that have been due the longest, in the order of their shards. */
+    /**
+     * Returns the queue entries that have been due the longest, in the locking order of their shards. At most one is a
+     * suspect, and none unless {@code oneSuspect} is set.
+     */
     private List<StoredRun> candidates(Set<String> workflows, int limit, boolean oneSuspect) {
         List<StoredRun> oldest = workflows.stream()
                 .flatMap(each ->
-                        due(each).filter(run -> oneSuspect || !run.isSuspect()).limit(limit))
+                        dueEntries(each).filter(run -> oneSuspect || !run.isSuspect()).limit(limit))
                 .sorted(BY_DUE)
                 .limit(limit)
                 .toList();
@@ -423,10 +442,11 @@ public final class FolderRunStore implements RunStore {
     /** Claims the given runs in a single commit. */
     private List<StoredRun> claimAll(List<StoredRun> candidates) {
         return change(
+                // The outer change only provides the transaction, which the change of each shard joins.
                 shard(candidates.get(0).key()),
                 first -> candidates.stream()
                         .flatMap(each ->
-                                change(shard(each.key()), shard -> tryClaim(shard, current(shard, each))).stream())
+                                change(shard(each.key()), shard -> tryClaim(shard, reread(shard, each))).stream())
                         .toList());
     }
 
@@ -438,6 +458,7 @@ public final class FolderRunStore implements RunStore {
                         .orElse(null);
     }
 
+    /** Makes this session the owner of a run, if that is active, unowned, due, and not held after a restore. */
     private Optional<StoredRun> tryClaim(RunShard shard, @Nullable StoredRun run) {
         if (run == null || !run.isActive() || shard.isOwned(run, session) || shard.isRestored(run)) {
             return Optional.empty();
@@ -461,6 +482,8 @@ public final class FolderRunStore implements RunStore {
                 .min()
                 .orElse(Long.MAX_VALUE);
     }
+
+    // ---- Queries
 
     @Override
     public @Nullable StoredRun find(String name, String key) {
@@ -492,7 +515,7 @@ public final class FolderRunStore implements RunStore {
     public List<StoredRun> list(
             @Nullable String name, @Nullable RunState state, String afterName, String afterKey, int limit) {
         NavigableSet<StoredRun> page = new TreeSet<>(BY_KEY);
-        forEach(run -> {
+        forEachRun(run -> {
             int order = run.name().equals(afterName)
                     ? run.key().compareTo(afterKey)
                     : run.name().compareTo(afterName);
@@ -511,7 +534,7 @@ public final class FolderRunStore implements RunStore {
     @Override
     public List<Count> counts() {
         List<RunReader.Run> runs = new ArrayList<>();
-        forEach(run -> runs.add(RunViews.of(run)));
+        forEachRun(run -> runs.add(RunViews.of(run)));
         return RunViews.count(runs.stream());
     }
 
@@ -525,10 +548,12 @@ public final class FolderRunStore implements RunStore {
         return index;
     }
 
+    // ---- Actions of operators, and purging
+
     @Override
     public boolean cancel(StoredRun expected) {
         return change(shard(expected.key()), shard -> {
-            StoredRun run = current(shard, expected);
+            StoredRun run = reread(shard, expected);
             if (run == null || run.state().hasEnded()) {
                 return false;
             }
@@ -556,12 +581,12 @@ public final class FolderRunStore implements RunStore {
     @Override
     public boolean reset(StoredRun expected, RunState state, long due, String reason, int records) {
         return change(shard(expected.key()), shard -> {
-            StoredRun run = current(shard, expected);
+            StoredRun run = reread(shard, expected);
             if (run == null || run.epoch() != expected.epoch() || run.state() != expected.state()) {
                 return false;
             }
             shard.truncate(run.id(), records);
-            put(shard, changed(run, state, due, run.epoch() + 1, 0, reason), /* owned= */ false);
+            put(shard, changed(run, state, due, run.epoch() + 1, /* claims= */ 0, reason), /* owned= */ false);
             return true;
         });
     }
@@ -573,7 +598,7 @@ public final class FolderRunStore implements RunStore {
 
     /** Removes a run if it has ended and is due no later than {@code dueBy}. Returns whether it did. */
     private static boolean remove(RunShard shard, StoredRun expected, long dueBy) {
-        StoredRun run = current(shard, expected);
+        StoredRun run = reread(shard, expected);
         if (run == null || !run.state().hasEnded() || run.due() > dueBy) {
             return false;
         }
@@ -584,7 +609,7 @@ public final class FolderRunStore implements RunStore {
     @Override
     public int purge(int limit) {
         int purged = 0;
-        for (var batch : due(ENDED_QUEUE)
+        for (var batch : dueEntries(ENDED_QUEUE)
                 .limit(limit)
                 .collect(Collectors.groupingBy(each -> shard(each.key())))
                 .entrySet()) {
@@ -620,7 +645,7 @@ public final class FolderRunStore implements RunStore {
             }
             // Queue the runs again, because a claim drops the queue entry of a restored run that has not been released
             // yet.
-            forEach(this::enqueue);
+            forEachRun(this::enqueue);
         }
         paused = value;
     }

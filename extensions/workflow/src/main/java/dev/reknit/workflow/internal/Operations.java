@@ -32,6 +32,8 @@ public final class Operations implements WorkflowsMXBean {
         this.store = store;
     }
 
+    // ---- Queries
+
     @Override
     public List<Run> list(
             @Nullable String name, @Nullable RunState state, String afterName, String afterKey, int limit) {
@@ -86,16 +88,19 @@ public final class Operations implements WorkflowsMXBean {
         return store.counts();
     }
 
+    // ---- Actions on many runs
+
     @Override
     public Changes applyToAll(Action action, Query query) {
         long changed = 0;
         long skipped = 0;
-        for (RunStore.Row row : (Iterable<RunStore.Row>) selected(query)::iterator) {
+        for (RunStore.Row row : (Iterable<RunStore.Row>) rowsMatching(query)::iterator) {
+            // Reread the run, because it may have changed or been replaced since its page was read.
             StoredRun run = store.find(row.run().name(), row.run().key());
-            boolean selected = run != null
+            boolean stillMatches = run != null
                     && run.id().equals(row.run().id())
                     && (query.state() == null || query.state() == run.shownState());
-            if (run != null && selected && tryToApply(action, run)) {
+            if (run != null && stillMatches && tryToApply(action, run)) {
                 changed++;
             } else {
                 skipped++;
@@ -104,7 +109,7 @@ public final class Operations implements WorkflowsMXBean {
         return new Changes(changed, skipped);
     }
 
-    private Stream<RunStore.Row> selected(Query query) {
+    private Stream<RunStore.Row> rowsMatching(Query query) {
         return Stream.iterate(store.index().search(query, PAGE), page -> !page.isEmpty(), page -> {
                     Run last = RunViews.of(page.get(page.size() - 1).run());
                     return store.index().search(query.following(last), PAGE);
@@ -135,19 +140,21 @@ public final class Operations implements WorkflowsMXBean {
         }
     }
 
+    // ---- Retry, and descriptions for the operator
+
     @Override
     public void retry(String name, String key) {
-        retry(existing(name, key), /* force= */ false);
+        retry(requireRun(name, key), /* force= */ false);
     }
 
     @Override
     public void forceRetry(String name, String key) {
-        retry(existing(name, key), /* force= */ true);
+        retry(requireRun(name, key), /* force= */ true);
     }
 
     @Override
     public List<Run> needingForce(Query query) {
-        return selected(query)
+        return rowsMatching(query)
                 .map(RunStore.Row::run)
                 .filter(each -> !riskOfRetry(each).isEmpty())
                 .map(RunViews::of)
@@ -204,6 +211,7 @@ public final class Operations implements WorkflowsMXBean {
     /** Returns the steps that the body has called after the step that blocks its run; none if no step does. */
     private static List<String> stepsAfterBlockingStep(List<StoredRecord> history) {
         StoredRecord last = history.isEmpty() ? null : history.get(history.size() - 1);
+        // A BLOCK record has the position of the step that has blocked the run, or 0 if no step has.
         return last == null || last.kind() != Kind.BLOCK || last.position() == 0
                 ? List.of()
                 : RetryRules.stepsAfter(last.position(), history);
@@ -211,7 +219,7 @@ public final class Operations implements WorkflowsMXBean {
 
     @Override
     public String whyChildIsNotRetried(String name, String key, boolean force) {
-        StoredRun run = existing(name, key);
+        StoredRun run = requireRun(name, key);
         ChildFailure child = ChildFailure.in(store.index().records(run));
         return child == null ? "" : child.whyNotRetried(store, run, force);
     }
@@ -234,7 +242,7 @@ public final class Operations implements WorkflowsMXBean {
             default -> throw refusal(run, "Only a waiting, blocked or failed run can be retried.");
         };
         boolean forcesChild = force && ChildFailure.in(store.index().records(run)) != null;
-        reset(run, RunState.WAITING, store.now(), forcesChild ? RunReason.FORCED_RETRY : RunReason.RETRY, records);
+        resetOrRefuse(run, RunState.WAITING, store.now(), forcesChild ? RunReason.FORCED_RETRY : RunReason.RETRY, records);
     }
 
     /** Returns the history of a failed run, or throws if not even a forced retry resumes that run. */
@@ -249,32 +257,34 @@ public final class Operations implements WorkflowsMXBean {
         }
         if (RetryRules.isCompensated(history)) {
             ChildFailure child = ChildFailure.in(history);
-            String or = child == null ? "" : " or its other children cancelled after the failure of " + child.label();
+            String orChildren = child == null ? "" : " or its other children cancelled after the failure of " + child.label();
             throw refusal(
                     run,
-                    "Its steps were compensated" + or + ", so it cannot continue. Delete it, and start a new run.");
+                    "Its steps were compensated" + orChildren + ", so it cannot continue. Delete it, and start a new run.");
         }
         return history;
     }
 
+    // ---- Cancel, abandon, delete and pause
+
     @Override
     public void cancel(String name, String key) {
-        cancel(existing(name, key));
+        cancel(requireRun(name, key));
     }
 
     private void cancel(StoredRun run) {
         if (!store.cancel(run)) {
-            throw refusal(existing(run.name(), run.key()), "An ended run cannot be cancelled.");
+            throw refusal(requireRun(run.name(), run.key()), "An ended run cannot be cancelled.");
         }
         // Only an execution can compensate the steps, and a blocked run is never claimed, so make it due.
         if (run.state() == RunState.BLOCKED) {
-            reset(run, RunState.WAITING, store.now(), "", RetryRules.ALL_RECORDS);
+            resetOrRefuse(run, RunState.WAITING, store.now(), "", RetryRules.ALL_RECORDS);
         }
     }
 
     @Override
     public void abandon(String name, String key) {
-        abandon(existing(name, key));
+        abandon(requireRun(name, key));
     }
 
     private void abandon(StoredRun run) {
@@ -282,11 +292,12 @@ public final class Operations implements WorkflowsMXBean {
             throw refusal(run, "An ended run cannot be abandoned.");
         }
         Runnable end = () ->
-                reset(run, RunState.CANCELLED, store.now() + run.keep(), RunReason.ABANDONED, RetryRules.ALL_RECORDS);
+                resetOrRefuse(run, RunState.CANCELLED, store.now() + run.keep(), RunReason.ABANDONED, RetryRules.ALL_RECORDS);
         ParentLink parent = ParentLink.in(store.index().records(run));
         if (parent == null) {
             end.run();
         } else {
+            // Tell the parent in the same commit, since it may be waiting for this child.
             parent.end(store, run, RunState.CANCELLED, new byte[0], end);
         }
         UnreadMessages.reportEnded(UnreadMessages.of(store, run.name(), run.key()), Environment.current());
@@ -294,7 +305,7 @@ public final class Operations implements WorkflowsMXBean {
 
     @Override
     public void delete(String name, String key) {
-        delete(existing(name, key));
+        delete(requireRun(name, key));
     }
 
     private void delete(StoredRun run) {
@@ -313,13 +324,13 @@ public final class Operations implements WorkflowsMXBean {
         store.setPaused(paused);
     }
 
-    private void reset(StoredRun run, RunState state, long due, String reason, int records) {
+    private void resetOrRefuse(StoredRun run, RunState state, long due, String reason, int records) {
         if (!store.reset(run, state, due, reason, records)) {
-            throw refusal(existing(run.name(), run.key()), "It changed during the action. Check it, and try again.");
+            throw refusal(requireRun(run.name(), run.key()), "It changed during the action. Check it, and try again.");
         }
     }
 
-    private StoredRun existing(String name, String key) {
+    private StoredRun requireRun(String name, String key) {
         StoredRun run = store.find(name, key);
         if (run == null) {
             throw new IllegalStateException("There is no run " + name + " \"" + key + "\".");

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * A durable object with some of the runs of a folder store. Its maps are used only within {@link #change} and {@link
  * #read}. A {@code String id} combines the workflow's name and the run's key, and a {@code UUID run} is the {@link
  * StoredRun#id}.
+ *
+ * <p>A <em>letter</em> is a stored message. It stays after the run has received it; only the run's records tell which
+ * letters are unread. A letter is <em>early</em> while its key has no run.
  */
 @Checkpointed(name = "reknit.runs", journal = JournalMode.EFFECTS)
 final class RunShard implements StoreChoice {
@@ -125,6 +128,8 @@ final class RunShard implements StoreChoice {
         work.run();
     }
 
+    // ---- Reading runs and records
+
     @Nullable
     StoredRun get(String id) {
         return runs.get(id);
@@ -155,6 +160,8 @@ final class RunShard implements StoreChoice {
         List<Entry> entries = records.getOrDefault(run.id(), List.of());
         return entries.isEmpty() ? null : entries.get(entries.size() - 1);
     }
+
+    // ---- Messages
 
     /** Returns whether a message with the same id is stored, or was {@linkplain #retireLetter retired}. */
     boolean hasLetter(RunStore.Message message) {
@@ -237,6 +244,8 @@ final class RunShard implements StoreChoice {
                 new Letter(letter, name, run.key(), RunStore.Message.INTERNAL, now, now + run.keep(), ""));
     }
 
+    // ---- Changing runs and records
+
     @Journaled
     void put(String id, StoredRun run, @Nullable UUID owner) {
         runs.put(id, run);
@@ -272,6 +281,8 @@ final class RunShard implements StoreChoice {
         records.remove(run);
         letters.remove(id);
     }
+
+    // ---- Restored runs, and the pause of the store
 
     /** Marks all unfinished runs as restored, so that they are not resumed until {@link #releaseRestored} is called. */
     @Journaled

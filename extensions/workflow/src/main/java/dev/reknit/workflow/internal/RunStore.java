@@ -22,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  * join the thread's atomic call or transaction, if there is one. An owner's write throws {@link FencedException} unless
  * id and epoch still match.
  *
+ * <p>A run is inserted by {@link #begin}. Each execution then has a {@code claim}, any number of {@code record} calls,
+ * and a {@link #release}; a run that is inserted as RUNNING needs no first claim. {@link #purge} finally deletes it.
+ * A <i>name</i> is that of a workflow without its version. A <i>topic</i> is what the API calls the name of a message.
+ *
  * @hidden Internal; not part of the API.
  */
 public interface RunStore extends AutoCloseable {

@@ -33,7 +33,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link BackedUp} layer of one call. Each attempt waits for exclusive use of the files, backs them up, and
- * restores them if it fails.
+ * restores them if it fails. An attempt passes through these methods:
+ *
+ * <ol>
+ *   <li>{@link #before} waits for its <em>turn</em> among the calls of this process.
+ *   <li>The invoker of {@link #within} waits for other processes, backs up each path in a <em>savepoint</em>, and calls
+ *       the method.
+ *   <li>{@link #started} notes the stage, if the method has returned one.
+ *   <li>{@link #after} restores the files after a failure, and releases them. If the attempt is {@link #abandoned}
+ *       instead, the returned task restores and releases them once that stage has completed.
+ * </ol>
  */
 final class BackedUpLayer implements Layer {
     /** The interval for polling whether another process still holds the files. */
@@ -46,7 +55,7 @@ final class BackedUpLayer implements Layer {
     /** The files of the current attempt, from the time it requests them; null between attempts. */
     private volatile @Nullable HeldFiles held;
 
-    private volatile boolean returnedStage;
+    private volatile boolean hasReturnedStage;
 
     BackedUpLayer(BackedUp annotation, Run run) {
         this.annotation = annotation;
@@ -103,7 +112,7 @@ final class BackedUpLayer implements Layer {
         return (self, arguments) -> {
             current.backUp();
             Object result = current.turn.during(() -> attempt.invoke(self, arguments));
-            returnedStage = result instanceof CompletionStage<?>;
+            hasReturnedStage = result instanceof CompletionStage<?>;
             return result;
         };
     }
@@ -115,10 +124,10 @@ final class BackedUpLayer implements Layer {
     @Override
     public CompletionStage<?> started(CompletionStage<?> stage) {
         HeldFiles current = held;
-        if (current == null || !returnedStage) {
+        if (current == null || !hasReturnedStage) {
             return stage;
         }
-        current.work = stage;
+        current.methodStage = stage;
         CompletableFuture<Object> copy = new CompletableFuture<>();
         stage.whenComplete((value, failure) -> {
             if (failure == null) {
@@ -147,7 +156,7 @@ final class BackedUpLayer implements Layer {
         held = null;
         return current == null
                 ? null
-                : () -> current.work.whenComplete(
+                : () -> current.methodStage.whenComplete(
                         (value, failure) -> current.end(/* failed= */ true, /* outcome= */ null));
     }
 
@@ -191,7 +200,7 @@ final class BackedUpLayer implements Layer {
         private final ReentrantLock lock = new ReentrantLock();
 
         /** The stage that the method has returned, if any. An abandoned attempt is restored only after it completes. */
-        private volatile CompletionStage<?> work = CompletableFuture.completedFuture(true);
+        private volatile CompletionStage<?> methodStage = CompletableFuture.completedFuture(true);
 
         private boolean isBackedUp;
         private boolean hasEnded;
@@ -208,7 +217,7 @@ final class BackedUpLayer implements Layer {
                     throw failure("was not called, since its caller is no longer waiting", null);
                 }
                 for (Path each : isBackedUp ? List.<Path>of() : paths) {
-                    FileSavepoint savepoint = open(each);
+                    FileSavepoint savepoint = openWhenUnlocked(each);
                     savepoints.add(savepoint);
                     IoThread.call(() -> {
                         savepoint.take(
@@ -227,7 +236,7 @@ final class BackedUpLayer implements Layer {
             }
         }
 
-        private FileSavepoint open(Path path) throws InterruptedException {
+        private FileSavepoint openWhenUnlocked(Path path) throws InterruptedException {
             while (true) {
                 try {
                     return FileSavepoint.open(path, annotation.to());

@@ -151,6 +151,8 @@ public final class BackupRepository implements AutoCloseable {
         return operation("list them", storage::catalog);
     }
 
+    // ---- The repository and its catalog
+
     /** Returns the finished backups, oldest first, without the {@linkplain #unreadable unreadable} ones. */
     public List<Backup> backups() {
         return catalog().finished().map(Manifest::backup).toList();
@@ -183,6 +185,7 @@ public final class BackupRepository implements AutoCloseable {
             return;
         }
         String id = id();
+        // Without an id, the repository is missing only if the folder has no files of backups either.
         if (id.isEmpty() ? names.stream().noneMatch(BackupFile::isStored) : !id.equals(knownId)) {
             throw new StoreException(
                     "The backup repository " + knownId + " is missing in " + folder
@@ -203,6 +206,8 @@ public final class BackupRepository implements AutoCloseable {
             return true;
         });
     }
+
+    // ---- Making and naming backups
 
     /**
      * Backs up a folder or a single file, which may change meanwhile. Each store in it is backed up consistently.
@@ -281,10 +286,10 @@ public final class BackupRepository implements AutoCloseable {
     Backup write(String path, @Nullable Folder store, BackupOptions options, Work work) throws IOException {
         storage.recover();
         Catalog catalog = storage.catalog();
-        return new BackupRun(storage, catalog, clock, source(catalog, path, store), options).run(work);
+        return new BackupRun(storage, catalog, clock, identifySource(catalog, path, store), options).run(work);
     }
 
-    private BackupRun.Source source(Catalog catalog, String path, @Nullable Folder store) throws IOException {
+    private BackupRun.Source identifySource(Catalog catalog, String path, @Nullable Folder store) throws IOException {
         try (ChunkReader reader = storage.reader()) {
             Sources.Match match = new Sources(catalog, reader, label).of(path, store);
             return new BackupRun.Source(match.name(), match.id(), store != null, holdsSavepoints);
@@ -295,7 +300,7 @@ public final class BackupRepository implements AutoCloseable {
     public String sourceOf(Path source) {
         return operation("identify " + source, () -> {
             Path root = Locations.path(source).toRealPath();
-            return source(storage.catalog(), FileNames.text(root), storeAt(root))
+            return identifySource(storage.catalog(), FileNames.text(root), storeAt(root))
                     .name();
         });
     }
@@ -304,7 +309,7 @@ public final class BackupRepository implements AutoCloseable {
     public String sourceOf(Folder store) {
         return operation(
                 "identify " + store,
-                () -> source(storage.catalog(), Sources.location(store), store).name());
+                () -> identifySource(storage.catalog(), Sources.location(store), store).name());
     }
 
     /** Names a backup, so that retention keeps it. */
@@ -315,6 +320,8 @@ public final class BackupRepository implements AutoCloseable {
             return backup.named(name);
         });
     }
+
+    // ---- Listing and restoring files
 
     /**
      * A file, folder or link in a backup.
@@ -386,7 +393,7 @@ public final class BackupRepository implements AutoCloseable {
      */
     public BackupProgress restore(
             Backup backup, String path, Path to, boolean replace, Consumer<BackupProgress> progress) {
-        return restore(select(backup, path, to, /* besideStore= */ false), existing(replace), progress);
+        return restoreSelection(select(backup, path, to, /* besideStore= */ false), treatmentOfExisting(replace), progress);
     }
 
     /**
@@ -396,6 +403,7 @@ public final class BackupRepository implements AutoCloseable {
      * @hidden Internal; not part of the API.
      */
     public Backup lastOfWholeFolder(Backup backup) {
+        // A negative otherBytes marks a backup of only the store.
         return catalog().of(backup.source()).stream()
                 .filter(each ->
                         each.number() <= backup.number() && each.origin().otherBytes() >= 0)
@@ -409,7 +417,7 @@ public final class BackupRepository implements AutoCloseable {
      * @hidden Internal; not part of the API.
      */
     public BackupProgress restoreBesideStore(Backup backup, Path to, boolean replace) {
-        return restore(select(backup, "", to, /* besideStore= */ true), existing(replace), progress -> {});
+        return restoreSelection(select(backup, "", to, /* besideStore= */ true), treatmentOfExisting(replace), progress -> {});
     }
 
     /**
@@ -422,17 +430,21 @@ public final class BackupRepository implements AutoCloseable {
         Selection selection = select(backup, path, to, backup.isStore() && path.isEmpty());
         operation("restore backup " + backup.number() + " to " + to, () -> {
             try (ChunkReader reader = storage.reader(selection.manifest().key())) {
-                new FolderRestore(selection, reader, existing(replace), progress -> {}).checkIsFree();
+                new FolderRestore(selection, reader, treatmentOfExisting(replace), progress -> {}).checkIsFree();
                 selection.preview(reader, changes);
                 return true;
             }
         });
     }
 
-    private static FolderRestore.Existing existing(boolean replace) {
+    private static FolderRestore.Existing treatmentOfExisting(boolean replace) {
         return replace ? FolderRestore.Existing.COMPARED : FolderRestore.Existing.REFUSED;
     }
 
+    /**
+     * Resolves what to restore, and where. With {@code besideStore}, only the files that do not belong to the store are
+     * selected.
+     */
     private Selection select(Backup backup, String path, Path to, boolean besideStore) {
         Path target = Locations.path(to);
         String wanted = FileNames.normalized(path);
@@ -464,13 +476,13 @@ public final class BackupRepository implements AutoCloseable {
     void rollBack(Backup backup, Path target, Predicate<Path> spared) {
         Manifest manifest = operation(
                 "read backup " + backup.number(), () -> storage.catalog().get(backup.number()));
-        restore(
+        restoreSelection(
                 Selection.of(manifest, "", target, /* besideStore= */ false, spared),
                 FolderRestore.Existing.TRUSTED,
                 progress -> {});
     }
 
-    private BackupProgress restore(
+    private BackupProgress restoreSelection(
             Selection selection, FolderRestore.Existing existing, Consumer<BackupProgress> progress) {
         return operation("restore backup " + selection.manifest().number() + " to " + selection.target(), () -> {
             try (ChunkReader reader = storage.reader(selection.manifest().key())) {
@@ -479,6 +491,8 @@ public final class BackupRepository implements AutoCloseable {
             }
         });
     }
+
+    // ---- Provenance, and earlier states of a store
 
     /**
      * A backup with its provenance.
@@ -514,16 +528,16 @@ public final class BackupRepository implements AutoCloseable {
         List<Details> all = new ArrayList<>();
         catalog().finished().forEach(each -> {
             if (!each.origin().hasStoreAt("")) {
-                all.add(details(each, each.backup(), 0, new CopyInfo(History.ORIGINAL, 0, null, false)));
+                all.add(toDetails(each, each.backup(), 0, new CopyInfo(History.ORIGINAL, 0, null, false)));
             }
             each.stores()
                     .forEach(store ->
-                            all.add(details(each, store.backup(), store.mark().id(), store.info())));
+                            all.add(toDetails(each, store.backup(), store.mark().id(), store.info())));
         });
         return all;
     }
 
-    private static Details details(Manifest manifest, Backup backup, long storeId, CopyInfo info) {
+    private static Details toDetails(Manifest manifest, Backup backup, long storeId, CopyInfo info) {
         return new Details(
                 backup,
                 Origin.path(backup.source()),
@@ -564,6 +578,8 @@ public final class BackupRepository implements AutoCloseable {
         });
         return state.orElse(null);
     }
+
+    // ---- Deleting
 
     /**
      * Deletes the backups of a source that the rules do not keep, after verifying the newest.
@@ -647,6 +663,8 @@ public final class BackupRepository implements AutoCloseable {
         });
     }
 
+    // ---- Keys, repair and verification
+
     /**
      * Encrypts all backups with the current key, and deletes their earlier copies. It can be interrupted and repeated.
      * That includes the files of an encrypted store within a backup, unless their key was not given; see {@link #keys}.
@@ -687,6 +705,7 @@ public final class BackupRepository implements AutoCloseable {
             try (ChunkReader reader = storage.reader()) {
                 Map<Long, Folder> newestFirst = new TreeMap<>(Comparator.reverseOrder());
                 for (Manifest.StorePart each : storage.catalog().stores(source)) {
+                    // Use only backups whose data belongs to the store's history, if that history is known.
                     if (History.isUnknown(store) || each.info().leadsTo(History.of(store))) {
                         newestFirst.put(
                                 each.backup().number(),

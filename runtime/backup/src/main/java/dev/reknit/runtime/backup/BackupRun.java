@@ -20,10 +20,10 @@ final class BackupRun {
     private static final int PACKS_PER_SAVE = 4;
 
     /** The size of the random sample of the previous backup that each backup reads back. */
-    private static final long SCRUB_BYTES = 16 << 20;
+    private static final long SAMPLE_BYTES = 16 << 20;
 
     /** The size of that sample in a remote repository, where downloads cost money. */
-    private static final long REMOTE_SCRUB_BYTES = 512 << 10;
+    private static final long REMOTE_SAMPLE_BYTES = 512 << 10;
 
     private final Storage storage;
     private final Catalog catalog;
@@ -31,6 +31,8 @@ final class BackupRun {
     private final Source source;
     private final BackupOptions options;
     private final Instant begun;
+
+    /** The id of the repository. The first backup chooses it at random, and never as 0, which means none. */
     private final long repository;
     private final String host = SharedFiles.thisHost();
 
@@ -43,6 +45,8 @@ final class BackupRun {
     private final EntryWriter fileList;
     private final BackupWriter writer;
     private int packsSinceSave;
+
+    /** Set before the last pack is flushed, after which {@link #afterPack} saves no interim manifest. */
     private boolean isEnding;
 
     /**
@@ -84,6 +88,7 @@ final class BackupRun {
                 previous().map(each -> each.backup().bytes()).orElse(0L));
     }
 
+    /** Returns the newest finished backup of the source. */
     private Optional<Manifest> previous() {
         return earlierBackups.stream().filter(Manifest::isFinished).findFirst();
     }
@@ -96,6 +101,7 @@ final class BackupRun {
             if (!source.isSavepoint) {
                 reportDamage(reader, verification);
             }
+            // A backup can serve as a base only if the chunks of its list of files are intact.
             List<Manifest> bases = new ArrayList<>();
             for (Manifest each : bases()) {
                 if (verification.areWhole(each.list())) {
@@ -131,7 +137,7 @@ final class BackupRun {
      */
     private List<ChunkId> sample(Set<ChunkId> pieces, ChunkReader reader) {
         long total = pieces.stream().mapToLong(reader::length).sum();
-        long sliceBytes = reader.isRemote() ? REMOTE_SCRUB_BYTES : SCRUB_BYTES;
+        long sliceBytes = reader.isRemote() ? REMOTE_SAMPLE_BYTES : SAMPLE_BYTES;
         long slices = kind == BackupKind.FULL ? 1 : total / sliceBytes + 1;
         long slice = new SplittableRandom(number).nextLong(slices);
         List<ChunkId> sample = new ArrayList<>();
@@ -155,6 +161,7 @@ final class BackupRun {
                 .filter(each -> !each.isFinished() && each.backup().kind() == kind);
         Stream<Manifest> finished = earlierBackups.stream()
                 .filter(Manifest::isFinished)
+                // An incremental backup builds on the newest one, a differential on the newest full one.
                 .filter(each -> kind == BackupKind.INCREMENTAL || each.backup().kind() == BackupKind.FULL)
                 .limit(kind == BackupKind.FULL ? 0 : 1);
         return Stream.concat(interrupted, finished).toList();
@@ -167,6 +174,7 @@ final class BackupRun {
         }
     }
 
+    /** Saves the final manifest, and deletes the manifests of interrupted backups of the source. */
     private Backup finish(Manifest done) throws IOException {
         if (!source.isSavepoint && !done.backup().isOfReplacedStore()) {
             SuddenLoss.check(catalog, done, options.problems());

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The location of each chunk. Chunks are deduplicated only among the chunks under the same key, so that a backup needs
- * only its own key and never depends on unencrypted data. An instance is the view for one key. One thread changes it;
+ * only its own key and never depends on unencrypted data. An instance is the view for one encryption key. One thread changes it;
  * other threads may read it.
  */
 final class ChunkIndex {
@@ -46,18 +46,19 @@ final class ChunkIndex {
         /** The earlier copies of the chunks that are stored more than once. */
         final Map<Place, ChunkId> superseded = new ConcurrentHashMap<>();
 
+        /** The id of the encryption key of each readable pack, by pack number. */
         final Map<Long, String> keyIds = new ConcurrentSkipListMap<>();
         final Map<Long, String> damage = new ConcurrentSkipListMap<>();
         final Map<String, RuntimeException> lackingKeys = new ConcurrentHashMap<>();
 
         /** The numbers of the packs that the folder had when the index was read. */
-        List<Long> listed = List.of();
+        List<Long> listedPacks = List.of();
 
         /** The highest pack number in use. */
         long last;
 
         /** Whether this process has begun a pack. It is then the only writer, so the index needs no refresh. */
-        boolean isWritten;
+        boolean hasBegunPack;
     }
 
     private ChunkIndex(Packs shared, String key) {
@@ -75,17 +76,18 @@ final class ChunkIndex {
 
     /** Reads the packs again if another process has added or deleted any, and returns whether that was the case. */
     boolean refresh(Folder folder, @Nullable KeyProvider keys) throws IOException {
-        List<Long> now = shared.isWritten ? shared.listed : BackupFile.PACK.in(folder);
-        if (now.equals(shared.listed)) {
+        List<Long> currentPacks = shared.hasBegunPack ? shared.listedPacks : BackupFile.PACK.in(folder);
+        if (currentPacks.equals(shared.listedPacks)) {
             return false;
         }
-        shared.listed = now;
+        shared.listedPacks = currentPacks;
         shared.byKey.values().forEach(Map::clear);
         shared.superseded.clear();
         shared.keyIds.clear();
         shared.damage.clear();
-        now.forEach(this::skipTo);
-        if (Parallel.map(now, Catalog.readers(folder), each -> load(folder, keys, each))
+        currentPacks.forEach(this::skipTo);
+        // If a pack has vanished meanwhile, its chunks may be in a new one, so list the packs again.
+        if (Parallel.map(currentPacks, Catalog.readers(folder), each -> load(folder, keys, each))
                 .contains(false)) {
             refresh(folder, keys);
         }
@@ -207,7 +209,7 @@ final class ChunkIndex {
     }
 
     long nextPack() {
-        shared.isWritten = true;
+        shared.hasBegunPack = true;
         return ++shared.last;
     }
 }

@@ -37,6 +37,8 @@ final class FolderBackup {
     private final Path root;
     private final Predicate<Path> leftOut;
     private final BackupOptions options;
+
+    /** The files of the earlier backups, whose contents are reused if they are unchanged. */
     private final KnownFiles known;
     private final BackupWriter writer;
     private long position;
@@ -85,7 +87,7 @@ final class FolderBackup {
             all.forEach(each -> children.add(FileNames.text(each.getFileName())));
             isStore = children.stream().anyMatch(StoreLayout::isOwn) && StoreLayout.isStore(folder);
         } catch (IOException | DirectoryIteratorException e) {
-            miss(entry.path(), folder, e.toString());
+            reportUnreadable(entry.path(), folder, e.toString());
         }
         writer.add(entry);
         Map<String, Entry> ofStore = isStore ? addStore(folder, entry.path(), children) : Map.of();
@@ -119,15 +121,16 @@ final class FolderBackup {
             position = path.isEmpty() ? store.position() : position;
             return files;
         } catch (StoreCorruptException | AccessDeniedException e) {
+            // An unreadable store fails the backup only if it is the source itself.
             if (path.isEmpty()) {
                 throw e;
             }
-            miss(path, folder, "" + e.getMessage());
+            reportUnreadable(path, folder, "" + e.getMessage());
             return Map.of();
         }
     }
 
-    private void miss(String name, Path path, String why) {
+    private void reportUnreadable(String name, Path path, String why) {
         writer.miss(name);
         options.problems().accept(path + " cannot be read: " + why);
     }
@@ -144,7 +147,7 @@ final class FolderBackup {
         } catch (NoSuchFileException gone) {
             return;
         } catch (IOException e) {
-            miss(name, path, e.toString());
+            reportUnreadable(name, path, e.toString());
             return;
         }
         if (found != null) {
@@ -153,28 +156,30 @@ final class FolderBackup {
     }
 
     private void addFile(Path path, FileAttributes.Found found) throws IOException {
+        // The file has several hard links. Only the first is stored with its contents.
         if (found.names() > 1) {
             String first = firstPaths.putIfAbsent(
                     List.of(found.device(), found.entry().file()), found.entry().path());
             if (first != null) {
-                writer.add(sameAs(first, found.entry()));
+                writer.add(hardLinkTo(first, found.entry()));
                 return;
             }
         }
         Entry unchanged = known.unchanged(found.entry());
         if (unchanged != null) {
             writer.add(unchanged);
-        } else if (!read(path, found.entry())) {
+        } else if (!readAndAdd(path, found.entry())) {
+            // The file is not in the backup, so a further hard link must not refer to it.
             firstPaths.remove(List.of(found.device(), found.entry().file()));
         }
     }
 
-    private static Entry sameAs(String first, Entry entry) {
+    private static Entry hardLinkTo(String first, Entry entry) {
         return new Entry(entry.path(), Entry.Kind.SAME, -1, 0, 0, 0, 0, 0, 0, first, List.of());
     }
 
     /** Reads a file, and returns whether the backup now contains it. */
-    private boolean read(Path path, Entry found) throws IOException {
+    private boolean readAndAdd(Path path, Entry found) throws IOException {
         Entry before = found;
         for (int i = 1; ; i++) {
             long begun = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
@@ -185,15 +190,15 @@ final class FolderBackup {
                 after = FileAttributes.read(path, before.path());
             } catch (NoSuchFileException | ContentWriter.UnreadableException e) {
                 if (!Files.notExists(path)) {
-                    miss(found.path(), path, "" + Objects.requireNonNullElse(e.getCause(), e));
+                    reportUnreadable(found.path(), path, "" + Objects.requireNonNullElse(e.getCause(), e));
                 }
                 return false;
             }
-            boolean isSame = after != null && after.entry().isAsIn(before);
-            if (isSame || after == null || i == ATTEMPTS) {
+            boolean isUnchanged = after != null && after.entry().isAsIn(before);
+            if (isUnchanged || after == null || i == ATTEMPTS) {
                 // The next backup reads the file again if it changed, or if its timestamps could hide a change.
-                writer.add(before.with(stored, !isSame || isRecent(before, begun)));
-                if (!isSame) {
+                writer.add(before.with(stored, !isUnchanged || isRecent(before, begun)));
+                if (!isUnchanged) {
                     // Another program's log may be named like a segment, and must not be mistaken for a damaged store.
                     if (!StoreLayout.isData(FileNames.last(found.path()))) {
                         writer.miss(found.path());

@@ -40,6 +40,18 @@ import org.jspecify.annotations.Nullable;
  * Restores files. A file that replaces another is written beside it, fsynced and renamed, so at any moment the path has
  * either the old or the new file. Files and folders are private until they are complete. Fsyncs are batched, and the
  * times and permissions of folders are set last.
+ *
+ * <p>A <em>place</em> is the path that an entry of the backup gets in the target. {@link #run} has these steps:
+ *
+ * <ol>
+ *   <li>Check that the target may be written.
+ *   <li>{@link #put} each selected entry. A folder precedes its contents, and stays in {@link #openFolders} until an
+ *       entry outside of it follows. Then {@link #finishFolder} deletes from it what the backup lacks.
+ *   <li>Written files collect in {@link #batch}, until {@link #flush} fsyncs them and renames them to their places.
+ *   <li>Mark the intact stores as finished, set the attributes of the folders, and fsync the folders.
+ * </ol>
+ *
+ * <p>A file whose backup is damaged is skipped, and reported at the end. An {@code IOException} ends the restore.
  */
 final class FolderRestore {
     private static final String TEMPORARY = ".reknit-restore";
@@ -65,9 +77,9 @@ final class FolderRestore {
     private final Consumer<BackupProgress> progress;
 
     /** The folders on the current path, innermost first, each with the names that the backup has in it. */
-    private final Deque<OpenFolder> open = new ArrayDeque<>();
+    private final Deque<OpenFolder> openFolders = new ArrayDeque<>();
 
-    private final List<OpenFolder> finished = new ArrayList<>();
+    private final List<OpenFolder> finishedFolders = new ArrayList<>();
 
     /** Files that are written and not yet fsynced. */
     private final List<Written> batch = new ArrayList<>();
@@ -80,18 +92,18 @@ final class FolderRestore {
     /** The histories that the folders of these stores had before the restore; none for a new folder. */
     private final Map<String, History> formerHistories = new HashMap<>();
 
-    private final Set<String> damaged = new LinkedHashSet<>();
-    private @Nullable StoreException damage;
+    private final Set<String> damagedPaths = new LinkedHashSet<>();
+    private @Nullable StoreException firstDamage;
     private long files;
     private long bytes;
     private long reportedBytes;
-    private long expected;
+    private long expectedBytes;
 
     /** The entries of unselected files that have a selected hard link. Null until the first is needed. */
     private @Nullable Map<String, Entry> unselected;
 
     /** The path at which each of these unselected files was restored. */
-    private final Map<String, Path> placed = new HashMap<>();
+    private final Map<String, Path> placesOfUnselected = new HashMap<>();
 
     /** How existing files are treated. */
     enum Existing {
@@ -159,17 +171,17 @@ final class FolderRestore {
             StoreFolders.refuseOpen(target, spared);
             verifyReplacedStores();
         }
-        expected = selection.manifest().backup().bytes();
+        expectedBytes = selection.manifest().backup().bytes();
         try {
             putAll(ofSource);
         } finally {
-            release();
+            closeAndDiscardTemporaries();
         }
-        if (damage != null) {
+        if (firstDamage != null) {
             throw new StoreException(
-                    "All was restored but " + damaged.size() + " of the files, such as "
-                            + damaged.iterator().next() + ". " + damage.getMessage(),
-                    damage);
+                    "All was restored but " + damagedPaths.size() + " of the files, such as "
+                            + damagedPaths.iterator().next() + ". " + firstDamage.getMessage(),
+                    firstDamage);
         }
         if (files == 0) {
             throw selection.nothingFound();
@@ -180,7 +192,7 @@ final class FolderRestore {
     private void reportProgress(long done) {
         if (done - reportedBytes >= PROGRESS_BYTES) {
             reportedBytes = done;
-            progress.accept(new BackupProgress(files, done, Math.max(expected, done)));
+            progress.accept(new BackupProgress(files, done, Math.max(expectedBytes, done)));
         }
     }
 
@@ -193,13 +205,13 @@ final class FolderRestore {
                 reportProgress(bytes);
             }
         }
-        while (!open.isEmpty()) {
-            finish(open.pop());
+        while (!openFolders.isEmpty()) {
+            finishFolder(openFolders.pop());
         }
         flush();
         // An intact store begins a new history. One with a damaged file stays marked as unfinished.
         for (Map.Entry<String, DiskFolder> each : stores.entrySet()) {
-            if (damaged.stream()
+            if (damagedPaths.stream()
                     .noneMatch(path -> selection.isStoreFile(path)
                             && FileNames.parent(path).equals(each.getKey()))) {
                 Origin.StoreMark store =
@@ -216,9 +228,10 @@ final class FolderRestore {
             }
             FileOperations.delete(each.getValue().path().resolve(StoreLayout.LOCK));
         }
+        // Folders come last, because each change within a folder sets its time of modification.
         List<Path> changed = new ArrayList<>();
-        for (OpenFolder each : finished) {
-            if (!isTrusted(each.path(), each.entry())) {
+        for (OpenFolder each : finishedFolders) {
+            if (!isTrustedAndUnchanged(each.path(), each.entry())) {
                 restoreAttributes(each);
                 changed.add(each.path());
             }
@@ -246,7 +259,7 @@ final class FolderRestore {
         try {
             FileAttributes.restore(folder.path(), folder.entry());
         } catch (FileSystemException e) {
-            checkIsVolume(folder.path(), folder.entry(), e);
+            tolerateOnlyAtVolumeRoot(folder.path(), folder.entry(), e);
         }
     }
 
@@ -254,7 +267,7 @@ final class FolderRestore {
      * Accepts a failure to set the attributes of a volume's root folder, which often belongs to the superuser. The
      * folder may keep its current attributes, unless they would expose files.
      */
-    private void checkIsVolume(Path folder, Entry entry, FileSystemException refused) throws IOException {
+    private void tolerateOnlyAtVolumeRoot(Path folder, Entry entry, FileSystemException refused) throws IOException {
         FileAttributes.Found now = FileAttributes.read(folder, "");
         if (!folder.equals(target) || now == null || (now.entry().mode() & ~entry.mode() & OTHERS_EXECUTE) != 0) {
             throw new IOException(
@@ -291,7 +304,7 @@ final class FolderRestore {
         });
         for (Written each : batch) {
             if (!each.file().equals(each.place())) {
-                clear(each.place());
+                deleteIfFolder(each.place());
                 FileOperations.rename(each.file(), each.place());
             }
         }
@@ -299,7 +312,7 @@ final class FolderRestore {
         batchBytes = 0;
     }
 
-    private void release() throws IOException {
+    private void closeAndDiscardTemporaries() throws IOException {
         for (Written each : batch) {
             each.channel().close();
             if (!each.file().equals(each.place())) {
@@ -330,34 +343,39 @@ final class FolderRestore {
         return FileNames.isWithin(path, wanted);
     }
 
+    // ---- Entries and folders
+
     /** Restores an entry. If its backup is damaged, the existing file is left unchanged, and the restore continues. */
     private void tryToPut(Entry entry) throws IOException {
-        if (entry.kind() == Entry.Kind.SAME && damaged.contains(entry.target())) {
-            damaged.add(entry.path());
+        // An entry of the kind SAME is a hard link to an earlier entry, and is lost with it.
+        if (entry.kind() == Entry.Kind.SAME && damagedPaths.contains(entry.target())) {
+            damagedPaths.add(entry.path());
         }
         try {
             put(entry);
         } catch (StoreException e) {
-            damage = damage == null ? e : damage;
-            damaged.add(entry.path());
-            placed.remove(entry.target());
+            firstDamage = firstDamage == null ? e : firstDamage;
+            damagedPaths.add(entry.path());
+            placesOfUnselected.remove(entry.target());
         }
     }
 
     private void put(Entry entry) throws IOException {
         Path place = selection.place(entry.path());
-        while (!open.isEmpty() && !place.startsWith(open.peek().path())) {
-            finish(open.pop());
+        // Finish the folders that this entry is outside of, and protect its name from deletion in its parent.
+        while (!openFolders.isEmpty() && !place.startsWith(openFolders.peek().path())) {
+            finishFolder(openFolders.pop());
         }
-        if (!open.isEmpty()) {
-            open.peek().names().add(place.getFileName());
+        if (!openFolders.isEmpty()) {
+            openFolders.peek().names().add(place.getFileName());
         } else if (place.getParent() != null) {
             Files.createDirectories(place.getParent());
         }
-        if (damaged.contains(entry.path())) {
+        if (damagedPaths.contains(entry.path())) {
             return;
         }
-        if (open.isEmpty()
+        // Never replace the target folder itself by a single file, except in the rollback of a savepoint.
+        if (openFolders.isEmpty()
                 && entry.kind() != Entry.Kind.FOLDER
                 && existing != Existing.TRUSTED
                 && Files.isDirectory(place, LinkOption.NOFOLLOW_LINKS)) {
@@ -368,8 +386,8 @@ final class FolderRestore {
             case FILE ->
                 putFile(
                         place,
-                        selection.isStoreFile(entry.path()) && !open.isEmpty()
-                                ? entry.privateIn(open.element().entry())
+                        selection.isStoreFile(entry.path()) && !openFolders.isEmpty()
+                                ? entry.privateIn(openFolders.element().entry())
                                 : entry);
             case LINK -> putLink(place, entry);
             case SAME -> putHardLink(place, entry);
@@ -382,16 +400,18 @@ final class FolderRestore {
             FileOperations.deleteIfExists(place);
             Files.createDirectory(place, FileAttributes.PRIVATE_FOLDER);
         } else if (!Files.isWritable(place)) {
+            // Make the folder writable. Its permissions are restored at the end.
             FileAttributes.open(place);
         } else {
             try {
                 FileAttributes.restrict(place, entry);
             } catch (FileSystemException e) {
-                checkIsVolume(place, entry, e);
+                tolerateOnlyAtVolumeRoot(place, entry, e);
             }
         }
         Set<Path> names = new HashSet<>();
         if (selection.manifest().origin().hasStoreAt(entry.path())) {
+            // Lock and empty a store that is restored, and mark it as unfinished, which keeps applications out.
             if (selection.restoresStoreAt(entry.path())) {
                 DiskFolder store = DiskFolder.open(place);
                 stores.put(entry.path(), store);
@@ -402,6 +422,7 @@ final class FolderRestore {
                 unfinished.begin("");
                 unfinished.clear();
             }
+            // The store's own files that are here now must survive finishFolder.
             for (String each : SharedFiles.list(place)) {
                 if (StoreLayout.isOwn(each)) {
                     names.add(FileNames.path(each));
@@ -409,12 +430,12 @@ final class FolderRestore {
                 }
             }
         }
-        open.push(new OpenFolder(place, entry, names, isNew ? FileAttributes.read(place, "") : null));
+        openFolders.push(new OpenFolder(place, entry, names, isNew ? FileAttributes.read(place, "") : null));
     }
 
     /** Deletes the files that the backup does not have. */
-    private void finish(OpenFolder folder) throws IOException {
-        finished.add(folder);
+    private void finishFolder(OpenFolder folder) throws IOException {
+        finishedFolders.add(folder);
         if (!folder.isNew()) {
             for (Path each : children(folder.path())) {
                 if (!folder.names().contains(each.getFileName())
@@ -435,7 +456,7 @@ final class FolderRestore {
      * Returns whether a path may be skipped, because its attributes are {@linkplain Existing#TRUSTED trusted} and
      * unchanged.
      */
-    private boolean isTrusted(Path place, Entry entry) throws IOException {
+    private boolean isTrustedAndUnchanged(Path place, Entry entry) throws IOException {
         if (existing != Existing.TRUSTED || !Files.exists(place, LinkOption.NOFOLLOW_LINKS)) {
             return false;
         }
@@ -450,8 +471,7 @@ final class FolderRestore {
             SharedFiles.sync(folder);
             return true;
         } catch (IOException unsupported) {
-            return false;
-            // Not every file system can fsync a folder.
+            return false; // Not every file system can fsync a folder.
         }
     }
 
@@ -477,14 +497,17 @@ final class FolderRestore {
         return isEmpty && FileOperations.deleteIfExists(path);
     }
 
+    // ---- Files
+
     private void putFile(Path place, Entry entry) throws IOException {
-        boolean isNew = !open.isEmpty() && open.element().isNew();
-        if (!isNew && isTrusted(place, entry)) {
+        boolean isNew = !openFolders.isEmpty() && openFolders.element().isNew();
+        if (!isNew && isTrustedAndUnchanged(place, entry)) {
             return;
         }
+        // Keep a file with the right content, or rewrite it in place, or else write a new one.
         if (!isNew && canKeepFile(place, entry)) {
             FileAttributes.restore(place, entry);
-        } else if (!isNew && isSameFile(place, entry)) {
+        } else if (!isNew && canRewriteInPlace(place, entry)) {
             FileAttributes.restrict(place, entry);
             write(place, place, entry, StandardOpenOption.WRITE);
         } else {
@@ -501,7 +524,7 @@ final class FolderRestore {
      * Returns whether a file can be rewritten in place. Rewriting is preferred because the application may still have
      * the file open, and would lose its later writes if the file were replaced.
      */
-    private boolean isSameFile(Path place, Entry entry) throws IOException {
+    private boolean canRewriteInPlace(Path place, Entry entry) throws IOException {
         FileAttributes.Found found =
                 existing == Existing.TRUSTED && Files.isWritable(place) ? FileAttributes.read(place, "") : null;
         return found != null
@@ -516,7 +539,7 @@ final class FolderRestore {
     }
 
     /** Deletes a folder at the given place, because a folder cannot be replaced by a file. */
-    private void clear(Path place) throws IOException {
+    private void deleteIfFolder(Path place) throws IOException {
         if (Files.isDirectory(place, LinkOption.NOFOLLOW_LINKS)) {
             delete(place, spared);
         }
@@ -539,7 +562,7 @@ final class FolderRestore {
             throw e;
         }
         batch.add(new Written(
-                out, file, place, entry, !open.isEmpty() && open.element().givesOwnersOf(entry)));
+                out, file, place, entry, !openFolders.isEmpty() && openFolders.element().givesOwnersOf(entry)));
         batchBytes += entry.size();
         if (batch.size() >= BATCH_FILES || batchBytes >= BATCH_BYTES) {
             flush();
@@ -594,31 +617,33 @@ final class FolderRestore {
         }
     }
 
+    // ---- Links
+
     private void putLink(Path place, Entry entry) throws IOException {
         Path temporary = temporary(place);
         Files.createSymbolicLink(temporary, FileNames.path(entry.target()));
         FileAttributes.restore(temporary, entry);
-        clear(place);
+        deleteIfFolder(place);
         FileOperations.rename(temporary, place);
     }
 
     /** Restores a hard link. If its first name is not selected, the first selected name gets the content. */
     private void putHardLink(Path place, Entry entry) throws IOException {
         Path first =
-                isWanted(entry.target()) ? selection.place(entry.target()) : placed.putIfAbsent(entry.target(), place);
+                isWanted(entry.target()) ? selection.place(entry.target()) : placesOfUnselected.putIfAbsent(entry.target(), place);
         if (first == null) {
-            putFile(place, unselected(entry.target()));
+            putFile(place, findUnselected(entry.target()));
             return;
         }
-        flush();
+        flush(); // The first name may still be a temporary file.
         Path temporary = temporary(place);
         Files.createLink(temporary, first);
-        clear(place);
+        deleteIfFolder(place);
         FileOperations.deleteIfExists(place); // A rename between two links to the same file does nothing.
         FileOperations.rename(temporary, place);
     }
 
-    private Entry unselected(String path) throws IOException {
+    private Entry findUnselected(String path) throws IOException {
         if (unselected == null) {
             Set<String> needed = new HashSet<>();
             for (Entry each : entries) {

@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
  * Writes chunks into packs, without duplicates. Several threads hash and compress the chunks. The calling thread writes
  * them in submission order, so that the same input causes the same disk operations. The callback of a chunk runs in
  * that order, too.
+ *
+ * <p>{@code add} queues a chunk (also called a <em>piece</em>). {@link #drain} takes prepared chunks from the queue,
+ * and appends the new ones to the open pack. {@link #finishPack} ends a pack with an index of its chunks, when it is
+ * full or at {@link #flush}. Only then are these chunks durable.
  */
 final class PackWriter implements AutoCloseable {
     private static final int MAX_QUEUED_CHUNKS = 4_096;
@@ -31,7 +35,7 @@ final class PackWriter implements AutoCloseable {
             2 * Math.min(16, Runtime.getRuntime().availableProcessors()) * Chunker.FILES.maxBytes();
     private static final int CHUNK_RECORD = 1;
     private static final int INDEX_RECORD = 2;
-    private static final ChunkId NONE = new ChunkId(0, 0, 0, 0);
+    private static final ChunkId NO_CHUNK = new ChunkId(0, 0, 0, 0);
 
     /**
      * The threads that hash and compress chunks. All backups of the process share them, because they do no I/O, and a
@@ -46,7 +50,9 @@ final class PackWriter implements AutoCloseable {
     private final int packBytes;
     private final Step afterPack;
     private final Deque<Queued> queue = new ArrayDeque<>();
-    private final List<ChunkId> inPack = new ArrayList<>();
+    private final List<ChunkId> chunksInOpenPack = new ArrayList<>();
+
+    /** The open pack; null until the next new chunk begins one. */
     private @Nullable BackupFileWriter pack;
     private int queuedBytes;
     private boolean isDraining;
@@ -142,7 +148,7 @@ final class PackWriter implements AutoCloseable {
                     && (queuedBytes > maxBytes || queue.size() > maxChunks || isDone(queue.element()))) {
                 Queued next = queue.remove();
                 queuedBytes -= next.bytes();
-                next.taker().take(next.piece() == null ? NONE : store(await(next.piece())));
+                next.taker().take(next.piece() == null ? NO_CHUNK : store(await(next.piece())));
             }
         } finally {
             isDraining = false;
@@ -164,7 +170,7 @@ final class PackWriter implements AutoCloseable {
             long at = into.add(CHUNK_RECORD, record);
             int bytes = (int) (into.end() - at);
             index.put(prepared.id(), new ChunkIndex.Place(into.number(), (int) at, bytes, prepared.length()));
-            inPack.add(prepared.id());
+            chunksInOpenPack.add(prepared.id());
             stored += bytes;
             if (into.end() > packBytes) {
                 finishPack();
@@ -178,15 +184,15 @@ final class PackWriter implements AutoCloseable {
         if (full == null) {
             return;
         }
-        ByteBuffer entries = ByteBuffer.allocate(inPack.size() * ChunkIndex.ENTRY);
-        for (ChunkId each : inPack) {
+        ByteBuffer entries = ByteBuffer.allocate(chunksInOpenPack.size() * ChunkIndex.ENTRY);
+        for (ChunkId each : chunksInOpenPack) {
             ChunkIndex.Place place = Objects.requireNonNull(index.place(each));
             each.write(entries);
             entries.putInt(place.offset()).putInt(place.stored()).putInt(place.length());
         }
         full.finish(INDEX_RECORD, PackedRecord.of(entries.array()));
         pack = null;
-        inPack.clear();
+        chunksInOpenPack.clear();
         afterPack.run();
     }
 

@@ -16,7 +16,18 @@ import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Deletes backups and the chunks that only they need, after verifying their successors. */
+/**
+ * Deletes backups, and the chunks that only they need. It has three operations:
+ *
+ * <ul>
+ *   <li>{@link #keep} deletes the backups that retention rules let expire. It first verifies their <em>successors</em>:
+ *       the newest backup of the source, and the newest that has missed no file.
+ *   <li>{@link #delete} deletes the given backups, and frees space. The other two operations end with it.
+ *   <li>{@link #reencrypt} copies all backups to the current key.
+ * </ul>
+ *
+ * <p>A <em>key</em> is the id of an encryption key; each has its own packs. A <em>piece</em> is a chunk of a backup.
+ */
 final class Pruning {
     /**
      * The unused fraction at which retention rewrites a pack. It is high because old backups expire constantly, and
@@ -121,15 +132,16 @@ final class Pruning {
         }
         try (ChunkReader reader = storage.reader(successor.key())) {
             BackupVerification verification = new BackupVerification(reader, new ArrayList<>());
+            // First verify the chunks that hold its list of files, and then those of the files.
             if (verification.areWhole(successor.list())) {
-                Set<ChunkId> unread = successor.pieces(reader);
-                Set<ChunkId> shared = new HashSet<>(unread);
+                Set<ChunkId> toVerify = successor.pieces(reader);
+                Set<ChunkId> shared = new HashSet<>(toVerify);
                 for (Manifest each : expired) {
                     boolean canShare = each.key().equals(successor.key()) && verification.areWhole(each.list());
                     shared.retainAll(canShare ? each.pieces(reader) : Set.of());
                 }
-                unread.removeIf(each -> shared.contains(each) && reader.length(each) > 0);
-                if (verification.areWhole(unread)) {
+                toVerify.removeIf(each -> shared.contains(each) && reader.length(each) > 0);
+                if (verification.areWhole(toVerify)) {
                     return;
                 }
             }
@@ -145,7 +157,7 @@ final class Pruning {
         SortedSet<Long> gone = new TreeSet<>(numbers);
         catalog.delete(gone);
         List<String> damage = new ArrayList<>(catalog.damaged().values());
-        Map<String, Set<ChunkId>> needed = needed(index, damage);
+        Map<String, Set<ChunkId>> needed = neededChunksByKey(index, damage);
         long freed = 0;
         // The chunks of a damaged backup are unknown, so none is freed.
         if (damage.isEmpty()) {
@@ -158,16 +170,16 @@ final class Pruning {
     }
 
     /** Returns the needed chunks for each key whose packs may be collected. */
-    private Map<String, Set<ChunkId>> needed(ChunkIndex index, List<String> damage) throws IOException {
+    private Map<String, Set<ChunkId>> neededChunksByKey(ChunkIndex index, List<String> damage) throws IOException {
         Map<String, Set<ChunkId>> needed = new TreeMap<>();
         index.keys().forEach(each -> needed.put(each, new HashSet<>()));
         for (Manifest each : catalog.all()) {
             try (ChunkReader reader = storage.reader(each.key())) {
                 for (ChunkId piece : each.pieces(reader)) {
                     // A chunk that is not under the backup's own key may be under any other, so all keys retain it.
-                    boolean isOwn = reader.index().has(piece);
+                    boolean isUnderOwnKey = reader.index().has(piece);
                     needed.forEach((key, pieces) -> {
-                        if (!isOwn || key.equals(each.key())) {
+                        if (!isUnderOwnKey || key.equals(each.key())) {
                             pieces.add(piece);
                         }
                     });
@@ -176,6 +188,7 @@ final class Pruning {
                 damage.add("the list of files of backup " + each.number() + " cannot be read. " + e.getMessage());
             }
         }
+        // Leave alone the packs under a key that was not given, unless no backup needs them.
         needed.entrySet()
                 .removeIf(each -> index.lackingKeys().containsKey(each.getKey())
                         && !each.getValue().isEmpty());
@@ -213,23 +226,24 @@ final class Pruning {
         return changed;
     }
 
+    /** Copies the chunks of a backup that the current key lacks, and returns whether there were any. */
     private boolean copyToCurrentKey(Manifest manifest) throws IOException {
         try (ChunkReader from = storage.reader(manifest.key());
-                ChunkReader back = storage.reader();
+                ChunkReader underCurrentKey = storage.reader();
                 PackWriter to = storage.writer(() -> {})) {
             Set<ChunkId> pieces = manifest.pieces(from);
-            BackupVerification verification = new BackupVerification(back, new ArrayList<>());
-            if (!manifest.key().equals(back.index().key())) {
-                verification.areWhole(pieces.stream().filter(back.index()::has).toList()); // Drops damaged copies.
+            BackupVerification verification = new BackupVerification(underCurrentKey, new ArrayList<>());
+            if (!manifest.key().equals(underCurrentKey.index().key())) {
+                verification.areWhole(pieces.stream().filter(underCurrentKey.index()::has).toList()); // Drops damaged copies.
             }
-            pieces.removeIf(back.index()::has);
+            pieces.removeIf(underCurrentKey.index()::has);
             for (ChunkId each : pieces) {
                 to.add(from.bytes(each), from.packing(from.checkIsThere(each).pack()), id -> {});
             }
             to.flush();
             // Verifies the new copies before the old ones are deleted.
             for (ChunkId each : pieces) {
-                ByteBuffer unused = back.read(each);
+                ByteBuffer unused = underCurrentKey.read(each);
             }
             return !pieces.isEmpty();
         }

@@ -72,11 +72,13 @@ final class Sources {
     Match of(String path, @Nullable Folder store) throws IOException {
         String owner = owner(label, store);
         String here = Origin.id(path, owner);
+        // First, a source that began at this path with this owner, or that has been backed up from here since.
         for (Manifest each : catalog.all()) {
             if (each.origin().placeId().equals(here) || each.origin().sourceId().equals(here)) {
                 return match(each, here);
             }
         }
+        // Second, the source of a store that has moved here.
         if (store != null) {
             for (Manifest each : newestOfEachSource()) {
                 String formerPath = Origin.path(each.backup().source());
@@ -86,6 +88,7 @@ final class Sources {
                 }
             }
         }
+        // Otherwise the source is named after the path, with the id appended if another source has that name.
         long storeId = store == null || !label.isEmpty() ? 0 : StoreLayout.id(store);
         boolean isCopy = store != null && !StoreLayout.copyId(store).isEmpty();
         return new Match(isTaken(path, storeId, isCopy) ? path + "#" + here : path, here);
@@ -101,6 +104,7 @@ final class Sources {
                 + (copy.isEmpty() ? "" : " copy " + copy);
     }
 
+    /** Continues the source of an earlier backup. Away from its first place, the id of the new place is appended. */
     private static Match match(Manifest earlier, String placeId) {
         String sourceId = earlier.origin().sourceId();
         return new Match(earlier.backup().source(), sourceId.equals(placeId) ? sourceId : sourceId + placeId);
@@ -131,11 +135,11 @@ final class Sources {
         }
         History history = History.of(store);
         return history.supersedes(part.info().history())
-                || (part.info().leadsTo(history) && !hasStore(there, id) && continues(store, part));
+                || (part.info().leadsTo(history) && !mayHoldStore(there, id) && continuesJournal(store, part));
     }
 
     /** Returns whether a folder may hold the store with an id. A folder that cannot be read is assumed to hold it. */
-    private static boolean hasStore(@Nullable Path folder, long id) {
+    private static boolean mayHoldStore(@Nullable Path folder, long id) {
         try {
             return folder != null && StoreLayout.id(new ReadOnlyFolder(folder)) == id;
         } catch (IOException unreadable) {
@@ -144,7 +148,7 @@ final class Sources {
     }
 
     /** Returns whether a store has the last segment of a backup with all its records, or has pruned that segment. */
-    private boolean continues(Folder store, Manifest.StorePart part) throws IOException {
+    private boolean continuesJournal(Folder store, Manifest.StorePart part) throws IOException {
         try {
             Map<String, Entry> files = part.files(reader);
             String last = files.keySet().stream().filter(StoreLayout::isSegment).reduce("", (one, later) -> later);
@@ -176,6 +180,7 @@ final class Sources {
                 return true;
             }
         }
+        // The name may also be that of a store within a folder that was backed up.
         return catalog.stores(path).stream()
                 .anyMatch(each ->
                         !each.mark().path().isEmpty() && (isCopy || each.mark().id() != storeId));

@@ -39,6 +39,8 @@ final class StoreBackup {
     private final Map<String, Entry> known;
 
     private final BackupWriter writer;
+
+    /** The path of the store within the source; empty if the store is the source. */
     private final String path;
     private final ChunkReader reader;
     private final @Nullable KeyProvider keys;
@@ -46,13 +48,18 @@ final class StoreBackup {
     /** The last pack whose chunks need not be downloaded; 0 for none. */
     private final long lastKnownPack;
 
+    /** The entries of the consistent set that {@link #storeFiles} has last stored, by name. */
     private final SortedMap<String, Entry> files = new TreeMap<>();
     private long position;
+
+    /** False if the copy could not be checked for missing files, because a key is missing. */
     private boolean audited = true;
+
+    /** Set by {@link #ofReplaced}; null to derive it from the store. */
     private @Nullable CopyInfo givenInfo;
 
     /** The entry of each file that was stored or reused. It may include files that the final copy does not need. */
-    private final Map<String, Entry> taken = new HashMap<>();
+    private final Map<String, Entry> entriesByName = new HashMap<>();
 
     StoreBackup(
             Folder store,
@@ -89,10 +96,10 @@ final class StoreBackup {
             long size = StoreFiles.bytes(store);
             writer.expect(() -> size);
         }
-        Folder copy = copy();
+        Folder copy = storeFiles();
         List<Flaw> flaws;
         try {
-            flaws = flaws(copy);
+            flaws = findDamage(copy);
         } catch (StoreException e) {
             // The copy cannot be read back. If reused chunks are damaged, verifying them drops them from the index, so
             // that a second copy stores them again.
@@ -103,13 +110,13 @@ final class StoreBackup {
                 throw e;
             }
             writer.storedAgain();
-            copy = copy();
-            flaws = flaws(copy);
+            copy = storeFiles();
+            flaws = findDamage(copy);
         }
         // An earlier backup may have a damaged file that has since been repaired.
         if (known.keySet().removeAll(flaws.stream().map(Flaw::file).toList())) {
-            copy = copy();
-            flaws = flaws(copy);
+            copy = storeFiles();
+            flaws = findDamage(copy);
         }
         flaws.addAll(StoreLayout.checkBounds(store));
         for (Flaw each : flaws) {
@@ -146,17 +153,17 @@ final class StoreBackup {
     }
 
     /** Stores a consistent set of the store's files, and returns a view of them as the backup has them. */
-    private Folder copy() throws IOException {
+    private Folder storeFiles() throws IOException {
         files.clear();
-        for (StoreFiles.Part each : StoreFiles.read(store, this::take)) {
-            files.put(each.name(), Objects.requireNonNull(taken.get(each.name())));
+        for (StoreFiles.Part each : StoreFiles.read(store, this::storeOrReuse)) {
+            files.put(each.name(), Objects.requireNonNull(entriesByName.get(each.name())));
             position = Math.max(position, each.next() - 1);
         }
         writer.flush();
         return new BackupFolder(files, reader, store.toString()).preferring(store, lastKnownPack);
     }
 
-    private List<Flaw> flaws(Folder copy) {
+    private List<Flaw> findDamage(Folder copy) {
         List<Flaw> flaws = new ArrayList<>(Verification.of(copy).flaws());
         flaws.removeIf(each -> each.kind() != Flaw.Kind.DAMAGED);
         try {
@@ -176,7 +183,7 @@ final class StoreBackup {
      * Stores one file. Its entry reuses two fields: the modification time holds the end of the file's records, and the
      * inode number holds the next log position or, for a snapshot, an identifying checksum.
      */
-    private void take(StoreFiles.Part part, DataFile file) throws IOException {
+    private void storeOrReuse(StoreFiles.Part part, DataFile file) throws IOException {
         boolean isSnapshot = part.next() == 0;
         long number = isSnapshot ? identity(file) : part.next();
         Entry entry = new Entry(
@@ -193,14 +200,14 @@ final class StoreBackup {
                 List.of());
         Entry before = known.get(part.name());
         if (before != null && entry.isAsIn(before) && reader.index().hasAll(before.pieces())) {
-            taken.put(part.name(), before);
+            entriesByName.put(part.name(), before);
             return;
         }
         ContentWriter.Stored stored = content(file, part.end(), writer);
         if (stored.bytes() < part.end()) {
             throw new IOException(part.name() + " became shorter while it was read");
         }
-        taken.put(part.name(), entry.with(stored.pieces()));
+        entriesByName.put(part.name(), entry.with(stored.pieces()));
     }
 
     /** Stores the first bytes of a file. */

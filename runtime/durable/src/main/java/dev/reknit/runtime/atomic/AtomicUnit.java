@@ -53,15 +53,19 @@ public final class AtomicUnit extends HeldLocks {
 
     private UUID id = NO_ID;
     private String changedIdentities = "";
+
+    /** The name that {@link #nameAfter} has set; null to use that of {@link #site}. */
     private @Nullable String name;
     private int objectsChanged;
+
+    /** Whether {@link #takeBack} has rolled this unit back. */
     private boolean aborted;
 
     /** The deciding participant, while its decision may not be durable yet. */
     private @Nullable Participant notYetDurable;
 
     /** The failure that has left the outcome unknown. */
-    private @Nullable RuntimeException doubt;
+    private @Nullable RuntimeException unknownOutcome;
 
     /** The transaction that decides, if there is one. */
     private @Nullable OuterTransaction outer;
@@ -79,7 +83,7 @@ public final class AtomicUnit extends HeldLocks {
     private long joinedChanges;
 
     /** The reason why this unit can only be rolled back, if any. */
-    private @Nullable String rollbackOnly;
+    private @Nullable String rollbackOnlyReason;
 
     /** Whether the outermost running call must throw when it ends; see {@link #failCall}. */
     private boolean failsCall;
@@ -156,6 +160,8 @@ public final class AtomicUnit extends HeldLocks {
         return outer;
     }
 
+    // ---- Calls within the unit
+
     /**
      * Begins an atomic call.
      *
@@ -188,7 +194,7 @@ public final class AtomicUnit extends HeldLocks {
         if (runningCalls == 0 && outer != null) {
             outer.returned();
             if (failsCall && !aborted) {
-                throw new RefusedCallException(site + " cannot commit: " + rollbackOnly);
+                throw new RefusedCallException(site + " cannot commit: " + rollbackOnlyReason);
             }
         }
     }
@@ -217,7 +223,7 @@ public final class AtomicUnit extends HeldLocks {
      * @param why the reason and the remedy
      */
     public void setRollbackOnly(String why) {
-        rollbackOnly = why;
+        rollbackOnlyReason = why;
     }
 
     /**
@@ -298,7 +304,7 @@ public final class AtomicUnit extends HeldLocks {
      * @hidden Internal; not part of the API.
      */
     public boolean isInDoubt() {
-        return doubt != null;
+        return unknownOutcome != null;
     }
 
     /**
@@ -308,7 +314,7 @@ public final class AtomicUnit extends HeldLocks {
      * @hidden Internal; not part of the API.
      */
     public void failCall(String why) {
-        rollbackOnly = why;
+        rollbackOnlyReason = why;
         failsCall = true;
     }
 
@@ -320,6 +326,8 @@ public final class AtomicUnit extends HeldLocks {
     public boolean isRolledBack() {
         return outer != null && outer.hasRolledBack();
     }
+
+    // ---- Commit and rollback
 
     /**
      * Defers a change until the commit, so that its object is locked last and briefly.
@@ -345,8 +353,8 @@ public final class AtomicUnit extends HeldLocks {
 
     /** Throws if the unit must roll back. Otherwise makes the outer transaction the decider, if it has written. */
     private void beginOuterCommit() {
-        if (rollbackOnly != null) {
-            throw new RefusedCallException(site + " was rolled back: " + rollbackOnly);
+        if (rollbackOnlyReason != null) {
+            throw new RefusedCallException(site + " was rolled back: " + rollbackOnlyReason);
         }
         if (outer != null) {
             // An atomic call must not commit half of a nested one. If no call is running, the application itself
@@ -356,6 +364,7 @@ public final class AtomicUnit extends HeldLocks {
                         + " had failed within it after it had changed the database, and the exception was"
                         + " caught. Let the exception propagate");
             }
+            // If the call has used several databases, one of their transactions is chosen to decide.
             outer = outer.elect(this);
             id = participants.isEmpty() ? NO_ID : UUID.randomUUID();
             if (outer.begin(this, participants)) {
@@ -397,6 +406,7 @@ public final class AtomicUnit extends HeldLocks {
         return participants.subList(1, participants.size());
     }
 
+    /** Phase one, if there are several participants. All prepares begin before any is awaited, so they overlap. */
     private void prepare() {
         if (participants.size() > 1) {
             id = id.equals(NO_ID) ? UUID.randomUUID() : id;
@@ -416,7 +426,7 @@ public final class AtomicUnit extends HeldLocks {
             decider().awaitDecision(this);
             notYetDurable = null;
         } catch (RuntimeException unknown) {
-            doubt = unknown;
+            unknownOutcome = unknown;
             // A store can find out the outcome later. If it needs a rollback in memory meanwhile, throwing causes one.
             if (!(others().get(0) instanceof LogParticipant first)) {
                 others().forEach(each -> each.doubt(this));
@@ -438,8 +448,8 @@ public final class AtomicUnit extends HeldLocks {
      * @hidden Internal; not part of the API.
      */
     public void awaitSafe() {
-        if (doubt != null) {
-            throw doubt;
+        if (unknownOutcome != null) {
+            throw unknownOutcome;
         }
         if (notYetDurable != null) {
             notYetDurable.awaitDecision(this);
@@ -462,6 +472,8 @@ public final class AtomicUnit extends HeldLocks {
         }
         participants.clear();
     }
+
+    // ---- Callbacks of the locks, meters and descriptions
 
     /** Counts a nested call that has changed an object of a store with {@code joinTransactions}. */
     @Internal

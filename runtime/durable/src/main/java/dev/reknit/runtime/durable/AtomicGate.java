@@ -78,6 +78,7 @@ public final class AtomicGate {
         if (enclosing != null) {
             return openInUnit(self, arguments, enclosing);
         }
+        // This is the outermost call, so it creates the unit.
         AtomicMeters meters = calls().meters();
         int sampleWeight = meters.pick();
         AtomicUnit unit = new AtomicUnit(gate.site(), meters, UnitChanges::join);
@@ -199,6 +200,7 @@ public final class AtomicGate {
                     scope.failed(failure);
                 } else {
                     unit.failedHalfway(method.gate.site());
+                    // Its rows cannot be rolled back, so keep the changes of its objects too.
                     scope.succeeded();
                 }
             } finally {

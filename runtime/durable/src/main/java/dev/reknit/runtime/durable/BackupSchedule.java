@@ -64,6 +64,8 @@ public final class BackupSchedule {
     private static final String EVERY = "every";
     private static final String KEEP = "keep";
     private static final String ON_SHUTDOWN = "onShutdown";
+
+    /** An alias of {@link #ON_SHUTDOWN}. */
     private static final String AT_END = "atEnd";
     private static final String MAX_RATE = "maxRate";
     /** The names of all backup properties. */
@@ -89,11 +91,15 @@ public final class BackupSchedule {
     private final BackupTarget target;
     private final Object targetLock;
     private final @Nullable KeyProvider keys;
+
+    /** The period of the schedule; null if backups are made only on request or at shutdown. */
     private final @Nullable Duration every;
     private final @Nullable Retention keep;
-    private final boolean atEnd;
+    private final boolean onShutdown;
     private final long bytesPerSecond;
     private final BackupMeters meters;
+
+    /** When the last backup of an undamaged store ended; until one is known, when the store was opened. */
     private volatile Instant lastCompleteBackup;
     private volatile String lastFailure = "";
 
@@ -123,12 +129,12 @@ public final class BackupSchedule {
         this.source = source;
         this.backsUpCopies = backsUpCopies;
         this.keys = keys;
-        this.target = target(settings);
+        this.target = parseTarget(settings);
         this.targetLock = TARGET_LOCKS.computeIfAbsent(target.absolute(), any -> new Object());
         Duration period = settings.duration(EVERY, Duration.ZERO);
         this.every = period.isZero() ? null : period;
         this.keep = retention(settings);
-        this.atEnd = settings.flag(settings.nameOrAlias(ON_SHUTDOWN, AT_END), false);
+        this.onShutdown = settings.flag(settings.nameOrAlias(ON_SHUTDOWN, AT_END), false);
         this.bytesPerSecond = (long) settings.number(MAX_RATE, 0, 1 << 20, DEFAULT_MIB_PER_SECOND) << 20;
         this.opened = environment.clock().instant();
         this.lastCompleteBackup = opened;
@@ -143,7 +149,7 @@ public final class BackupSchedule {
         return closed ? 0 : since(lastCompleteBackup).toSeconds();
     }
 
-    private static BackupTarget target(StoreSettings settings) {
+    private static BackupTarget parseTarget(StoreSettings settings) {
         try {
             return new BackupTarget(settings.text(TO, ""), settings.loader());
         } catch (IllegalArgumentException e) {
@@ -171,15 +177,15 @@ public final class BackupSchedule {
      */
     public static @Nullable BackupSchedule ofCopies(
             String name, Environment environment, @Nullable ClassLoader loader, Supplier<Store> copy) {
-        return of(name, environment, loader, copy, /* backsUpCopies= */ true);
+        return start(name, environment, loader, copy, /* backsUpCopies= */ true);
     }
 
     /** Starts the schedule of an ordinary store. Returns null if no backups are configured. */
     public static @Nullable BackupSchedule of(String name, DurableStore store, @Nullable ClassLoader loader) {
-        return of(name, store.environment(), loader, store::storage, /* backsUpCopies= */ false);
+        return start(name, store.environment(), loader, store::storage, /* backsUpCopies= */ false);
     }
 
-    private static @Nullable BackupSchedule of(
+    private static @Nullable BackupSchedule start(
             String name,
             Environment environment,
             @Nullable ClassLoader loader,
@@ -211,7 +217,8 @@ public final class BackupSchedule {
 
     /**
      * Backs up a closed store if its schedule retains the journal, and returns the first position that the next backup
-     * needs. Reports a failure, and then returns 0.
+     * needs: {@code Long.MAX_VALUE} without such a schedule, and 0 if the store is damaged or the backup fails. A
+     * failure is also reported.
      */
     public static long releaseJournal(Folder store, StoreSettings own, @Nullable KeyProvider keys) {
         Environment environment = Environment.current();
@@ -220,7 +227,7 @@ public final class BackupSchedule {
                 || settings.duration(EVERY, Duration.ZERO).isZero()) {
             return Long.MAX_VALUE;
         }
-        BackupTarget target = target(settings);
+        BackupTarget target = parseTarget(settings);
         String knownId = new KnownRepository(store, /* isTemporary= */ false, target).id();
         try (BackupRepository backups =
                 target.write(keys, environment.clock()::instant, BackupTarget.LOCK_WAIT, knownId)) {
@@ -231,6 +238,8 @@ public final class BackupSchedule {
             return 0;
         }
     }
+
+    // ---- Making backups
 
     private Duration since(Instant time) {
         return Duration.between(time, environment.clock().instant());
@@ -248,7 +257,7 @@ public final class BackupSchedule {
             }
             Duration next = soon(period);
             try {
-                next = period.minus(since(backUp(BackupOptions.DEFAULTS, period).ended()));
+                next = period.minus(since(backUpUnlessRecent(BackupOptions.DEFAULTS, period).ended()));
             } catch (RuntimeException | Error failure) {
                 report(failure);
             }
@@ -266,19 +275,20 @@ public final class BackupSchedule {
     }
 
     Backup backUp(BackupOptions options) {
-        return backUp(options, Duration.ZERO);
+        return backUpUnlessRecent(options, Duration.ZERO);
     }
 
     /** Returns the newest backup if it is younger than a period, and otherwise makes a new one. */
-    private Backup backUp(BackupOptions options, Duration period) {
+    private Backup backUpUnlessRecent(BackupOptions options, Duration period) {
         synchronized (targetLock) {
             try (Store copy = backsUpCopies ? source.get() : null) {
                 Store store = copy == null ? source.get() : copy;
+                // The store remembers the id of its repository, so that a missing or replaced one is noticed.
                 KnownRepository known = new KnownRepository(StoreBackups.files(store), backsUpCopies, target);
                 try (BackupRepository backups =
                         target.write(keys, environment.clock()::instant, BackupTarget.LOCK_WAIT, known.id())) {
                     backups.labelSources(backsUpCopies ? "replica" : ""); // Each copy has a new id.
-                    Backup backup = backUp(backups, store, known, options, period);
+                    Backup backup = backUpInRepository(backups, store, known, options, period);
                     lastFailure = "";
                     return backup;
                 }
@@ -293,7 +303,7 @@ public final class BackupSchedule {
     /**
      * Makes a backup in the open repository if one is due, lets the journal up to it be pruned, and applies retention.
      */
-    private Backup backUp(
+    private Backup backUpInRepository(
             BackupRepository backups, Store store, KnownRepository known, BackupOptions options, Duration period) {
         List<Details> own = Archive.detailsOf(backups, backups.sourceOf(StoreBackups.files(store))).stream()
                 .filter(each -> !each.backup().isOfReplacedStore())
@@ -407,10 +417,10 @@ public final class BackupSchedule {
                     if (seen.getAndSet(position) != position) {
                         lastWrite.set(environment.clock().instant());
                     }
-                    boolean isLate =
+                    boolean mustHurry =
                             isShuttingDown || (every != null && since(begun).compareTo(every.dividedBy(2)) > 0);
                     // A rate of 0 means no limit. The store counts as idle after a second without a write.
-                    return isLate
+                    return mustHurry
                                     || since(Objects.requireNonNull(lastWrite.get()))
                                                     .toSeconds()
                                             > 0
@@ -419,6 +429,8 @@ public final class BackupSchedule {
                 },
                 SystemTime.INSTANCE);
     }
+
+    // ---- Access, and shutdown
 
     /** Reads the backups, between two runs of the schedule. */
     public <T> T using(Function<BackupRepository, T> reader) {
@@ -456,10 +468,10 @@ public final class BackupSchedule {
     public void end() {
         isShuttingDown = true;
         // If the application has not run long enough for a scheduled backup, make any overdue backup now.
-        Duration period = atEnd ? Duration.ZERO : positionAtOpening >= 0 ? every : null;
+        Duration period = onShutdown ? Duration.ZERO : positionAtOpening >= 0 ? every : null;
         if (period != null && !closed) {
             try {
-                Backup unused = backUp(BackupOptions.DEFAULTS, period);
+                Backup unused = backUpUnlessRecent(BackupOptions.DEFAULTS, period);
             } catch (RuntimeException failure) {
                 report(failure);
             }

@@ -56,7 +56,7 @@ public final class Delivery<T> {
     private final Object self;
     private final String field;
     private final Environment environment;
-    private final ThreadPoolExecutor thread;
+    private final ThreadPoolExecutor executor;
 
     /** The delegate that does the work if the object is shared; null otherwise. It survives reloads of the object. */
     private final @Nullable SharedDelivery<T> shared;
@@ -64,8 +64,9 @@ public final class Delivery<T> {
     /**
      * Whether the thread must scan for messages again. Ensures that a message added during an empty scan is not missed.
      */
-    private final AtomicBoolean due = new AtomicBoolean();
+    private final AtomicBoolean scanQueued = new AtomicBoolean();
 
+    /** The latest delivery thread, which must not {@link #await} itself if the handler causes a wait. */
     private volatile @Nullable Thread worker;
 
     /** Whether a timer will resume delivery. New messages do not shorten the delay. */
@@ -82,10 +83,10 @@ public final class Delivery<T> {
         this.failures = outbox.failedAttempts();
         this.environment = owner.store().environment();
         long idleMillis = owner.identity().key() != null ? KEYED_IDLE_MILLIS : IDLE_MILLIS;
-        this.thread = new ThreadPoolExecutor(
-                1, 1, idleMillis, TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), task -> thread(self, task));
-        thread.allowCoreThreadTimeOut(true);
-        Daemons.replaceThreads(thread);
+        this.executor = new ThreadPoolExecutor(
+                1, 1, idleMillis, TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), task -> newThread(self, task));
+        executor.allowCoreThreadTimeOut(true);
+        Daemons.replaceThreads(executor);
         Delivery<T> earlier = outbox.delivery();
         // Only the lock of a shared object has SharedOutboxes. After a reload, keep the earlier delegate.
         this.shared = !(owner.lock().residence() instanceof SharedOutboxes object)
@@ -115,7 +116,7 @@ public final class Delivery<T> {
         return all;
     }
 
-    private Thread thread(Object object, Runnable task) {
+    private Thread newThread(Object object, Runnable task) {
         Thread created = Daemons.create("reknit-outbox " + owner + "." + field, task);
         // The handler is application code, so it needs the application's class loader.
         created.setContextClassLoader(object.getClass().getClassLoader());
@@ -126,11 +127,11 @@ public final class Delivery<T> {
     public void begin() {
         if (shared != null) {
             shared.begin();
-        } else if (!paused && !due.getAndSet(true)) {
+        } else if (!paused && !scanQueued.getAndSet(true)) {
             try {
-                thread.execute(Daemons.supervised(this::run));
+                executor.execute(Daemons.supervised(this::run));
             } catch (Error notStarted) {
-                due.set(false);
+                scanQueued.set(false);
                 throw notStarted;
             }
         }
@@ -145,6 +146,7 @@ public final class Delivery<T> {
         }
     }
 
+    /** Reads the state of the outbox under the lock of its object. */
     <R> R locked(Supplier<R> read) {
         if (shared != null) {
             return shared.read(read);
@@ -176,7 +178,7 @@ public final class Delivery<T> {
         }
         try {
             // The executor has one thread, so an empty task ends after the deliveries before it.
-            Object unused = thread.submit(() -> {}).get(LONGEST_WAIT_SECONDS, TimeUnit.SECONDS);
+            Object unused = executor.submit(() -> {}).get(LONGEST_WAIT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException kept) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException late) {
@@ -204,7 +206,7 @@ public final class Delivery<T> {
     }
 
     private void deliverAll() {
-        due.set(false);
+        scanQueued.set(false);
         try {
             while (deliverNext()) {}
         } catch (StoreException unavailable) {
@@ -217,7 +219,7 @@ public final class Delivery<T> {
     }
 
     private boolean deliverNext() {
-        T next = next();
+        T next = awaitNextDurable();
         if (next != null) {
             deliver(next);
         }
@@ -253,7 +255,7 @@ public final class Delivery<T> {
     }
 
     /** Returns the next message once the call that added it is committed and durable; null if no message is due. */
-    private @Nullable T next() {
+    private @Nullable T awaitNextDurable() {
         if (paused) {
             return null;
         }
@@ -284,14 +286,14 @@ public final class Delivery<T> {
         try {
             outbox.handler().deliver(message);
         } catch (Throwable failure) {
-            failed(failure);
+            handleFailure(failure);
             return;
         }
         failures = 0;
         record(() -> Delivered.delivered(self, field));
     }
 
-    private void failed(Throwable failure) {
+    private void handleFailure(Throwable failure) {
         int attempts = ++failures;
         if (attempts >= outbox.maxAttempts()) {
             String id = UUID.randomUUID().toString();
@@ -301,7 +303,7 @@ public final class Delivery<T> {
             owner.store().report(StoreCode.OUTBOX_DEAD_LETTER, owner, field, id, attempts, failure);
             return;
         }
-        if (outbox.hasAttemptLimit()) {
+        if (outbox.hasAttemptLimit()) { // Only a limit needs a count that survives a restart.
             record(() -> Delivered.failed(self, field));
         }
         long delay = backoffNanos(attempts);

@@ -163,9 +163,9 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
                             + " outside of a journaled call, where a crash could lose it. Call add in a method that is @Journaled, of a woven"
                             + " class that is @Checkpointed");
         }
-        Delivery<T> known = delivery;
-        if (known != null) {
-            log.afterwards(known::begin);
+        Delivery<T> opened = delivery;
+        if (opened != null) {
+            log.afterwards(opened::begin);
         } else if (!JournalOwner.isInReplay()) {
             throw new RefusedCallException(
                     "An outbox was given " + message.getClass().getName()
@@ -182,8 +182,8 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
 
     /** Returns a snapshot of the dead letters, oldest first. Waits for a running call on the durable object. */
     public List<DeadLetter<T>> deadLetters() {
-        Delivery<T> known = delivery;
-        return known == null ? List.copyOf(deadLetters) : known.locked(() -> List.copyOf(deadLetters));
+        Delivery<T> opened = delivery;
+        return opened == null ? List.copyOf(deadLetters) : opened.locked(() -> List.copyOf(deadLetters));
     }
 
     /**
@@ -209,10 +209,11 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
 
     private boolean resolveDurably(String id, boolean retries) {
         Objects.requireNonNull(id, "id");
-        Delivery<T> known = delivery;
-        if (known != null) {
-            return known.resolve(id, retries);
+        Delivery<T> opened = delivery;
+        if (opened != null) {
+            return opened.resolve(id, retries);
         }
+        // A replay of the journal precedes open, so it changes the queues directly.
         if (!JournalOwner.isInReplay()) {
             throw new RefusedCallException("Dead letter " + id + " cannot be changed: the outbox is not open."
                     + " Keep it in a final field of a durable object, and call it after that is constructed");
@@ -301,6 +302,8 @@ public final class Outbox<T> implements Tracked, Saveable, Marked {
             opened.begin();
         }
     }
+
+    // ---- The members that the weaver would add
 
     /** @hidden Internal; not part of the API. */
     @Override

@@ -77,7 +77,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class StoreRestore {
-    private static final int CHUNK = 1 << 20;
+    private static final int READ_BYTES = 1 << 20;
     private static final int MAX_NAMED = 10;
 
     private final BackupRepository backups;
@@ -88,21 +88,25 @@ public final class StoreRestore {
     /** False if the deletion of an object may have erased records that the restored state needs. */
     private boolean isExact = true;
 
-    private boolean replace;
+    /** Set by {@link #replacing}. */
+    private boolean mayReplace;
     private boolean alone;
+
+    /** Set by {@link #continuing}. */
     private boolean continuesSource;
 
     /** The id that was passed to {@link #inHistory}, or null. */
     private @Nullable String declaredHistory;
 
-    private List<JournalCopy> shipped = List.of();
+    private List<JournalCopy> siteJournals = List.of();
 
     /** In a rehearsal, the store that the real restore would replace; otherwise null. */
-    private @Nullable Folder replaced;
+    private @Nullable Folder rehearsedStore;
 
     /** The time up to which calls are restored, if that falls short of the requested moment; otherwise null. */
-    private @Nullable Instant reached;
+    private @Nullable Instant reachedOnly;
 
+    /** Set by {@link #succeeding}. */
     private boolean succeedsOriginal;
     private Safeguard safeguard = (target, next, files) -> {};
 
@@ -134,7 +138,7 @@ public final class StoreRestore {
 
     /** Sets whether the target may already contain a store. The default is false. */
     public StoreRestore replacing(boolean may) {
-        replace = may;
+        mayReplace = may;
         return this;
     }
 
@@ -184,19 +188,19 @@ public final class StoreRestore {
      * site has to stay open.
      */
     public StoreRestore using(Standby site) {
-        shipped = site.histories();
+        siteJournals = site.histories();
         return this;
     }
 
     /** Lets a rehearsal use the journal of the store that the real restore would replace. That store is only read. */
     public StoreRestore insteadOf(Folder store) {
-        replaced = store;
+        rehearsedStore = store;
         return this;
     }
 
     /** Returns the time up to which calls are restored, if no journal reached the requested moment; otherwise null. */
     public @Nullable Instant reachedOnly() {
-        return reached;
+        return reachedOnly;
     }
 
     /**
@@ -214,6 +218,8 @@ public final class StoreRestore {
     public boolean isAffectedByDeletion() {
         return !isExact;
     }
+
+    // ---- The whole store, from one backup
 
     /** Restores the whole store from a backup, and returns the last position of its journal. */
     public long all(Backup backup, Folder target) {
@@ -254,7 +260,7 @@ public final class StoreRestore {
     private List<History> knownHistories(Folder target) throws IOException {
         List<History> known = new ArrayList<>();
         Archive.detailsOf(backups, source).forEach(each -> known.add(each.info().history()));
-        shipped.forEach(each -> known.add(each.info().history()));
+        siteJournals.forEach(each -> known.add(each.info().history()));
         known.add(History.of(target));
         return known;
     }
@@ -285,6 +291,8 @@ public final class StoreRestore {
         }
     }
 
+    // ---- The whole store, to a moment
+
     /**
      * Restores the whole store to a point in time, and returns the last position of its journal. The journal comes from
      * the backups, then from the store that is replaced, then from {@linkplain #using a site}.
@@ -297,11 +305,11 @@ public final class StoreRestore {
             if (hasStore) {
                 StagedFolder.finishInterrupted(target);
             }
-            Folder former = replaced != null ? replaced : hasStore ? target : null;
+            Folder former = rehearsedStore != null ? rehearsedStore : hasStore ? target : null;
             SourceCopies copies = new SourceCopies(backups, source);
             // The intact part of the store that is replaced; null if that is not recognized as the backed-up store.
             JournalCopy own = former == null ? null : copies.inFolder(former);
-            List<JournalCopy> atSite = copies.atSite(shipped);
+            List<JournalCopy> atSite = copies.atSite(siteJournals);
             List<JournalCopy> others = former == null || own == null ? atSite : copies.join(former, own, atSite);
             ArchiveSearch search = new ArchiveSearch(backups, source, moment, keys);
             try (Archive archive = search.until(others, declaredHistory)) {
@@ -311,12 +319,12 @@ public final class StoreRestore {
                 noteReach(archive, timeline);
                 // The journal ends before the moment. The replaced store may have the missing calls, unless its history
                 // began only after the moment.
-                if (reached != null && former != null && (own == null || search.hasBegun(own))) {
+                if (reachedOnly != null && former != null && (own == null || search.hasBegun(own))) {
                     refuseToDiscard(former, own, archive);
                 }
                 return timeline == null
                         ? restoreFromBackup(Objects.requireNonNull(only), target, asOf(moment))
-                        : restoreFromTimeline(archive, timeline, target, own != null && replaced == null);
+                        : restoreFromTimeline(archive, timeline, target, own != null && rehearsedStore == null);
             }
         } catch (IOException e) {
             throw failure(target, e);
@@ -328,7 +336,7 @@ public final class StoreRestore {
         // An archive is "as of" Instant.MAX if it is known to reach the moment.
         boolean reaches = timeline == null ? archive.asOf().equals(Instant.MAX) : archive.reachesMoment(timeline);
         Backup base = archive.state().base();
-        reached =
+        reachedOnly =
                 reaches ? null : Collections.max(List.of(archive.asOf(), base == null ? Instant.EPOCH : base.begun()));
     }
 
@@ -336,8 +344,8 @@ public final class StoreRestore {
     private Instant asOf(Moment moment) {
         // A time in the future must not vouch for calls that the original acknowledges after the restore.
         Instant time = Collections.min(List.of(moment.time(), Instant.now()));
-        return reached != null
-                ? reached
+        return reachedOnly != null
+                ? reachedOnly
                 : moment.isTime() ? time.truncatedTo(ChronoUnit.MILLIS).plusMillis(1) : Instant.EPOCH;
     }
 
@@ -347,7 +355,7 @@ public final class StoreRestore {
         boolean isDamaged = own != null && !own.asOf().equals(Instant.MAX);
         if (isDamaged || StoreView.of(former, null).durable() > archive.view().durable()) {
             throw new StoreException(
-                    "The backups reach only " + reached + ", and the store in " + former
+                    "The backups reach only " + reachedOnly + ", and the store in " + former
                             + " has later records that cannot be joined to them, and would be lost. "
                             + (isDamaged
                                     ? "Repair it first, with reknit repair --from"
@@ -372,6 +380,7 @@ public final class StoreRestore {
         History history = isExact ? branched : branched.lackingErased();
         String copyId = continuedCopyId();
         safeguard.beforeWrite(target, history, /* files= */ null);
+        // The target can be overwritten directly unless the archive reads from it.
         if (!isStaged || !archive.isJoined()) {
             finish(write(archive, timeline, files, target), history, copyId);
             return timeline.last();
@@ -502,7 +511,7 @@ public final class StoreRestore {
     /** Returns whether a folder has a store. Throws if it has one that must not be replaced. */
     private boolean hasReplaceableStore(Folder folder) throws IOException {
         boolean has = folder.list().stream().anyMatch(StoreLayout::isData);
-        if (has && !replace) {
+        if (has && !mayReplace) {
             throw new StoreException(
                     "There is a store in " + folder + ". Name another folder, or pass --replace.", null);
         }
@@ -511,15 +520,17 @@ public final class StoreRestore {
 
     /** Reads all files in order to verify their chunks. */
     private static void readAll(Folder files) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(CHUNK);
+        ByteBuffer bytes = ByteBuffer.allocate(READ_BYTES);
         for (String each : files.list()) {
             try (DataFile file = files.open(each)) {
-                for (long at = 0; at < file.size(); at += CHUNK) {
+                for (long at = 0; at < file.size(); at += READ_BYTES) {
                     int unused = file.read(at, bytes.clear());
                 }
             }
         }
     }
+
+    // ---- One object
 
     /**
      * Restores one object. In an existing store, other objects are unchanged, except its partners: each object that has
@@ -554,7 +565,7 @@ public final class StoreRestore {
             }
             try (Archive archive = joined != null
                     ? joined
-                    : search.until(new SourceCopies(backups, source).atSite(shipped), declaredHistory)) {
+                    : search.until(new SourceCopies(backups, source).atSite(siteJournals), declaredHistory)) {
                 Timeline timeline = archive.timeline(joined == null ? null : existingStore, null);
                 noteReach(archive, timeline);
                 requireComplete(archive, timeline);
@@ -588,8 +599,8 @@ public final class StoreRestore {
         throw Timeline.refused(
                 "The object",
                 (fitting.isEmpty()
-                        ? "it did not exist at that time. These did: " + some(existing(timeline, any -> true))
-                        : "name one of " + some(existing(timeline, wanted))));
+                        ? "it did not exist at that time. These did: " + listFirstFew(existing(timeline, any -> true))
+                        : "name one of " + listFirstFew(existing(timeline, wanted))));
     }
 
     private static Stream<Identity> existing(Timeline timeline, Predicate<Identity> wanted) {
@@ -599,10 +610,10 @@ public final class StoreRestore {
 
     /** Lists the first few objects, for a message. */
     public static String some(List<Identity> objects) {
-        return some(objects.stream());
+        return listFirstFew(objects.stream());
     }
 
-    private static String some(Stream<Identity> objects) {
+    private static String listFirstFew(Stream<Identity> objects) {
         List<String> named = new ArrayList<>();
         long[] more = {0};
         objects.forEachOrdered(each -> {

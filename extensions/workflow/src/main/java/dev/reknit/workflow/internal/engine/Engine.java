@@ -57,6 +57,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Engine implements RunOwner {
     private static final long REFRESH_MILLIS_PER_RUN = 10;
+
+    /** How long a shutdown waits for the steps in progress. */
     public static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     final Environment environment;
@@ -65,7 +67,7 @@ public final class Engine implements RunOwner {
     /** The served workflow versions, by {@code name#version}. */
     public final Map<String, Served> served = new ConcurrentHashMap<>();
 
-    private final Set<Operation> warned = ConcurrentHashMap.newKeySet();
+    private final Set<Operation> warnedSteps = ConcurrentHashMap.newKeySet();
 
     /** Null unless a test controls the time. */
     public final @Nullable Simulation simulation;
@@ -74,13 +76,14 @@ public final class Engine implements RunOwner {
     private final TestSupport tests;
     private final Upkeep upkeep;
 
+    /** A permit makes the poller work at once. {@link #upkeepWakeups} does the same for the upkeep thread. */
     private final Semaphore wakeups = new Semaphore(0);
     private final Semaphore upkeepWakeups = new Semaphore(0);
     /** The workers by the name of their workflow, without a version. */
     private final Map<String, Workers> workers = new ConcurrentHashMap<>();
 
     /** The poller and the upkeep thread. */
-    private final List<Thread> pollers;
+    private final List<Thread> threads;
 
     /**
      * The {@linkplain StoredRun#isSuspect suspect} run that is executing. Only one executes at a time, so that a crash
@@ -101,12 +104,14 @@ public final class Engine implements RunOwner {
     private final Map<StoredRun, Halt> unreleased = new ConcurrentHashMap<>();
 
     private volatile boolean closed;
+
+    /** When the poller last made its periodic claim. */
     private long lastPoll = System.nanoTime();
 
     // The last claim, until all its runs have started. Used only by the poller.
     private Map<String, Served> claimedVersions = Map.of();
     private List<StoredRun> claimed = List.of();
-    private int startedRuns;
+    private int nextToStart;
 
     public Engine(
             String name,
@@ -124,11 +129,13 @@ public final class Engine implements RunOwner {
         atExit = environment == Environment.system()
                 ? ExitHook.add("reknit-workflow-end", () -> drain(List.copyOf(served.values())))
                 : null;
-        pollers = List.of(
-                thread("poller", Daemons.supervised(() -> poll(wakeups, this::dispatchAndAnswer))),
-                thread("upkeep", Daemons.supervised(() -> poll(upkeepWakeups, upkeep::run))));
-        pollers.forEach(Thread::start);
+        threads = List.of(
+                thread("poller", Daemons.supervised(() -> repeatUntilClosed(wakeups, this::dispatchAndAnswer))),
+                thread("upkeep", Daemons.supervised(() -> repeatUntilClosed(upkeepWakeups, upkeep::run))));
+        threads.forEach(Thread::start);
     }
+
+    // ---- Polling, claiming and starting runs
 
     private Thread thread(String role, Runnable task) {
         return Daemons.create("reknit-workflow-" + role, () -> {
@@ -139,7 +146,7 @@ public final class Engine implements RunOwner {
         });
     }
 
-    private void poll(Semaphore signals, Runnable task) {
+    private void repeatUntilClosed(Semaphore signals, Runnable task) {
         while (!closed) {
             try {
                 boolean unused = signals.tryAcquire(POLL_NANOS, TimeUnit.NANOSECONDS);
@@ -193,6 +200,7 @@ public final class Engine implements RunOwner {
      */
     private void dispatch() {
         startClaimed();
+        // Repeat the failed releases, and then group the versions that accept runs by their workers.
         unreleased.forEach(this::release);
         Map<Workers, Map<String, Served>> ready = new HashMap<>();
         served.forEach((version, each) -> {
@@ -200,8 +208,9 @@ public final class Engine implements RunOwner {
                 ready.computeIfAbsent(workersOf(each), any -> new HashMap<>()).put(version, each);
             }
         });
-        boolean polls = System.nanoTime() - lastPoll >= POLL_NANOS;
-        Map<String, Served> idle = new HashMap<>();
+        boolean isPollDue = System.nanoTime() - lastPoll >= POLL_NANOS;
+        Map<String, Served> withoutBacklog = new HashMap<>();
+        // Claim separately for each workflow that may have a backlog.
         ready.forEach((pool, versions) -> {
             int free = pool.free();
             if (free == 0) {
@@ -210,16 +219,16 @@ public final class Engine implements RunOwner {
             } else if (pool.mayHaveDueRuns.getAndSet(false)) {
                 claim(versions, free);
             } else {
-                idle.putAll(versions);
+                withoutBacklog.putAll(versions);
             }
         });
-        if (polls) {
+        if (isPollDue) {
             lastPoll = System.nanoTime();
             // All claimed runs may belong to the same workflow, so the fewest free slots set the limit.
-            idle.values().stream()
+            withoutBacklog.values().stream()
                     .mapToInt(each -> workersOf(each).free())
                     .min()
-                    .ifPresent(free -> claim(idle, free));
+                    .ifPresent(free -> claim(withoutBacklog, free));
         }
     }
 
@@ -235,14 +244,14 @@ public final class Engine implements RunOwner {
 
     /** Starts the runs of the last claim. If heap or threads run out, the next dispatch starts the rest. */
     private void startClaimed() {
-        for (; startedRuns < claimed.size(); startedRuns++) {
-            StoredRun run = claimed.get(startedRuns);
+        for (; nextToStart < claimed.size(); nextToStart++) {
+            StoredRun run = claimed.get(nextToStart);
             Served workflow = Objects.requireNonNull(claimedVersions.get(run.workflow()));
             workersOf(workflow).execute(tests.inBackground(task(run, workflow)));
         }
         claimedVersions = Map.of();
         claimed = List.of();
-        startedRuns = 0;
+        nextToStart = 0;
     }
 
     private Workers workersOf(Served workflow) {
@@ -263,6 +272,8 @@ public final class Engine implements RunOwner {
         };
     }
 
+    // ---- Callbacks of executions
+
     @Override
     public void progressed(StoredRun run) {
         clearSuspect(run);
@@ -277,6 +288,7 @@ public final class Engine implements RunOwner {
         suspect.compareAndSet(run, null);
     }
 
+    /** Returns how often a run that waits on its thread rereads the store: less often if many runs wait. */
     @Override
     public long refreshMillis() {
         return Math.max(
@@ -379,6 +391,8 @@ public final class Engine implements RunOwner {
         return signals.drainPermits() > 0 || signals.tryAcquire(nanos, TimeUnit.NANOSECONDS);
     }
 
+    // ---- Callers that await a run
+
     /** Returns a latch that opens when an execution of the run ends in this process. */
     CountDownLatch watch(StoredRun run) {
         CountDownLatch latch = new CountDownLatch(1);
@@ -390,6 +404,7 @@ public final class Engine implements RunOwner {
         watchers.remove(latch);
     }
 
+    /** Wakes the callers that await a run, after an execution of it has ended in this process. */
     void signal(StoredRun run) {
         upkeep.expectOtherCounts();
         watchers.forEach((latch, id) -> {
@@ -398,6 +413,8 @@ public final class Engine implements RunOwner {
             }
         });
     }
+
+    // ---- Draining at shutdown
 
     /** Stops serving some workflows, and waits for their steps in progress. */
     public static void drain(List<Served> workflows) {
@@ -427,6 +444,8 @@ public final class Engine implements RunOwner {
         }
     }
 
+    // ---- Accessors, delegation and closing
+
     @Override
     public RunStore store() {
         return store;
@@ -444,7 +463,7 @@ public final class Engine implements RunOwner {
 
     @Override
     public boolean isFirstWarning(Operation step) {
-        return warned.add(step);
+        return warnedSteps.add(step);
     }
 
     @Override
@@ -490,7 +509,7 @@ public final class Engine implements RunOwner {
         all.forEach(each -> each.closed = true);
         awaitShutdown(
                 all,
-                () -> pollers.stream().noneMatch(Thread::isAlive)
+                () -> threads.stream().noneMatch(Thread::isAlive)
                         && workers.values().stream().allMatch(Workers::isIdle)
                         && all.stream().allMatch(each -> each.executions.isEmpty()));
         if (atExit != null) {

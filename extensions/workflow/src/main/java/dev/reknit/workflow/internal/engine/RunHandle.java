@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements {@link WorkflowRun}: reads a run, applies an operator's actions, and awaits its outcome. Thread-safe. */
 public final class RunHandle implements WorkflowRun {
-    private static final String ADVANCE =
+    private static final String VIRTUAL_TIME_HINT =
             ". In a Spring context, a wait for a message times out early only by VirtualTime.advance";
 
     public final RunStore store;
@@ -82,7 +82,7 @@ public final class RunHandle implements WorkflowRun {
     @Override
     public String reason() {
         StoredRun current = current();
-        return current.isActive() ? "" : reason(current);
+        return current.isActive() ? "" : reasonWithMessage(current);
     }
 
     @Override
@@ -97,10 +97,10 @@ public final class RunHandle implements WorkflowRun {
         StoredRun current = current();
         List<StoredRecord> history = store.history(current);
         boolean hasExpired = history.isEmpty() && current.state().hasEnded();
-        return Published.read(run, hasExpired ? expired().published() : history, type, values);
+        return Published.read(run, hasExpired ? rememberedEnd().published() : history, type, values);
     }
 
-    private String reason(StoredRun stopped) {
+    private String reasonWithMessage(StoredRun stopped) {
         RunStore.Row row = store.index().find(name(), key());
         String message = row == null || !row.run().id().equals(run.id())
                 ? ""
@@ -113,11 +113,11 @@ public final class RunHandle implements WorkflowRun {
         StoredRun current = store.find(name(), key());
         return current != null && current.id().equals(run.id())
                 ? current
-                : expired().run();
+                : rememberedEnd().run();
     }
 
     /** Returns what a test in virtual time remembers of a run that is no longer stored. Otherwise throws. */
-    private TestSupport.Ended expired() {
+    private TestSupport.Ended rememberedEnd() {
         TestSupport.Ended ended = engine.tests().expired(run);
         if (ended == null) {
             throw missing();
@@ -136,6 +136,7 @@ public final class RunHandle implements WorkflowRun {
     public void cancel() {
         if (store.cancel(run)) {
             StoredRun current = current();
+            // A blocked run is never claimed, so make it due for its compensation.
             if (current.state() == RunState.BLOCKED) {
                 store.reset(current, RunState.WAITING, store.now(), "", /* records= */ Integer.MAX_VALUE);
             }
@@ -192,18 +193,20 @@ public final class RunHandle implements WorkflowRun {
         Execution.Outcome outcome = known;
         while (outcome == null) {
             // Watch before reading, so that an execution that ends in between still opens the latch.
-            CountDownLatch released = engine.watch(run);
+            CountDownLatch executionEnded = engine.watch(run);
             try {
                 StoredRun current = engine.isClosed() ? null : current();
                 if (current != null && !current.isActive()) {
-                    outcome = outcome(current);
+                    outcome = readOutcome(current);
                     break;
                 }
                 long left = nanos - (System.nanoTime() - began);
+                // Give up at the timeout or at a shutdown. The run itself continues.
                 if (current == null || left <= 0 || isStopped()) {
-                    WorkflowException late = RunEnding.unfinished(run, RunState.RUNNING, "", null);
-                    throw timeOfTest() == null ? late : new WorkflowException(late.getMessage() + ADVANCE, null);
+                    WorkflowException unfinished = RunEnding.unfinished(run, RunState.RUNNING, "", null);
+                    throw timeOfTest() == null ? unfinished : new WorkflowException(unfinished.getMessage() + VIRTUAL_TIME_HINT, null);
                 }
+                // Execute the run here if it is due and can be claimed. Otherwise wait once.
                 Served version = executes ? engine.served.get(current.workflow()) : null;
                 long wait = current.due() - store.now();
                 StoredRun claimed = version == null || wait > 0 ? null : store.claim(name(), key());
@@ -214,20 +217,20 @@ public final class RunHandle implements WorkflowRun {
                     boolean unused = simulation.await(
                             wait > 0 ? TimeUnit.MILLISECONDS.toNanos(wait) : Long.MAX_VALUE,
                             () -> isStopped() || !current().equals(current));
-                } else if (wait > 0 && skipsSleep(current, wait, left)) {
+                } else if (wait > 0 && trySkipSleep(current, wait, left)) {
                     // A test has moved the time of a container's engine, which counts against the timeout.
                     nanos -= TimeUnit.MILLISECONDS.toNanos(wait);
                 } else if (executes && wait > 0) {
                     engine.sleep(wait);
                 } else {
                     // An execution in this process opens the latch; one in another process is noticed by polling.
-                    boolean unused = released.await(Math.min(left, RunOwner.POLL_NANOS), TimeUnit.NANOSECONDS);
+                    boolean unused = executionEnded.await(Math.min(left, RunOwner.POLL_NANOS), TimeUnit.NANOSECONDS);
                 }
             } catch (InterruptedException interrupt) {
                 Thread.currentThread().interrupt();
                 throw RunEnding.unfinished(run, RunState.RUNNING, "", interrupt);
             } finally {
-                engine.unwatch(released);
+                engine.unwatch(executionEnded);
             }
         }
         return outcome.get();
@@ -261,7 +264,7 @@ public final class RunHandle implements WorkflowRun {
      * Moves the time of a test to the end of a sleep or retry delay, and returns whether it has. A wait for a message
      * is not skipped, because another thread of the container may be about to send that message.
      */
-    private boolean skipsSleep(StoredRun current, long millis, long maxNanos) throws InterruptedException {
+    private boolean trySkipSleep(StoredRun current, long millis, long maxNanos) throws InterruptedException {
         Simulation test = timeOfTest();
         long nanos = TimeUnit.MILLISECONDS.toNanos(millis);
         return test != null
@@ -274,14 +277,14 @@ public final class RunHandle implements WorkflowRun {
         return engine.isClosed() || (served != null && served.isStopping());
     }
 
-    private Execution.Outcome outcome(StoredRun ended) {
+    private Execution.Outcome readOutcome(StoredRun ended) {
         if (ended.state() == RunState.BLOCKED || ended.state() == RunState.CANCELLED) {
-            throw RunEnding.unfinished(run, ended.state(), reason(ended), null);
+            throw RunEnding.unfinished(run, ended.state(), reasonWithMessage(ended), null);
         }
         StoredRecord end = store.history(ended).stream()
                 .filter(each -> each.kind() == StoredRecord.Kind.END)
                 .findAny()
-                .orElseGet(() -> expired().last());
+                .orElseGet(() -> rememberedEnd().last());
         // The run may have continued in another version.
         Served version = engine.served.getOrDefault(ended.workflow(), served);
         if (version == null) {
@@ -298,6 +301,7 @@ public final class RunHandle implements WorkflowRun {
             return new Execution.Outcome(
                     null, Failures.decode(end.payload(), 0, values, version.operation.method.getDeclaringClass()));
         } catch (UncheckedIOException changed) {
+            // The stored exception cannot be rebuilt, so report its class name and message.
             String message = RunViews.detail(end).message();
             return new Execution.Outcome(null, new StepFailedException(end.error(), message, changed));
         }

@@ -49,12 +49,16 @@ final class Upkeep {
     private final Engine engine;
     private final RunStore store;
     private final Monitoring monitoring;
+
+    /** Wakes the upkeep thread, so that it calls {@link #run} again at once. */
     private final Runnable runAgain;
     /** True from a registration to the first count after {@link #startupEnd}. Until then, more may be served. */
     private final AtomicBoolean starting = new AtomicBoolean();
 
     private volatile long startupEnd;
-    private Set<SlowStep> published = Set.of();
+    private Set<SlowStep> publishedSteps = Set.of();
+
+    /** Set by {@link #expectOtherCounts}, and cleared by the next count. */
     private volatile boolean countsAreStale;
     private long nextPurge;
     private long nextIdleCount;
@@ -66,6 +70,7 @@ final class Upkeep {
         store = engine.store;
     }
 
+    /** Notes that a workflow was just served, which begins or extends the startup. */
     void expectMoreWorkflows() {
         startupEnd = store.now() + STARTUP_MILLIS;
         starting.set(true);
@@ -111,10 +116,10 @@ final class Upkeep {
         publishSlowSteps(now);
         boolean startupJustEnded = starting.get() && now >= startupEnd;
         // Newly served code may fix blocked runs, so they are replayed at once, whether or not they are due.
-        List<Served> untried = engine.served.values().stream()
+        List<Served> newlyServed = engine.served.values().stream()
                 .filter(each -> each.isClaiming() && !each.triedBlocked)
                 .toList();
-        boolean isUrgent = startupJustEnded || !untried.isEmpty();
+        boolean isUrgent = startupJustEnded || !newlyServed.isEmpty();
         if (now < nextPurge && !isUrgent) {
             return hasWoken;
         }
@@ -128,23 +133,24 @@ final class Upkeep {
         if (isUrgent || countsAreStale || now >= nextIdleCount) {
             countsAreStale = false;
             nextIdleCount = 0;
-            countAndCheckRuns(now, startupJustEnded, untried);
+            countAndCheckRuns(now, startupJustEnded, newlyServed);
         }
         nextPurge = now + INTERVAL_MILLIS;
         return hasWoken;
     }
 
-    private void countAndCheckRuns(long now, boolean startupJustEnded, List<Served> untried) {
+    private void countAndCheckRuns(long now, boolean startupJustEnded, List<Served> newlyServed) {
         List<Count> counts = monitoring.refresh();
         for (Count each : counts) {
+            // Each count covers the runs of one workflow version in one state.
             Served version = engine.served.get(each.name() + "#" + each.version());
             if (version == null) {
                 checkUnserved(each, counts, startupJustEnded);
             } else if (each.state() == RunState.BLOCKED && version.isClaiming() && !store.isPaused()) {
-                retryBlocked(each, untried.contains(version) ? Long.MAX_VALUE : now);
+                retryBlocked(each, newlyServed.contains(version) ? Long.MAX_VALUE : now);
             }
         }
-        untried.forEach(each -> each.triedBlocked = true);
+        newlyServed.forEach(each -> each.triedBlocked = true);
         if (startupJustEnded) {
             starting.set(false);
         }
@@ -197,9 +203,9 @@ final class Upkeep {
                 .flatMap(each -> Stream.ofNullable(each.step()))
                 .filter(each -> now - each.since() >= SLOW_STEP_MILLIS)
                 .collect(Collectors.toUnmodifiableSet());
-        if (!slow.equals(published)) {
+        if (!slow.equals(publishedSteps)) {
             store.index().publish(slow);
-            published = slow;
+            publishedSteps = slow;
         }
     }
 

@@ -47,6 +47,7 @@ final class ChildRetries {
         this.execution = execution;
     }
 
+    /** Notes that {@code await} is about to throw the exception of a child into the body. */
     void delivered(Throwable failure, Child<?> child) {
         thrown.put(failure, child);
     }
@@ -54,11 +55,11 @@ final class ChildRetries {
     /** Describes the child that has thrown an exception or one of its causes; null if no child has. */
     @Nullable
     ChildFailure describe(@Nullable Throwable failure) {
-        Child<?> child = origin(failure);
-        return child == null ? null : describe(child);
+        Child<?> child = childThatThrew(failure);
+        return child == null ? null : toChildFailure(child);
     }
 
-    private ChildFailure describe(Child<?> child) {
+    private ChildFailure toChildFailure(Child<?> child) {
         return new ChildFailure(
                 child.workflow.name(), child.key, String.join(", ", Replay.stepsIn(recordsAfterException(child))));
     }
@@ -68,13 +69,13 @@ final class ChildRetries {
      * caught the child's exception has ended with a failed step or a timeout, because a retry repeats that instead.
      */
     String textOfEnd(@Nullable Throwable failure) {
-        Child<?> child = origin(failure);
+        Child<?> child = childThatThrew(failure);
         return child == null || RetryRules.finalFailure(recordsAfterException(child)) >= 0
                 ? ""
-                : describe(child).text();
+                : toChildFailure(child).text();
     }
 
-    private @Nullable Child<?> origin(@Nullable Throwable failure) {
+    private @Nullable Child<?> childThatThrew(@Nullable Throwable failure) {
         return Bugs.chain(failure)
                 .map(thrown::get)
                 .filter(Objects::nonNull)
@@ -89,18 +90,19 @@ final class ChildRetries {
 
     /** The first execution of a retry: if a resumable child has ended the body, records the retry and halts. */
     void beginIfRequested(Throwable failure, BodyClock clock) {
-        Child<?> failed = origin(failure);
+        Child<?> failed = childThatThrew(failure);
         if (failed == null || !execution.isRetried() || !execution.history().isAtStoredEnd()) {
             return;
         }
         StoredRun run = execution.run;
-        String request = RunReason.of(run).withoutMarks().text();
+        String retryReason = RunReason.of(run).withoutMarks().text();
         execution.checkLive();
         try {
             if (!execution.bugs.isBug(failure) && execution.needsCompensation()) {
                 return; // The code has changed, so that this failure now compensates the run.
             }
-            String obstacle = execution.accessStore(() -> describe(failed)
+            // If the child cannot be resumed, publish the reason, and let the parent fail again.
+            String obstacle = execution.accessStore(() -> toChildFailure(failed)
                     .whyNotRetried(
                             execution.engine.store(), run, RunReason.of(run).isForcedRetry()));
             if (!obstacle.isEmpty()) {
@@ -114,17 +116,19 @@ final class ChildRetries {
             if (attempts.isEmpty()) {
                 return;
             }
+            // Record a pending reading of the clock first. Its write keeps the request in the reason of the run.
             StoredRecord clockRecord = clock.takeRecord();
             if (clockRecord != null) {
-                execution.noteDurable(execution.write(clockRecord, request));
+                execution.noteDurable(execution.write(clockRecord, retryReason));
             }
             execution.append(retryRecord(failed, attempts));
         } catch (Halt stop) {
             // The request must outlast an outage of the store.
             throw stop.state == RunState.RUNNING
-                    ? execution.halt(stop.state, stop.due, request, stop.getCause())
+                    ? execution.halt(stop.state, stop.due, retryReason, stop.getCause())
                     : stop;
         }
+        // End this execution. The run is due at once for the second one.
         throw execution.suspend(0, null);
     }
 
@@ -189,6 +193,7 @@ final class ChildRetries {
         if (record == null || !RetryRules.isChildRetry(record)) {
             return false;
         }
+        // Skip the first number of the payload (see retryRecord). The next one is the position of the failed child.
         ByteBuffer attempts = ByteBuffer.wrap(record.payload()).position(Integer.BYTES);
         if (attempts.getInt(Integer.BYTES) != failed.position) {
             return false;
@@ -250,14 +255,15 @@ final class ChildRetries {
      * @param limit the time at which the parent expires, after which no retry needs them
      */
     void retain(Throwable failure, long limit) {
-        for (Child<?> each : execution.children.unseenBefore(origin(failure))) {
+        for (Child<?> each : execution.children.unseenBefore(childThatThrew(failure))) {
             if (!each.workflow.hasKey() && !each.hasResult() && !execution.onlyReplays()) {
-                execution.accessStore(() -> retain(each.find(), execution.run, each.keepFailed, limit));
+                execution.accessStore(() -> extendRetention(each.find(), execution.run, each.keepFailed, limit));
             }
         }
     }
 
-    private boolean retain(@Nullable StoredRun child, StoredRun parent, long keepFailed, long limit) {
+    /** Extends the retention of a resumable child and of its descendants. Returns whether the child has changed. */
+    private boolean extendRetention(@Nullable StoredRun child, StoredRun parent, long keepFailed, long limit) {
         RunStore store = execution.engine.store();
         List<StoredRecord> history = child != null && isResumable(child, parent) ? store.history(child) : List.of();
         if (child == null || history.isEmpty()) {
@@ -274,7 +280,7 @@ final class ChildRetries {
                         each.name().substring(ChildFailure.STEP_PREFIX.length()),
                         ChildRuns.childId(child, each.position(), each.name()).toString());
                 if (grandchild != null) {
-                    retain(grandchild, child, execution.engine.keepFailed(grandchild), due);
+                    extendRetention(grandchild, child, execution.engine.keepFailed(grandchild), due);
                 }
             }
         }

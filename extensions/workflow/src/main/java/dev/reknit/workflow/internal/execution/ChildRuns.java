@@ -97,6 +97,7 @@ public final class ChildRuns {
         } else if (record.kind() == Kind.CANCEL) {
             throw execution.cancel();
         }
+        // The record has the id and key of the child, whether it is new or replayed.
         Object[] identity = Values.PLAIN.decodeArray(record.payload(), Fingerprint.BYTES);
         Child<T> child = new Child<>(call.served(), (UUID) identity[0], (String) identity[1], position);
         byPosition.put(position, child);
@@ -105,6 +106,7 @@ public final class ChildRuns {
         return child;
     }
 
+    /** Stores a new child and the record of its start in one commit, and returns that record. */
     private StoredRecord insert(DeferredCall call, int position, String name, Fingerprint arguments) {
         execution.checkLive();
         execution.checkOutcome(null);
@@ -120,11 +122,12 @@ public final class ChildRuns {
         byte[] identity = Values.PLAIN.encode(new Object[] {child.id(), child.key()});
         StoredRecord record = execution.record(position, Kind.RESULT, name, 0, null, arguments.followedBy(identity));
         execution.appendTogether(record, append -> {
-            StoredRun holder = begin(child, start);
-            if (served.freesKey(holder)) {
-                holder = store.replace(holder, child, start);
+            StoredRun keyHolder = begin(child, start);
+            // Another run may already have the key. Replace it if it no longer needs the key.
+            if (served.freesKey(keyHolder)) {
+                keyHolder = store.replace(keyHolder, child, start);
             }
-            if (!holder.id().equals(child.id())) {
+            if (!keyHolder.id().equals(child.id())) {
                 throw new RefusedCallException("the key " + child.key() + " of its child " + child.name()
                         + " is in use; delete that run after its end, and give each child a key of its own, or none");
             }
@@ -164,19 +167,19 @@ public final class ChildRuns {
                 first = firstEnded(children);
             }
         }
-        first.ifPresent(each -> own(each).noteSeen());
+        first.ifPresent(each -> requireOwnChild(each).noteSeen());
         return first;
     }
 
     private <C extends ChildRun<?>> Optional<C> firstEnded(List<C> children) {
         return children.stream()
-                .filter(each -> own(each).report != null)
+                .filter(each -> requireOwnChild(each).report != null)
                 .min(Comparator.comparingInt(
-                        each -> Objects.requireNonNull(own(each).report).index()));
+                        each -> Objects.requireNonNull(requireOwnChild(each).report).index()));
     }
 
     /** Returns the child behind a handle. Throws unless this thread executes the body that has started it. */
-    private Child<?> own(ChildRun<?> run) {
+    private Child<?> requireOwnChild(ChildRun<?> run) {
         if (run instanceof Child<?> child && child.parent() == Execution.current()) {
             return child;
         }
@@ -187,7 +190,7 @@ public final class ChildRuns {
     /** Receives the outcome of any child, and returns false instead at the due time. */
     private boolean receive(long due, Method called, List<? extends ChildRun<?>> awaited) {
         String labels = RunViews.labels(
-                awaited.stream().map(this::own).map(each -> new RunReader.Awaited(each.workflow.name(), each.key)));
+                awaited.stream().map(this::requireOwnChild).map(each -> new RunReader.Awaited(each.workflow.name(), each.key)));
         StoredRecord record = execution.waits.receiveOutcome(due, called, labels);
         if (record.kind() != Kind.MESSAGE) {
             return false;
@@ -261,6 +264,7 @@ public final class ChildRuns {
         }
     }
 
+    /** Cancels a child unless it has ended. Always returns true, because {@code accessStore} needs a value. */
     private boolean cancel(Child<?> child) {
         StoredRun run = child.find();
         if (run != null && !run.state().hasEnded()) {
@@ -330,6 +334,7 @@ public final class ChildRuns {
             return run != null && run.id().equals(id) ? run : null;
         }
 
+        /** Returns whether the parent has received an outcome, and the child has neither failed nor been cancelled. */
         boolean hasResult() {
             return report != null
                     && report.payload().length > WaitRecords.ID_BYTES
@@ -348,7 +353,7 @@ public final class ChildRuns {
         @Override
         @SuppressWarnings({"unchecked", "NullAway"}) // The lambda has returned the result of this workflow.
         public T await() {
-            own(this); // Throws outside of the body that has started this child.
+            requireOwnChild(this); // Throws outside of the body that has started this child.
             execution.checkHalt();
             // If an operator has retried the failed child, wait again for its next attempt.
             do {

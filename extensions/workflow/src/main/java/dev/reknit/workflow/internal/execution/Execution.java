@@ -93,9 +93,11 @@ public final class Execution {
     final boolean background;
 
     private final RunEnding ending;
-    private final ReceivedValues received = new ReceivedValues();
+    private final ReceivedValues receivedValues = new ReceivedValues();
 
     private Replay history = new Replay(List.of());
+
+    /** The time and randomness that the body sees; null until the body is about to be called. */
     private @Nullable BodyClock clock;
     /** The position of the current or latest step or wait; -n while step n is compensated. */
     private int position;
@@ -104,13 +106,14 @@ public final class Execution {
     private boolean keepsOrder = true;
 
     /** True from the engine's call of the workflow method until that call reaches the woven code. */
-    private boolean entering;
+    private boolean awaitsEntry;
 
     /** Whether compensation has begun. Then {@link #moveTo} sets the positions, and a cancellation has no effect. */
     private boolean undoing;
     /** Whether cancellation was requested, as of the claim, the latest written record or {@link #refresh}. */
     private boolean cancelled;
 
+    /** The latest halt that was created for this execution; null while it may continue. */
     private volatile @Nullable Halt halt;
 
     /**
@@ -160,6 +163,8 @@ public final class Execution {
         return CURRENT.get();
     }
 
+    // ---- Executing or verifying the body
+
     /**
      * Executes until the run ends or halts.
      *
@@ -179,7 +184,7 @@ public final class Execution {
                             ? List.of(start)
                             : accessStore(() -> engine.store().history(run)));
             continuation.enter(history);
-            checkProgress();
+            blockIfCrashingOrResumedTooOften();
             StoredRecord block = history.lastBlock();
             Optional.ofNullable(history.last()).ifPresent(patches::continueAfter);
             // An operator has retried the step that blocked the run. The new record makes replays skip its failure.
@@ -236,7 +241,7 @@ public final class Execution {
      */
     private boolean needsOtherOrder() {
         Halt stop = halt;
-        return keepsOrder && stop != null && new RunReason(stop.reason).isMismatch() && received.hasUnorderedTable();
+        return keepsOrder && stop != null && new RunReason(stop.reason).isMismatch() && receivedValues.hasUnorderedTable();
     }
 
     /** Makes a pass, and repeats it if necessary with sets and maps in the order of earlier releases. */
@@ -254,7 +259,7 @@ public final class Execution {
      * Blocks a run that may be crashing its processes, or that is resumed so often that its replays are too costly.
      * Only an operator resumes the latter, so its resumptions are then counted from that block, by their records.
      */
-    private void checkProgress() {
+    private void blockIfCrashingOrResumedTooOften() {
         if (run.claims() > MAX_CLAIMS) {
             throw block("its process ended " + MAX_CLAIMS + " times without progress", null);
         }
@@ -281,13 +286,13 @@ public final class Execution {
         }
         clock = new BodyClock(engine.store(), history, (byte[]) start[0], start.length < WorkflowVersion.START_PARTS);
         noteReceived(workflow.values, first, continuation.startOffset());
-        entering = true;
+        awaitsEntry = true;
         clock.enter(0, first.time(), run.epoch() <= 1);
         try {
             return new Outcome(workflow.invoke(served.receiver, (Object[]) start[1]), null);
         } catch (Throwable failure) {
             // If the call has not reached the woven code, the exception is not one of the body.
-            if (entering) {
+            if (awaitsEntry) {
                 throw blockAsMisfit("its arguments do not suit " + workflow.method, failure);
             }
             return new Outcome(null, failure);
@@ -321,6 +326,8 @@ public final class Execution {
         continueAfterWait(record.time());
     }
 
+    // ---- Switching between the body and its steps
+
     /** Returns whether the lambda of {@code startChild} or {@code continueWith} is running. */
     public boolean defersCalls() {
         return deferred != null;
@@ -344,10 +351,10 @@ public final class Execution {
         step = executing;
     }
 
-    /** Returns true for the engine's own call of the workflow method. */
+    /** Returns true once, for the engine's own call of the workflow method, and false for any later call. */
     public boolean takeEntry() {
-        boolean first = entering;
-        entering = false;
+        boolean first = awaitsEntry;
+        awaitsEntry = false;
         return first;
     }
 
@@ -384,16 +391,18 @@ public final class Execution {
         CURRENT.set(this);
     }
 
+    // ---- Positions and replay
+
     /** Notes that the body receives the value at an offset in the payload of a record. */
     void noteReceived(Values encoding, StoredRecord record, int from) {
         if (!history.isOver()) {
-            received.add(encoding, record, from);
+            receivedValues.add(encoding, record, from);
         }
     }
 
     /** Finds the records of a call that comes out of turn, if a value of the run has no fixed order. */
     void allowOtherOrder(String name, Fingerprint arguments) {
-        if (!undoing && history.expectsOtherStep(name, arguments) && received.hasUnorderedTable()) {
+        if (!undoing && history.expectsOtherStep(name, arguments) && receivedValues.hasUnorderedTable()) {
             history.bringForward(name, arguments);
         }
     }
@@ -464,7 +473,7 @@ public final class Execution {
     Halt mismatch(String found) {
         StoredRecord record = Objects.requireNonNull(history.peek());
         if (record.kind() != Kind.PATCH) {
-            String remedy = received.hasUnorderedTable()
+            String remedy = receivedValues.hasUnorderedTable()
                     ? "; a set or map of the run has another order in each process, so a restart may help. If the code has changed, restore it"
                     : "; restore the old code, and put the change under Workflows.patched or into another version";
             return blockAsMisfit(
@@ -527,6 +536,8 @@ public final class Execution {
         return clock().isWaitStartNow();
     }
 
+    // ---- Checks for cancellation and other reasons to stop
+
     /** Rereads whether the run is cancelled, and halts if the run has another owner. */
     void refresh() {
         cancelled = accessStore(this::findOwned)
@@ -534,7 +545,7 @@ public final class Execution {
                 .cancelled();
     }
 
-    /** Reads whether the current step is no longer wanted. Any thread of the step may call it. */
+    /** Reads whether the run is cancelled and not yet compensating, or has lost its owner. Any thread may call it. */
     boolean isStepUnwanted() {
         return findOwned().map(each -> each.cancelled() && !undoing).orElse(true);
     }
@@ -599,6 +610,8 @@ public final class Execution {
             throw suspend(0, null);
         }
     }
+
+    // ---- Writing records
 
     /** Creates the next record of the history, without writing it. */
     StoredRecord record(int at, Kind kind, String name, int attempt, @Nullable Throwable failure, byte[] payload) {
@@ -694,6 +707,8 @@ public final class Execution {
     long now() {
         return engine.store().now();
     }
+
+    // ---- Halts
 
     boolean hasHalted() {
         return halt != null;

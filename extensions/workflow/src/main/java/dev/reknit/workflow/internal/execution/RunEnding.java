@@ -64,6 +64,7 @@ public final class RunEnding {
             if (execution.isCancelled()) {
                 execution.recordClock();
             }
+            // A failure right after a timed-out wait need not be a bug. Ask before the position moves on.
             boolean hasTimedOut = execution.waits.hasTimedOutAt(execution.position());
             execution.moveTo(execution.history().nextPosition());
             // Check for cancellation first, so that a run that is blocked by an error can still be compensated.
@@ -89,11 +90,12 @@ public final class RunEnding {
             finish(RunState.DONE, "", null, encodeResult(outcome.value()));
             return outcome;
         }
+        // The run has failed. The UNDO record, at position 0, marks the beginning of its compensation.
         if (execution.needsCompensation()) {
             execution.recordClock();
             execution.beginUndo();
             if (execution.replay(0, "the compensation", null) == null) {
-                execution.append(execution.record(0, Kind.UNDO, "the compensation", 0, failure, report(failure)));
+                execution.append(execution.record(0, Kind.UNDO, "the compensation", 0, failure, encodeReport(failure)));
             }
             compensate();
         } else {
@@ -165,8 +167,8 @@ public final class RunEnding {
                 state == RunState.FAILED && !execution.isUndoing() && ParentLink.in(execution.records()) == null;
         // The application may reuse the key after keep, so the retention must not depend on whether the children that
         // were not awaited happened to have ended.
-        boolean freesKey = execution.workflow.hasKey() && execution.children.hasUnreceivedOutcome();
-        return allowsRetry && !freesKey ? Math.max(run.keep(), execution.served.keepFailed) : run.keep();
+        boolean mustFreeKey = execution.workflow.hasKey() && execution.children.hasUnreceivedOutcome();
+        return allowsRetry && !mustFreeKey ? Math.max(run.keep(), execution.served.keepFailed) : run.keep();
     }
 
     /** Releases a run that has not ended. Returns the failure to report to its caller, if there is one. */
@@ -192,6 +194,7 @@ public final class RunEnding {
         if (cause instanceof InterruptedException && !execution.background) {
             Thread.currentThread().interrupt();
         }
+        // After an ordinary wait or a change of owner, the caller reads the outcome from the store.
         if (cause == null || cause instanceof FencedException) {
             return null;
         }
@@ -213,11 +216,11 @@ public final class RunEnding {
                 stop.reason,
                 execution.patches.betweenStepsFlag(),
                 cause,
-                cause == null ? Execution.EMPTY : report(cause));
+                cause == null ? Execution.EMPTY : encodeReport(cause));
         return new Halt(stop.state, stop.due, stop.reason, cause, record);
     }
 
-    private static byte[] report(Throwable failure) {
+    private static byte[] encodeReport(Throwable failure) {
         return FailureReport.of(failure, true).encode();
     }
 

@@ -55,12 +55,15 @@ public final class StepCall implements DurableAttempts {
     private final Operation operation;
     private final @Nullable Object self;
     private final @Nullable Object[] arguments;
+
+    /** Copies of the arguments from before the step, followed by its result if the undo method takes that. */
     private final List<@Nullable Object> undoArguments = new ArrayList<>();
     private final Fingerprint fingerprint;
 
     /** The position of the step in its run. The undo method of step n has the position -n. */
     private final int position;
 
+    /** The method that compensates this step; null if there is none. */
     private final @Nullable Method undo;
 
     /** The outcome of the same call from before an operator's retry; null if there is none. */
@@ -82,8 +85,8 @@ public final class StepCall implements DurableAttempts {
     /** The number of recorded failed attempts, including those of earlier executions. */
     private int failed;
 
-    private long firstFailure;
-    private String lastError = "";
+    private long firstFailureMillis;
+    private String lastErrorClass = "";
     private volatile long nextCancelCheck;
     /** Whether a check has found the run cancelled or no longer owned. Once true, it stays true. */
     private volatile boolean unwanted;
@@ -136,13 +139,17 @@ public final class StepCall implements DurableAttempts {
         return unwanted;
     }
 
+    // ---- Replay
+
     /** Replays the records of this call, and returns whether it still has to run. */
     public boolean begin() {
         long due = 0;
         boolean hasActed = false;
+        // Replay the failed attempts, up to the outcome if there is one. UNSAVED is the outcome of a step that has
+        // returned a result that could not be encoded.
         StoredRecord record;
         while ((record = execution.replay(position, operation.stepName(), fingerprint)) != null) {
-            if (record.kind() == Kind.UNSAVED && isRepeated()) {
+            if (record.kind() == Kind.UNSAVED && isUnsavedStepRetried()) {
                 hasActed = true;
                 continue;
             }
@@ -160,7 +167,7 @@ public final class StepCall implements DurableAttempts {
         }
         // An operator's retry skips the delay. The second argument says whether an earlier execution may have run this
         // step, in which case a cancellation must compensate it.
-        await(
+        awaitAttempt(
                 execution.isRetried() ? 0 : due,
                 hasActed || failed > 0 || outcomeBeforeRetry != null || execution.mayHaveBegunStep());
         outer = CURRENT.get();
@@ -173,7 +180,7 @@ public final class StepCall implements DurableAttempts {
      * Returns whether an operator has retried a step whose result was not saved, so that the step runs again. An atomic
      * step is not repeated, because it has committed.
      */
-    private boolean isRepeated() {
+    private boolean isUnsavedStepRetried() {
         return execution.continuesAt(position)
                 || (execution.isLive() && execution.isRetried() && !execution.isCancelled() && !operation.atomic);
     }
@@ -184,14 +191,14 @@ public final class StepCall implements DurableAttempts {
     }
 
     private void countFailedAttempt(StoredRecord attempt) {
-        lastError = attempt.error();
+        lastErrorClass = attempt.error();
         if (failed++ == 0) {
-            firstFailure = attempt.time();
+            firstFailureMillis = attempt.time();
         }
     }
 
     /** Waits for the next attempt. If the run is cancelled, a step that may have had an effect is compensated too. */
-    private void await(long due, boolean mayHaveActed) {
+    private void awaitAttempt(long due, boolean mayHaveActed) {
         execution.setStep(null);
         execution.waits.await(due, StoredRun.RETRYING, operation.method);
         if (execution.isCancelled()) {
@@ -207,6 +214,8 @@ public final class StepCall implements DurableAttempts {
         }
         return execution.cancel();
     }
+
+    // ---- Attempts
 
     public @Nullable Object attempt(Invoker body, @Nullable Object[] given) throws Exception {
         Callable<@Nullable Object> plain = () -> {
@@ -250,7 +259,7 @@ public final class StepCall implements DurableAttempts {
                 checkJoinable();
                 Object value = callThroughHooks(body);
                 if (!transaction.isRolledBack()) {
-                    staged = execution.write(savedResultRecord(value));
+                    staged = execution.write(resultRecordOrBlock(value));
                 }
                 return value;
             });
@@ -261,9 +270,9 @@ public final class StepCall implements DurableAttempts {
         } catch (Exception failure) {
             // If the result was written, the exception stems from the commit, which may still have taken effect.
             if (staged != null && outcome == null) {
-                checkRolledBack(failure, unit.isCommitted());
+                haltUnlessRolledBack(failure, unit.isCommitted());
             }
-            checkContention(failure);
+            haltOnContention(failure);
             throw failure;
         } finally {
             lock.unlock();
@@ -284,7 +293,7 @@ public final class StepCall implements DurableAttempts {
      * Halts if an atomic step was rolled back because an object was busy. Such a failure is not the step's outcome, so
      * the run waits.
      */
-    private void checkContention(Exception failure) {
+    private void haltOnContention(Exception failure) {
         if (CommitFailures.isContention(failure)) {
             throw execution.suspend(Execution.STORE_RETRY_MILLIS, null);
         }
@@ -294,7 +303,7 @@ public final class StepCall implements DurableAttempts {
      * Halts unless a failed commit has certainly left no record. The next execution reads the result of the commit from
      * the store.
      */
-    private void checkRolledBack(Exception failure, boolean keptInMemory) {
+    private void haltUnlessRolledBack(Exception failure, boolean keptInMemory) {
         if (keptInMemory
                 || CommitFailures.isOfStore(failure)
                 || execution
@@ -306,6 +315,8 @@ public final class StepCall implements DurableAttempts {
         }
     }
 
+    // ---- DurableAttempts, for the retry policy
+
     @Override
     public int failed() {
         return failed;
@@ -313,7 +324,7 @@ public final class StepCall implements DurableAttempts {
 
     @Override
     public long elapsedNanos() {
-        return failed == 0 ? 0 : TimeUnit.MILLISECONDS.toNanos(execution.now() - firstFailure);
+        return failed == 0 ? 0 : TimeUnit.MILLISECONDS.toNanos(execution.now() - firstFailureMillis);
     }
 
     @Override
@@ -329,7 +340,7 @@ public final class StepCall implements DurableAttempts {
                 execution.checkOutcome(failure);
                 long due = execution.now() + TimeUnit.NANOSECONDS.toMillis(nanos);
                 countFailedAttempt(execution.append(record(Kind.ATTEMPT, failure, attemptPayload(due, failure))));
-                await(due, /* mayHaveActed= */ true);
+                awaitAttempt(due, /* mayHaveActed= */ true);
             }
         } finally {
             lock.unlock();
@@ -343,13 +354,15 @@ public final class StepCall implements DurableAttempts {
     private byte[] attemptPayload(long due, @Nullable Throwable failure) {
         byte[] report = failure == null
                 ? new byte[0]
-                : FailureReport.of(failure, !failure.getClass().getName().equals(lastError))
+                : FailureReport.of(failure, !failure.getClass().getName().equals(lastErrorClass))
                         .encode();
         return ByteBuffer.allocate(Long.BYTES + report.length)
                 .putLong(due)
                 .put(report)
                 .array();
     }
+
+    // ---- Recording and delivering the outcome
 
     /** Records the outcome that the policies have settled on, unless an atomic attempt has committed. */
     public void finish(@Nullable Object value, @Nullable Throwable failure) {
@@ -385,7 +398,7 @@ public final class StepCall implements DurableAttempts {
     }
 
     /** Rolls an atomic step back if its result cannot be saved, so that a retry can repeat it. */
-    private StoredRecord savedResultRecord(@Nullable Object value) {
+    private StoredRecord resultRecordOrBlock(@Nullable Object value) {
         StoredRecord record = resultRecord(value);
         if (record.kind() == Kind.UNSAVED) {
             throw blockAsUnsaved(decode(record));
@@ -414,6 +427,7 @@ public final class StepCall implements DurableAttempts {
     public @Nullable Object deliver() throws Throwable {
         StoredRecord record = Objects.requireNonNull(outcome);
         if (position < 0) {
+            // This is an undo method, whose result is not used.
             return Failures.zero(operation.method.getReturnType());
         }
         if (record.kind() == Kind.CANCEL) {

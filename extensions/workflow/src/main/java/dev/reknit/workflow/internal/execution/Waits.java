@@ -70,7 +70,7 @@ public final class Waits {
      * The position of the latest wait for a message that has timed out; otherwise -1. If the body fails right after it
      * by {@code orElseThrow()}, that need not count as a bug.
      */
-    private int timedOut = -1;
+    private int timedOutPosition = -1;
 
     Waits(Execution execution, Operation workflow) {
         this.execution = execution;
@@ -95,12 +95,14 @@ public final class Waits {
         }
     }
 
+    // ---- Sleeps and messages
+
     public void sleep(Duration duration) {
         long millis = millis(duration);
         int position = execution.nextPosition();
         StoredRecord record = replay(position, SLEEP);
         long due = WaitRecords.dueIn(
-                record != null ? record : begin(position, Kind.SLEEP, SLEEP, execution.waitStart() + millis));
+                record != null ? record : appendDueTime(position, Kind.SLEEP, SLEEP, execution.waitStart() + millis));
         if (execution.isLive()) {
             // No earlier execution can have passed a sleep that is not over, so none has begun the next step.
             if (execution.now() < due) {
@@ -123,8 +125,8 @@ public final class Waits {
         // Any stored message is in time for a wait that begins now, even if its sender's clock was ahead.
         boolean beginsNow = millis >= 0 && execution.isWaitStartNow();
         // If the message has another type, the check blocks the run before the message is consumed.
-        StoredRecord record = take(
-                new Wanted(position, topic, RECEIVE_METHOD, ""),
+        StoredRecord record = replayOrReceive(
+                new MessageWait(position, topic, RECEIVE_METHOD, ""),
                 execution.waitStart() + millis,
                 beginsNow,
                 message -> decode(message, type, values));
@@ -142,13 +144,13 @@ public final class Waits {
         int position = execution.nextPosition();
         long due = execution.waitStart() + signedMillis(timeout);
         StoredRecord record = replay(position, DEADLINE);
-        return WaitRecords.dueIn(record != null ? record : begin(position, Kind.SLEEP, DEADLINE, due));
+        return WaitRecords.dueIn(record != null ? record : appendDueTime(position, Kind.SLEEP, DEADLINE, due));
     }
 
     /** Waits for the outcome of any child, and returns the record of its message or of the timeout. */
     StoredRecord receiveOutcome(long due, Method called, String children) {
-        StoredRecord record = take(
-                new Wanted(execution.nextPosition(), Message.INTERNAL, called, children),
+        StoredRecord record = replayOrReceive(
+                new MessageWait(execution.nextPosition(), Message.INTERNAL, called, children),
                 due,
                 /* beginsNow= */ false,
                 message -> {});
@@ -157,7 +159,7 @@ public final class Waits {
     }
 
     /** A wait for a message, with the method that the body has called, and the labels of any awaited children. */
-    private record Wanted(int position, String topic, Method called, String children) {
+    private record MessageWait(int position, String topic, Method called, String children) {
         byte[] payload(long due) {
             byte[] text = children.getBytes(StandardCharsets.UTF_8);
             return ByteBuffer.allocate(Long.BYTES + text.length)
@@ -168,9 +170,9 @@ public final class Waits {
     }
 
     /** Returns the record of a message or timeout. A new message must pass a check before it is recorded. */
-    private StoredRecord take(Wanted wanted, long deadline, boolean beginsNow, Consumer<StoredRecord> check) {
-        int position = wanted.position;
-        String name = StoredRun.RECEIVING + wanted.topic;
+    private StoredRecord replayOrReceive(MessageWait request, long deadline, boolean beginsNow, Consumer<StoredRecord> check) {
+        int position = request.position;
+        String name = StoredRun.RECEIVING + request.topic;
         long due = deadline;
         StoredRecord record = replay(position, name);
         boolean begun = record != null && record.kind() == Kind.AWAIT;
@@ -179,7 +181,7 @@ public final class Waits {
             record = replay(position, name);
         }
         if (record == null) {
-            Message message = awaitMessage(wanted, due, begun, beginsNow);
+            Message message = awaitMessage(request, due, begun, beginsNow);
             byte[] payload = message == null ? new byte[0] : withId(message);
             record = execution.record(position, message == null ? Kind.TIMEOUT : Kind.MESSAGE, name, 0, null, payload);
             if (message != null) {
@@ -190,7 +192,7 @@ public final class Waits {
         if (record.kind() == Kind.MESSAGE) {
             received.add(Objects.requireNonNull(messageId(record.payload())));
         } else {
-            timedOut = position;
+            timedOutPosition = position;
         }
         return record;
     }
@@ -224,11 +226,11 @@ public final class Waits {
 
     /** Keeps {@link #hasTimedOutAt} true across a patch or a published value, which take a position of their own. */
     void carryTimeout(int from, int to) {
-        timedOut = timedOut == from ? to : timedOut;
+        timedOutPosition = timedOutPosition == from ? to : timedOutPosition;
     }
 
     boolean hasTimedOutAt(int position) {
-        return timedOut == position;
+        return timedOutPosition == position;
     }
 
     private static byte[] withId(Message message) {
@@ -256,9 +258,9 @@ public final class Waits {
      * @param begun whether an earlier execution has written the {@code AWAIT} record of this wait
      * @param beginsNow whether the first read accepts any stored message, even one whose time is after {@code due}
      */
-    private @Nullable Message awaitMessage(Wanted wanted, long due, boolean begun, boolean beginsNow) {
+    private @Nullable Message awaitMessage(MessageWait request, long due, boolean begun, boolean beginsNow) {
         execution.checkLive();
-        String topic = wanted.topic;
+        String topic = request.topic;
         mailbox().beginWait(topic);
         boolean forChild = topic.equals(Message.INTERNAL);
         String name = StoredRun.RECEIVING + topic;
@@ -269,30 +271,32 @@ public final class Waits {
             execution.checkCancel();
             // Check the time before reading, so that no message that arrived in time is missed.
             boolean expired = execution.now() >= due;
-            Message message = next(topic, beginsNow && !recorded ? Long.MAX_VALUE : due);
+            Message message = readMessage(topic, beginsNow && !recorded ? Long.MAX_VALUE : due);
             if (message != null || expired) {
                 mailbox().endWait();
                 return message;
             }
-            boolean canUnwind = Unwinding.isSafe(workflow, wanted.called);
-            boolean lingers = canUnwind && execution.now() < keepsThreadUntil && execution.engine.hasSpareThread();
+            // The run has to wait. Record that once, and then either park the run or wait on this thread.
+            boolean canUnwind = Unwinding.isSafe(workflow, request.called);
+            boolean keepsThread = canUnwind && execution.now() < keepsThreadUntil && execution.engine.hasSpareThread();
             if (!recorded) {
-                StoredRecord await = execution.record(wanted.position, Kind.AWAIT, name, 0, null, wanted.payload(due));
+                StoredRecord await = execution.record(request.position, Kind.AWAIT, name, 0, null, request.payload(due));
                 execution.noteDurable(
-                        lingers ? execution.write(await, StoredRun.KEEPS_THREAD) : execution.write(await));
+                        keepsThread ? execution.write(await, StoredRun.KEEPS_THREAD) : execution.write(await));
             }
             boolean mayHalt = !execution.isCancelled() && canUnwind;
-            if (mayHalt && !lingers) {
+            if (mayHalt && !keepsThread) {
                 throw execution.park(due, name);
             }
-            awaitOnThread(mayHalt ? Math.min(due, keepsThreadUntil) : due, forChild, () -> next(topic, due) != null);
+            awaitOnThread(mayHalt ? Math.min(due, keepsThreadUntil) : due, forChild, () -> readMessage(topic, due) != null);
+            // A loop gives up its thread if an operator has paused the store.
             if (mayHalt && execution.accessStore(execution.engine.store()::isPaused)) {
                 throw execution.park(due, name);
             }
         }
     }
 
-    private @Nullable Message next(String topic, long sentBy) {
+    private @Nullable Message readMessage(String topic, long sentBy) {
         return execution
                 .accessStore(() -> Optional.ofNullable(mailbox().next(topic, sentBy, received)))
                 .orElse(null);
@@ -310,9 +314,11 @@ public final class Waits {
         return record;
     }
 
-    private StoredRecord begin(int position, Kind kind, String name, long due) {
+    private StoredRecord appendDueTime(int position, Kind kind, String name, long due) {
         return execution.append(execution.record(position, kind, name, 0, null, bytes(due)));
     }
+
+    // ---- Waiting on the thread, or parking
 
     /**
      * Returns when the due time has come or the run is cancelled. Halts instead if the wait is long and halting is
@@ -335,6 +341,7 @@ public final class Waits {
         execution.checkOutcome(null);
         if (!execution.isCancelled() && execution.now() < due) {
             execution.engine.clearSuspect(execution.run);
+            // A test may perform the wait in virtual time. If none does, sleep.
             RunOwner.Wait wait = execution.engine.beginWait(forChild);
             try (wait) {
                 if (!execution
@@ -389,6 +396,8 @@ public final class Waits {
             execution.checkOutcome(null);
         }
     }
+
+    // ---- Conversions
 
     /** Keeps a negative timeout, because a deadline that has passed still determines which messages were in time. */
     private static long signedMillis(Duration timeout) {

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Replay {
     /** The records that were stored when this cursor was created. */
-    private final List<StoredRecord> all;
+    private final List<StoredRecord> stored;
 
     /** The records that this execution has appended. */
     private final List<StoredRecord> appended = new ArrayList<>();
@@ -48,14 +48,15 @@ public final class Replay {
     /** The cursor, as an index in {@link #toReplay}. */
     private int next = 1; // Record 0 has the run's arguments.
 
+    /** The highest position that is stored or allocated, including those that were set aside. */
     private int highestPosition;
     /** Whether this execution has appended a record other than a reading of the clock. */
-    private boolean progressed;
+    private boolean hasProgressed;
 
-    public Replay(List<StoredRecord> all) {
-        this.all = all;
+    public Replay(List<StoredRecord> stored) {
+        this.stored = stored;
 
-        for (StoredRecord each : all) {
+        for (StoredRecord each : stored) {
             highestPosition = Math.max(highestPosition, each.position());
             if (each.kind() == Kind.RETRY) {
                 setAsideFrom(each.position());
@@ -84,12 +85,12 @@ public final class Replay {
 
     /** Returns the replay of the stored records and one more. */
     public Replay followedBy(StoredRecord record) {
-        return new Replay(Stream.concat(all.stream(), Stream.of(record)).toList());
+        return new Replay(Stream.concat(stored.stream(), Stream.of(record)).toList());
     }
 
     /** Returns all records, with those of this execution. */
     public List<StoredRecord> records() {
-        return Stream.concat(all.stream(), appended.stream()).toList();
+        return Stream.concat(stored.stream(), appended.stream()).toList();
     }
 
     /** Returns the last record if it has blocked the run, and this execution has appended none; otherwise null. */
@@ -142,6 +143,7 @@ public final class Replay {
         }
     }
 
+    /** Exchanges the records of the steps at two positions within a range, and their places. */
     private void swap(int first, int last, List<StoredRecord> range) {
         List<StoredRecord> swapped = new ArrayList<>();
         range.stream().filter(each -> isOfStep(each) && each.position() == last).forEach(swapped::add);
@@ -203,7 +205,7 @@ public final class Replay {
 
     /** Returns the latest record of earlier executions; null if the history is lost. */
     public @Nullable StoredRecord last() {
-        return all.isEmpty() ? null : all.get(all.size() - 1);
+        return stored.isEmpty() ? null : stored.get(stored.size() - 1);
     }
 
     public StoredRecord start() {
@@ -230,40 +232,41 @@ public final class Replay {
         return record;
     }
 
+    /** Returns whether all stored records have been replayed. */
     public boolean isOver() {
         return peek() == null;
     }
 
     /** Returns whether this execution has replayed all stored records, and has made no further progress yet. */
     public boolean isAtStoredEnd() {
-        return isOver() && !progressed;
+        return isOver() && !hasProgressed;
     }
 
     /** Returns the number of records, which is the index of the next new one. */
     public int size() {
-        return all.size() + appended.size();
+        return stored.size() + appended.size();
     }
 
     /** Adds a record that this execution has made durable. */
     public void appended(StoredRecord record) {
         appended.add(record);
-        progressed |= record.kind() != Kind.CLOCK;
+        hasProgressed |= record.kind() != Kind.CLOCK;
     }
 
     /** Returns the number of stored records after the latest block whose reason has a prefix; all if there is none. */
     public int sinceBlock(String prefix) {
-        int i = all.size() - 1;
-        while (i >= 0 && !(all.get(i).kind() == Kind.BLOCK && all.get(i).name().startsWith(prefix))) {
+        int i = stored.size() - 1;
+        while (i >= 0 && !(stored.get(i).kind() == Kind.BLOCK && stored.get(i).name().startsWith(prefix))) {
             i--;
         }
-        return all.size() - 1 - i;
+        return stored.size() - 1 - i;
     }
 
     /** Returns the record with which the run was blocked before, for the same reason and without progress since. */
     public @Nullable StoredRecord sameBlock(String reason) {
-        for (int i = size() - 1; i > 0 && i < all.size() && all.get(i).kind() == Kind.BLOCK; i--) {
-            if (all.get(i).name().equals(reason)) {
-                return all.get(i);
+        for (int i = size() - 1; i > 0 && i < stored.size() && stored.get(i).kind() == Kind.BLOCK; i--) {
+            if (stored.get(i).name().equals(reason)) {
+                return stored.get(i);
             }
         }
         return null;

@@ -45,24 +45,24 @@ record FailureReader(Values ofStep, @Nullable Class<?> owner) {
      * @throws RuntimeException if a class has changed incompatibly
      */
     Throwable read(Object tree) throws ReflectiveOperationException, IOException {
-        return (Throwable) Objects.requireNonNull(read(tree, ofStep, Set.of()));
+        return (Throwable) Objects.requireNonNull(readNode(tree, ofStep, Set.of()));
     }
 
-    private @Nullable Object read(@Nullable Object tree, Values values, Set<Class<?>> declared)
+    private @Nullable Object readNode(@Nullable Object tree, Values values, Set<Class<?>> declared)
             throws ReflectiveOperationException, IOException {
         if (!(tree instanceof Object[] node)) {
             return tree;
         }
         return switch ((String) node[0]) {
-            case FailureParts.EXCEPTION -> exception((String) node[1], (Map<?, ?>) node[2], (Map<?, ?>) node[3]);
+            case FailureParts.EXCEPTION -> readException((String) node[1], (Map<?, ?>) node[2], (Map<?, ?>) node[3]);
             case FailureParts.VALUE -> values.decode((byte[]) node[1], 0);
-            case FailureParts.TRACE -> trace((byte[]) node[1]);
+            case FailureParts.TRACE -> readTrace((byte[]) node[1]);
             case FailureParts.CLASS -> load((String) node[1]).orElse(null);
             case FailureParts.URL -> url((String) node[1]);
             case FailureParts.ADDRESS ->
                 InetAddress.getByAddress(node[1].equals("") ? null : (String) node[1], (byte[]) node[2]);
             case FailureParts.OBJECT -> {
-                Class<?> type = resolve(RecordedHandles.className((String) node[1]), declared::stream);
+                Class<?> type = loadOrFindRenamed(RecordedHandles.className((String) node[1]), declared::stream);
                 if (!FailureParts.isAllowed(type, declared)) {
                     throw new IllegalArgumentException("No field of the exception is declared as " + type.getName());
                 }
@@ -71,24 +71,24 @@ record FailureReader(Values ofStep, @Nullable Class<?> owner) {
                 yield fill(instance, (Map<?, ?>) node[2], values, declared);
             }
             case FailureParts.ARRAY -> {
-                Class<?> type = resolve((String) node[1], Stream::empty);
-                yield elements(node, 2, values, declared)
+                Class<?> type = loadOrFindRenamed((String) node[1], Stream::empty);
+                yield readElements(node, /* from= */ 2, values, declared)
                         .toArray((Object[]) Array.newInstance(type.getComponentType(), 0));
             }
-            default -> container((String) node[0], elements(node, 1, values, declared));
+            default -> container((String) node[0], readElements(node, /* from= */ 1, values, declared));
         };
     }
 
-    private Throwable exception(String name, Map<?, ?> fields, Map<?, ?> inherited)
+    private Throwable readException(String name, Map<?, ?> fields, Map<?, ?> inherited)
             throws ReflectiveOperationException, IOException {
         // "inherited" has the fields that the JDK's classes declare, and "fields" those of their subclasses.
         Object[] trace = (Object[]) inherited.get(JdkFields.TRACE);
         Class<? extends Throwable> type =
-                resolve(name, () -> namedByCallers(trace)).asSubclass(Throwable.class);
+                loadOrFindRenamed(name, () -> namedByCallers(trace)).asSubclass(Throwable.class);
         Values values = ofStep.within(type);
         Map<String, @Nullable Object> restored = new HashMap<>();
         for (Map.Entry<?, ?> each : inherited.entrySet()) {
-            restored.put((String) each.getKey(), read(each.getValue(), values, Set.of()));
+            restored.put((String) each.getKey(), readNode(each.getValue(), values, Set.of()));
         }
         if (restored.get(JdkFields.SUPPRESSED) instanceof List<?> suppressed) {
             restored.put(
@@ -98,6 +98,7 @@ record FailureReader(Values ofStep, @Nullable Class<?> owner) {
         return fill(JdkFields.create(type, restored), fields, values, Set.of());
     }
 
+    /** Sets the fields of an instance from their nodes, by current or former name. Skips those without a value. */
     private <T> T fill(T instance, Map<?, ?> nodes, Values values, Set<Class<?>> declared)
             throws ReflectiveOperationException, IOException {
         for (Map.Entry<String, Field> each :
@@ -108,7 +109,7 @@ record FailureReader(Values ofStep, @Nullable Class<?> owner) {
                     .findFirst()
                     .map(nodes::get)
                     .orElse(null);
-            Object value = read(node, values, FailureParts.declaredWith(declared, field));
+            Object value = readNode(node, values, FailureParts.declaredWith(declared, field));
             if (value != null) {
                 field.set(instance, widened(value, field.getType()));
             }
@@ -122,20 +123,22 @@ record FailureReader(Values ofStep, @Nullable Class<?> owner) {
         if (!primitive.isPrimitive()) {
             return value;
         }
+        // Array.set applies the widening conversions of the language, and Array.get boxes the result.
         Object cell = Array.newInstance(primitive, 1);
         Array.set(cell, 0, value);
         return Array.get(cell, 0);
     }
 
-    private List<@Nullable Object> elements(Object[] node, int from, Values values, Set<Class<?>> declared)
+    private List<@Nullable Object> readElements(Object[] node, int from, Values values, Set<Class<?>> declared)
             throws ReflectiveOperationException, IOException {
         List<@Nullable Object> elements = new ArrayList<>();
         for (int i = from; i < node.length; i++) {
-            elements.add(read(node[i], values, declared));
+            elements.add(readNode(node[i], values, declared));
         }
         return elements;
     }
 
+    /** Builds a collection, or a map from alternating keys and values; null if that rejects an element. */
     @SuppressWarnings("unchecked") // The container is new, so it takes any object.
     private static @Nullable Object container(String kind, List<@Nullable Object> elements) {
         Object instance =
@@ -162,7 +165,7 @@ record FailureReader(Values ofStep, @Nullable Class<?> owner) {
         }
     }
 
-    private static StackTraceElement[] trace(byte[] bytes) throws IOException, ClassNotFoundException {
+    private static StackTraceElement[] readTrace(byte[] bytes) throws IOException, ClassNotFoundException {
         if (bytes.length == 0) {
             return new StackTraceElement[0];
         }
@@ -171,7 +174,7 @@ record FailureReader(Values ofStep, @Nullable Class<?> owner) {
         return (StackTraceElement[]) in.readObject();
     }
 
-    private Class<?> resolve(String name, Supplier<Stream<Class<?>>> candidates) throws ClassNotFoundException {
+    private Class<?> loadOrFindRenamed(String name, Supplier<Stream<Class<?>>> candidates) throws ClassNotFoundException {
         return load(name)
                 .or(() -> candidates
                         .get()
@@ -188,7 +191,7 @@ record FailureReader(Values ofStep, @Nullable Class<?> owner) {
     private Stream<Class<?>> namedByCallers(Object @Nullable [] trace) {
         List<StackTraceElement> frames = new ArrayList<>(List.of(new Throwable().getStackTrace()));
         try {
-            frames.addAll(0, trace == null ? List.of() : List.of(trace((byte[]) trace[1])));
+            frames.addAll(0, trace == null ? List.of() : List.of(readTrace((byte[]) trace[1])));
         } catch (IOException | ClassNotFoundException damaged) {
             // Restoring the stack trace reports this failure.
         }

@@ -56,7 +56,7 @@ final class FailureWriter {
     private final Values stepEncoding;
 
     /** The objects between the exception and the current value. A reference to one of them becomes null. */
-    private final Set<Object> path = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Set<Object> ancestors = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private final Set<String> omitted = new LinkedHashSet<>();
     // The encoding and the message of the exception that is being written. A nested one replaces both temporarily.
@@ -81,25 +81,26 @@ final class FailureWriter {
     }
 
     /** Returns the node for a value that a variable of the given type holds; null if the value is left out. */
-    private @Nullable Object node(@Nullable Object value, Class<?> variable, Set<Class<?>> declared) {
-        if (value == null || value instanceof Boolean || value instanceof Character || variable.isPrimitive()) {
+    private @Nullable Object node(@Nullable Object value, Class<?> variableType, Set<Class<?>> declared) {
+        if (value == null || value instanceof Boolean || value instanceof Character || variableType.isPrimitive()) {
             return value;
         }
         if (value instanceof String text) {
             return reserveBytes(text.getBytes(StandardCharsets.UTF_8).length) ? text : null;
         }
         if (value instanceof StackTraceElement[] trace) {
-            return trace(trace);
+            return traceNode(trace);
         }
-        if (path.size() == MAX_DEPTH
+        // Leave out a value that is too deep, over the budget, an HTTP request (which may hold secrets), or a cycle.
+        if (ancestors.size() == MAX_DEPTH
                 || !reserveBytes(0)
                 || Credentials.isRequest(value.getClass())
-                || !path.add(value)) {
+                || !ancestors.add(value)) {
             return null;
         }
         try {
             if (value instanceof Throwable failure) {
-                return exception(failure);
+                return exceptionNode(failure);
             }
             if (value instanceof Class<?> type) {
                 return isLoadableByName(type) ? new Object[] {FailureParts.CLASS, type.getName()} : null;
@@ -114,13 +115,13 @@ final class FailureWriter {
                     FailureParts.ADDRESS, text.substring(0, text.lastIndexOf('/')), address.getAddress()
                 };
             }
-            byte[] bytes = encoded(value);
+            byte[] bytes = tryEncode(value);
             if (bytes != null) {
                 return reserveBytes(bytes.length) ? new Object[] {FailureParts.VALUE, bytes} : null;
             }
-            return takeApart(value, variable, declared);
+            return takeApart(value, variableType, declared);
         } finally {
-            path.remove(value);
+            ancestors.remove(value);
         }
     }
 
@@ -131,7 +132,7 @@ final class FailureWriter {
         return fits;
     }
 
-    private Object exception(Throwable failure) {
+    private Object exceptionNode(Throwable failure) {
         Class<?> type = failure.getClass();
         while (!isLoadableByName(type)) {
             type = Objects.requireNonNull(type.getSuperclass()); // No handler can name the class.
@@ -145,10 +146,11 @@ final class FailureWriter {
         Object ownMessage =
                 type == NullPointerException.class ? failure.getMessage() : inherited.get(JdkFields.MESSAGE);
         inherited.remove(JdkFields.MESSAGE);
+        // The message takes its bytes from the budget first, then the own fields, and then the inherited ones.
         Object text = ownMessage instanceof String given
                 ? node(FailureReport.cut(given, MAX_MESSAGE), String.class, Set.of())
                 : null;
-        Map<String, @Nullable Object> fields = fields(failure, type, Set.of());
+        Map<String, @Nullable Object> fields = fieldNodes(failure, type, Set.of());
         inherited.replaceAll((name, value) -> node(value, Object.class, Set.of()));
         inherited.put(JdkFields.MESSAGE, text);
         values = outerValues;
@@ -166,7 +168,7 @@ final class FailureWriter {
         }
     }
 
-    private Object trace(StackTraceElement[] trace) {
+    private Object traceNode(StackTraceElement[] trace) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {
             out.writeObject(trace);
@@ -178,7 +180,7 @@ final class FailureWriter {
     }
 
     /** Returns the value in the encoding of durable state; null if it cannot be written or read in that encoding. */
-    private byte @Nullable [] encoded(Object value) {
+    private byte @Nullable [] tryEncode(Object value) {
         try {
             byte[] bytes = values.encode(value, this::checkLibraryObject);
             values.decode(bytes, 0);
@@ -216,12 +218,12 @@ final class FailureWriter {
     }
 
     /** Returns a node with the elements or fields of a value that cannot be encoded whole; null if it is left out. */
-    private @Nullable Object takeApart(Object value, Class<?> variable, Set<Class<?>> declared) {
+    private @Nullable Object takeApart(Object value, Class<?> variableType, Set<Class<?>> declared) {
         Class<?> type = value.getClass();
         try {
             if (value instanceof Object[] array) {
                 return isLoadableByName(type)
-                        ? elements(
+                        ? containerNode(
                                 List.of(FailureParts.ARRAY, type.getName()),
                                 Stream.of(array),
                                 type.getComponentType(),
@@ -230,33 +232,34 @@ final class FailureWriter {
             }
             if (FailureParts.isAllowed(type, declared) && isLoadableByName(type)) {
                 return new Object[] {
-                    FailureParts.OBJECT, RecordedHandles.storedName(type.getName()), fields(value, type, declared)
+                    FailureParts.OBJECT, RecordedHandles.storedName(type.getName()), fieldNodes(value, type, declared)
                 };
             }
-            if (value instanceof Map<?, ?> map && variable.isAssignableFrom(LinkedHashMap.class)) {
+            // A map or collection is restored as a standard one, so the variable must be able to hold that.
+            if (value instanceof Map<?, ?> map && variableType.isAssignableFrom(LinkedHashMap.class)) {
                 Stream<?> entries = map.entrySet().stream().flatMap(each -> Stream.of(each.getKey(), each.getValue()));
 
-                return elements(List.of("map"), entries, Object.class, declared);
+                return containerNode(List.of("map"), entries, Object.class, declared);
             }
             String kind = value instanceof Set<?> ? "set" : value instanceof Deque<?> ? "queue" : "list";
             return value instanceof Collection<?> all
-                            && variable.isInstance(Objects.requireNonNull(FailureParts.CONTAINERS.get(kind))
+                            && variableType.isInstance(Objects.requireNonNull(FailureParts.CONTAINERS.get(kind))
                                     .get())
-                    ? elements(List.of(kind), all.stream(), Object.class, declared)
+                    ? containerNode(List.of(kind), all.stream(), Object.class, declared)
                     : null;
         } catch (RuntimeException | LinkageError unreadable) {
             return null; // A lazy collection, or a class with a field of a missing type.
         }
     }
 
-    private @Nullable Object elements(
-            List<String> head, Stream<?> elements, Class<?> variable, Set<Class<?>> declared) {
+    private @Nullable Object containerNode(
+            List<String> head, Stream<?> elements, Class<?> variableType, Set<Class<?>> declared) {
         List<?> all = elements.limit(MAX_BYTES).toList();
         if (!reserveBytes(all.size() * Long.BYTES)) {
             return null;
         }
         List<@Nullable Object> node = new ArrayList<>(head);
-        all.forEach(each -> node.add(node(each, variable, declared)));
+        all.forEach(each -> node.add(node(each, variableType, declared)));
         return node.toArray();
     }
 
@@ -264,7 +267,7 @@ final class FailureWriter {
      * Returns the nodes of an object's fields. A transient field may hold a secret, so it is recorded only if it is a
      * string that appears in the message, which is recorded anyway.
      */
-    private Map<String, @Nullable Object> fields(Object owner, Class<?> type, Set<Class<?>> declared) {
+    private Map<String, @Nullable Object> fieldNodes(Object owner, Class<?> type, Set<Class<?>> declared) {
         Map<String, @Nullable Object> nodes = new LinkedHashMap<>();
         FailureParts.fields(type).forEach((name, field) -> {
             Object value = Instances.get(field, owner);

@@ -67,7 +67,7 @@ public final class JdkFields implements ObjectStreamConstants {
         return module.startsWith("java.") || module.startsWith("jdk.");
     }
 
-    /** Returns the JDK's classes in the hierarchy of an exception, from {@link Throwable} downwards. */
+    /** Returns the JDK's classes in the hierarchy of an exception, from {@link Throwable} downwards: its <em>levels</em>. */
     private static List<ObjectStreamClass> levels(Class<?> type) {
         List<ObjectStreamClass> levels = new ArrayList<>();
         for (Class<?> each = type; each != null && each != Object.class; each = each.getSuperclass()) {
@@ -115,29 +115,29 @@ public final class JdkFields implements ObjectStreamConstants {
     static Throwable create(Class<? extends Throwable> type, Map<String, @Nullable Object> fields)
             throws ReflectiveOperationException, IOException {
         List<Object> references = new ArrayList<>();
-        Input input = new Input(type, stream(type, fields, references), references);
+        Input input = new Input(type, buildStream(type, fields, references), references);
         try {
             input.readObject();
         } catch (IOException | RuntimeException stopped) {
             // Without an instance, the class is externalizable, or a class of the JDK refuses deserialization.
         }
-        if (input.made != null) {
-            return input.made;
+        if (input.exception != null) {
+            return input.exception;
         }
-        Throwable made =
+        Throwable exception =
                 (Throwable) Instances.allocator(type, Throwable.class.getConstructor(String.class, Throwable.class))
                         .newInstance(fields.get(MESSAGE), fields.get(CAUSE));
         if (fields.get(TRACE) instanceof StackTraceElement[] trace) {
-            made.setStackTrace(trace);
+            exception.setStackTrace(trace);
         }
         if (fields.get(SUPPRESSED) instanceof List<?> suppressed) {
-            suppressed.forEach(each -> made.addSuppressed((Throwable) each));
+            suppressed.forEach(each -> exception.addSuppressed((Throwable) each));
         }
-        return made;
+        return exception;
     }
 
     /** Writes the serialized form of an exception, and adds the objects in its fields to {@code references}. */
-    private static byte[] stream(Class<?> type, Map<String, @Nullable Object> fields, List<Object> references)
+    private static byte[] buildStream(Class<?> type, Map<String, @Nullable Object> fields, List<Object> references)
             throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
@@ -145,12 +145,14 @@ public final class JdkFields implements ObjectStreamConstants {
         out.writeShort(STREAM_VERSION);
         out.writeByte(TC_OBJECT);
         List<ObjectStreamClass> levels = levels(type);
+        // First the descriptors, from the exception's class up to Throwable. The exception gets the next handle.
         int handles =
-                isPlatform(type) ? 0 : describe(ObjectStreamClass.lookup(type), List.of(), /* hasEnd= */ false, out);
+                isPlatform(type) ? 0 : writeDescriptor(ObjectStreamClass.lookup(type), List.of(), /* hasEnd= */ false, out);
         for (int i = levels.size() - 1; i >= 0; i--) {
-            handles += describe(levels.get(i), List.of(levels.get(i).getFields()), i == levels.size() - 1, out);
+            handles += writeDescriptor(levels.get(i), List.of(levels.get(i).getFields()), /* hasEnd= */ i == levels.size() - 1, out);
         }
         out.writeByte(TC_NULL);
+        // Then the values of the fields, from Throwable downwards.
         for (ObjectStreamClass level : levels) {
             for (ObjectStreamField each : level.getFields()) {
                 String name = name(level, each);
@@ -169,6 +171,7 @@ public final class JdkFields implements ObjectStreamConstants {
                 }
             }
         }
+        // Last the END descriptor, as custom data of the lowest level.
         out.writeByte(TC_CLASSDESC);
         out.writeUTF(END);
         out.writeLong(0); // serialVersionUID
@@ -180,8 +183,11 @@ public final class JdkFields implements ObjectStreamConstants {
         return bytes.toByteArray();
     }
 
-    /** Writes the descriptor of a class, and returns the number of handles that it takes. */
-    private static int describe(
+    /**
+     * Writes the descriptor of a class, and returns the number of handles that it takes. With {@code hasEnd}, it
+     * announces custom data after the fields, which is where {@link #END} goes.
+     */
+    private static int writeDescriptor(
             ObjectStreamClass level, List<ObjectStreamField> fields, boolean hasEnd, DataOutputStream out)
             throws IOException {
         int handles = 1;
@@ -220,7 +226,7 @@ public final class JdkFields implements ObjectStreamConstants {
     /** Serializes one exception, and then reads the values of its fields from the stream. */
     private static final class Capture extends ObjectOutputStream {
         private final List<Object> references = new ArrayList<>();
-        private final Deque<Class<?>> described = new ArrayDeque<>();
+        private final Deque<Class<?>> pendingDescriptors = new ArrayDeque<>();
         private final List<Object> handles = new ArrayList<>();
         private final Throwable failure;
         private final DataInputStream in;
@@ -252,7 +258,7 @@ public final class JdkFields implements ObjectStreamConstants {
         /** Queues the class instead of writing its descriptor, so that {@link #readReference} need not parse one. */
         @Override
         protected void writeClassDescriptor(ObjectStreamClass descriptor) {
-            described.add(descriptor.forClass());
+            pendingDescriptors.add(descriptor.forClass());
         }
 
         @Nullable
@@ -279,7 +285,7 @@ public final class JdkFields implements ObjectStreamConstants {
             Object value = switch (tag) {
                 case TC_STRING -> references.get(Integer.parseInt(in.readUTF()));
                 case TC_CLASS -> Objects.requireNonNull(readReference());
-                case TC_CLASSDESC -> described.remove();
+                case TC_CLASSDESC -> pendingDescriptors.remove();
                 default -> throw new StreamCorruptedException("tag " + tag);
             };
             handles.add(value);
@@ -290,6 +296,7 @@ public final class JdkFields implements ObjectStreamConstants {
             return value;
         }
 
+        /** Skips the end marker that follows the fields of a class with a {@code writeObject} method. */
         void endLevel(ObjectStreamClass level) throws IOException {
             if (Stream.of(level.forClass().getDeclaredMethods())
                     .anyMatch(each -> each.getName().equals("writeObject"))) {
@@ -313,12 +320,13 @@ public final class JdkFields implements ObjectStreamConstants {
                         each.getName().equals("readObject") || each.getName().equals("readObjectNoData"));
     }
 
+    /** Deserializes a stream of {@link #buildStream}, and captures the exception when it reaches {@link #END}. */
     private static final class Input extends ObjectInputStream {
         private final Class<?> type;
         private final List<Object> references;
 
         @Nullable
-        Throwable made;
+        Throwable exception;
 
         Input(Class<?> type, byte[] stream, List<Object> references) throws IOException {
             super(new ByteArrayInputStream(stream));
@@ -331,7 +339,7 @@ public final class JdkFields implements ObjectStreamConstants {
         @Override
         protected Class<?> resolveClass(ObjectStreamClass level) throws IOException, ClassNotFoundException {
             if (level.getName().equals(END)) {
-                made = (Throwable) readObject();
+                exception = (Throwable) readObject();
                 // Deserialization assigns the fields at once if a subclass reads itself, and otherwise at its end.
                 if (readsItself(type)) {
                     throw new IOException("the fields of the JDK's classes are complete");
