@@ -62,13 +62,13 @@ public final class LoaderRewriter {
      */
     public byte @Nullable [] rewrite(byte[] classFile, ClassIndex index) {
         try {
-            return askingHome(classFile, index);
+            return rewriteIfLoader(classFile, index);
         } catch (RuntimeException | Error failure) {
             throw ClassFileException.of(failure);
         }
     }
 
-    private byte @Nullable [] askingHome(byte[] classFile, ClassIndex index) {
+    private byte @Nullable [] rewriteIfLoader(byte[] classFile, ClassIndex index) {
         ClassReader reader = OpenedClassReader.of(classFile);
         String parent = reader.getSuperName();
         if (parent == null || !index.isSubtype(parent, CLASS_LOADER).orElse(false)) {
@@ -141,7 +141,7 @@ public final class LoaderRewriter {
             super.visitMethodInsn(
                     Opcodes.INVOKEVIRTUAL, "java/lang/String", "startsWith", "(Ljava/lang/String;)Z", false);
             super.visitJumpInsn(Opcodes.IFEQ, originalCode);
-            unlessHome(originalCode);
+            skipIfThisIsHome(originalCode);
             super.visitLabel(tryStart);
             super.visitVarInsn(Opcodes.ALOAD, 1);
             super.visitInsn(Opcodes.ICONST_0);
@@ -172,7 +172,7 @@ public final class LoaderRewriter {
          * Emits a jump past the delegation for the loader that holds Reknit's classes, which would otherwise delegate
          * to itself endlessly.
          */
-        private void unlessHome(Label originalCode) {
+        private void skipIfThisIsHome(Label originalCode) {
             if (home == Home.SYSTEM) {
                 super.visitVarInsn(Opcodes.ALOAD, 0);
                 pushHome();

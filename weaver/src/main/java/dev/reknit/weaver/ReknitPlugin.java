@@ -40,8 +40,10 @@ import org.jspecify.annotations.Nullable;
 public final class ReknitPlugin implements Plugin.WithPreprocessor {
     private static final String MODULE = "module-info";
 
+    /** Created by the first {@link #onPreprocess}; null until then. Guarded by {@code this}. */
     private @Nullable BuildTracking tracking;
 
+    /** The folder of the compiled classes, used to detect skipped classes; null for a jar, or if it is unknown. */
     private final @Nullable Path folder;
     private final BuildLogger log;
 
@@ -68,11 +70,11 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
     public void onPreprocess(TypeDescription type, ClassFileLocator classFiles) {
         byte[] classFile = read(classFiles, type.getName());
         if (classFile != null) {
-            tracking(classFiles).add(type.getInternalName(), classFile);
+            getOrCreateTracking(classFiles).add(type.getInternalName(), classFile);
         }
     }
 
-    private synchronized BuildTracking tracking(ClassFileLocator classFiles) {
+    private synchronized BuildTracking getOrCreateTracking(ClassFileLocator classFiles) {
         BuildTracking known = tracking;
         if (known == null) {
             known = new BuildTracking(files(classFiles), folder);
@@ -102,13 +104,13 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
                     + " null', and run 'gradle clean'."
                     + " With Maven, run 'mvn clean', or use reknit-maven-plugin.");
         }
-        return missingIn(type) != null || mentionsReknit(type) || concerns(type.getInternalName());
+        return missingRuntimePart(type) != null || mentionsReknit(type) || concerns(type.getInternalName());
     }
 
     /**
      * If the type is a module declaration, returns the part of the runtime that it has yet to require; otherwise null.
      */
-    private @Nullable RuntimePart missingIn(TypeDescription type) {
+    private @Nullable RuntimePart missingRuntimePart(TypeDescription type) {
         BuildTracking tracking = tracking();
         return tracking != null && type.getInternalName().equals(MODULE) ? tracking.missingIn(MODULE) : null;
     }
@@ -122,6 +124,7 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
         if (tracking == null || classFile == null) {
             return false;
         }
+        // kin: the supertypes, lambda interfaces and annotations from which the class may inherit annotations.
         for (String each : new RawClassFile(classFile).kin()) {
             if (!Marks.isOurs(each) && tracking.index().passesOnAnnotations(each)) {
                 return true;
@@ -133,13 +136,13 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
     private static boolean mentionsReknit(TypeDescription type) {
         Stream<AnnotationSource> members =
                 Stream.concat(type.getDeclaredFields().stream(), type.getDeclaredMethods().stream());
-        return Stream.concat(Stream.of(type), members).anyMatch(ReknitPlugin::isAnnotated) || inherits(type);
+        return Stream.concat(Stream.of(type), members).anyMatch(ReknitPlugin::isAnnotated) || hasAnnotatedSuperclass(type);
     }
 
-    private static boolean inherits(TypeDescription type) {
+    private static boolean hasAnnotatedSuperclass(TypeDescription type) {
         try {
             TypeDescription.Generic parent = type.getSuperClass();
-            return parent != null && (isAnnotated(parent.asErasure()) || inherits(parent.asErasure()));
+            return parent != null && (isAnnotated(parent.asErasure()) || hasAnnotatedSuperclass(parent.asErasure()));
         } catch (TypePool.Resolution.NoSuchTypeException notOnTheClassPath) {
             return false;
         }
@@ -153,7 +156,7 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
     @Override
     public DynamicType.Builder<?> apply(
             DynamicType.Builder<?> builder, TypeDescription type, ClassFileLocator classFiles) {
-        RuntimePart missing = missingIn(type);
+        RuntimePart missing = missingRuntimePart(type);
         if (missing != null) {
             return builder.adjustModule().require(missing.module(), Opcodes.ACC_SYNTHETIC);
         }

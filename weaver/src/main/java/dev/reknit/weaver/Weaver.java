@@ -37,16 +37,27 @@ import org.jspecify.annotations.Nullable;
  * Weaves class files: the one engine behind the build plugin, the agent and Byte Buddy's plugins.
  * Immutable, and safe for use by several threads.
  *
- * <p>A class goes through four steps. {@link Prefilter} rejects irrelevant classes from their raw bytes and what is
- * known of their supertypes. {@link Selection} finds the members to guard and validates their annotations, and
- * {@link TrackingDecisions} finds the classes that must record changes in an undo log. {@link TrackingRewriter} and
- * {@link ClassRewriter} change the bytecode. Finally, a {@link ClassReport} describes the result.
+ * <p>A caller first asks {@code mayConcern}, which rejects most classes from their raw bytes. It passes a rejected
+ * class to {@link #letPass}, and any other to {@link #weave}, which takes these steps:
+ *
+ * <ol>
+ *   <li>{@link Selection} finds the members to guard and validates their annotations. A class that is already woven is
+ *       only registered and reported.
+ *   <li>{@link TrackingDecisions} decides whether the class's nest is <i>tracked</i>, that is, records its changes in
+ *       an undo log. Durability is removed from the plan if the objects cannot be saved.
+ *   <li>{@link TrackingRewriter} and {@link ClassRewriter} change the bytecode.
+ *   <li>{@link HelperRewriter} makes a <i>helper</i> read the time and random values through the journal. A helper is a
+ *       class without saved state that has workflow methods, or whose code journaled methods may call.
+ *   <li>{@link WorkflowRewriter} makes a last pass over a class that may take part in workflows.
+ *   <li>A {@link ClassReport} describes the result.
+ * </ol>
  */
 public final class Weaver {
     private static final Weaver STANDARD =
             new Weaver(Rules.NONE, Configured.NONE, /* tracking= */ null, /* hints= */ true);
 
     private final Rules rules;
+    /** The configuration that is validated against each class. */
     private final Configured configured;
     /** Null if change tracking is switched off. */
     private final @Nullable TrackingDecisions tracking;
@@ -90,6 +101,8 @@ public final class Weaver {
     public Weaver withoutHints() {
         return new Weaver(rules, configured, tracking, false);
     }
+
+    // ---- deciding which classes to weave
 
     /**
      * Whether a class file may concern this weaver. A fast test, to be called before {@link #weave}.
@@ -144,6 +157,7 @@ public final class Weaver {
         return tracking != null && tracking.servesWorkflows(raw);
     }
 
+    /** Returns the name and descriptor of each workflow step that has been seen. */
     Set<String> steps() {
         return tracking == null ? Set.of() : tracking.steps();
     }
@@ -154,12 +168,15 @@ public final class Weaver {
                 ? null
                 : tracking.survey(
                         new NestPlans(this, rules, index),
+                        // A quick test of whether a class file may declare state or a workflow.
                         each -> new RawClassFile(each).hasTextBeginning(PolicyAnnotation.CHECKPOINTED.descriptor())
                                 || new RawClassFile(each).hasTextBeginning(PolicyAnnotation.ATOMIC.descriptor())
                                 || new RawClassFile(each).hasTextBeginning(WorkflowMethods.WORKFLOW)
                                 || new RawClassFile(each).hasTextBeginning(WorkflowMethods.STEP)
                                 || rules.mayConcern(each, index::read));
     }
+
+    // ---- weaving a class before it is loaded
 
     /**
      * Weaves a class. Members with invalid annotations are left unwoven and listed in the report.
@@ -175,11 +192,11 @@ public final class Weaver {
             if (tracking != null) {
                 tracking.woven(type);
             }
-            return new Weaving(null, true, report(withHelpers(plan, classFile, index), classFile, null, index));
+            return new Weaving(null, true, report(scheduleHelpers(plan, classFile, index), classFile, null, index));
         }
         TrackedNest nest = nest(type, classFile, index);
-        ClassPlan possible = withHelpers(possible(plan, nest, index), classFile, index);
-        byte[] woven = rewrite(classFile, type, possible, nest, index);
+        ClassPlan feasible = scheduleHelpers(possible(plan, nest, index), classFile, index);
+        byte[] woven = rewrite(classFile, type, feasible, nest, index);
         if (isHelper(type, nest)) {
             woven = HelperRewriter.rewrite(woven == null ? classFile : woven);
         }
@@ -187,10 +204,11 @@ public final class Weaver {
             byte[] rewritten = WorkflowRewriter.rewrite(woven == null ? classFile : woven, type, index, steps());
             woven = rewritten == null ? woven : rewritten;
         }
-        return new Weaving(woven, false, report(possible, classFile, nest, index));
+        return new Weaving(woven, false, report(feasible, classFile, nest, index));
     }
 
-    private ClassPlan withHelpers(ClassPlan plan, byte[] classFile, ClassIndex index) {
+    /** Schedules the helpers of a durable class for rewriting, and adds warnings for those that cannot be rewritten. */
+    private ClassPlan scheduleHelpers(ClassPlan plan, byte[] classFile, ClassIndex index) {
         return plan.durable() == null || tracking == null
                 ? plan
                 : plan.withReplayProblems(
@@ -204,23 +222,24 @@ public final class Weaver {
         if (plan.durable() != null && nest != null) {
             Reflection.warning(plan.type(), nest).ifPresent(problems::add);
         }
-        Problem assumed = tracking == null || nest == null ? null : tracking.assumed(plan.type());
-        if (assumed != null) {
-            problems.add(assumed);
+        Problem packageRuleWarning = tracking == null || nest == null ? null : tracking.assumed(plan.type());
+        if (packageRuleWarning != null) {
+            problems.add(packageRuleWarning);
         }
         if (hints && tracking != null && (nest != null || Application.isWovenAsState(plan.type()))) {
+            // An owner has checkpointed state itself, whereas other tracked classes are only parts of such state.
             boolean isOwner = plan.durable() != null || plan.methods().stream().anyMatch(MethodPlan::hasState);
             report = report.withRoles(tracking.roles(
                     plan.type(),
                     isOwner,
-                    plan.durable() == null && plan.methods().stream().noneMatch(MethodPlan::isAtomic)));
+                    /* isOnlyRolledBack= */ plan.durable() == null && plan.methods().stream().noneMatch(MethodPlan::isAtomic)));
         }
         return report.withProblems(problems);
     }
 
     /**
-     * Returns the problems that arise because classes in a durable object's state were woven earlier and are now
-     * outdated.
+     * Returns the problems with classes in a checkpointed object's state that are unwoven, or were woven before the
+     * weaver knew that they belong to this state.
      */
     List<Problem> outdated(ClassPlan plan, byte[] classFile, @Nullable TrackedNest nest, ClassIndex index) {
         if (tracking == null || (plan.durable() == null && nest == null)) {
@@ -248,6 +267,7 @@ public final class Weaver {
     /** Returns the feasible part of a plan: durability is removed, with an error, if the objects cannot be saved. */
     ClassPlan possible(ClassPlan plan, @Nullable TrackedNest nest, ClassIndex index) {
         if (plan.durable() == null || (nest != null && nest.saves(plan.type().name()))) {
+            // Tracking is no obstacle. If the checks have already refused durability, constructors must throw.
             return Durability.refusingConstruction(plan, index);
         }
         String why = tracking == null
@@ -272,6 +292,8 @@ public final class Weaver {
         }
         TrackingDecisions.Plans plans = new NestPlans(this, rules, index);
         TrackedNest nest = tracking.nest(type, classFile, plans);
+        // Make "not tracked" final. If letPass refuses, a decision on another class has meanwhile required barriers in
+        // this one, so ask again.
         return nest != null || tracking.letPass(type.name()) ? nest : tracking.nest(type, classFile, plans);
     }
 
@@ -284,6 +306,8 @@ public final class Weaver {
         }
         return plan.isEmpty() ? null : ClassRewriter.rewrite(classFile, plan, index);
     }
+
+    // ---- weaving a loaded class
 
     /**
      * Weaves a class that is already loaded. Policies that need no new members are inlined into the existing methods;
@@ -311,16 +335,21 @@ public final class Weaver {
             return new Weaving(null, true, Reports.of(plan(type, classFile, index), configured, tracking, null, index));
         }
         letPass(type.name());
+        // A loaded class cannot gain members, so it stays untracked, and keeps only the policies that need none.
         ClassPlan plan = LoadedRefusals.possible(plan(type, classFile, index), inUse, index);
         byte[] woven = plan.isEmpty() ? null : LoadedRewriter.rewrite(classFile, plan, index);
         return new Weaving(woven, false, Reports.of(plan, configured, tracking, null, index));
     }
+
+    // ---- planning, for both kinds of weaving
 
     /**
      * Plans the weaving of a class. Rules are not applied to a woven class, which already contains their annotations.
      */
     public ClassPlan plan(ClassModel type, byte[] classFile, ClassIndex index) {
         Rules.ForClass fromRules = type.isWoven() ? Rules.ForClass.NOTHING : rules.of(type, classFile);
+        // From the inside out: select the members; drop @Redundant if code may access a field of its stateless proxy
+        // (FrontFields); and empty the plan if AspectJ has already woven the class (LeftToAspectJ).
         return LeftToAspectJ.unless(
                 classFile,
                 FrontFields.checked(Selection.select(type, index, fromRules, configured, hints), classFile, index));

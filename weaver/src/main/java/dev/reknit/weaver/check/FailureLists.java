@@ -28,15 +28,15 @@ public final class FailureLists {
     private static final String TIMEOUT = "Ldev/reknit/Timeout;";
     private static final String TIMED_OUT = "dev/reknit/TimeoutException";
 
-    private final Subject at;
+    private final Subject subject;
     private final Problems problems;
     /** The name of the attribute that includes failures, such as {@code retryOn}. */
     private final String on;
     /** The name of the attribute that excludes failures. */
     private final String except;
 
-    public FailureLists(Subject at, Problems problems, String on, String except) {
-        this.at = at;
+    public FailureLists(Subject subject, Problems problems, String on, String except) {
+        this.subject = subject;
         this.problems = problems;
         this.on = on;
         this.except = except;
@@ -47,7 +47,7 @@ public final class FailureLists {
      * the policy certainly cannot.
      */
     public boolean mayApplyTo(String failure) {
-        Types types = at.types();
+        Types types = subject.types();
         for (Type each : values().types(except)) {
             if (types.is(failure, each.getInternalName())) {
                 return false;
@@ -65,7 +65,7 @@ public final class FailureLists {
     public void checkNotEmpty() {
         if (values().isWritten(on) && values().types(on).isEmpty()) {
             problems.error(
-                    at.declaration(),
+                    subject.declaration(),
                     on,
                     List.of(),
                     "one or more classes",
@@ -76,8 +76,9 @@ public final class FailureLists {
     /** Reports types that are in both lists, that have no effect, or that look like a wrong import. */
     public void checkContradictions() {
         if (problems.wantsHints()) {
-            Namesakes.warn(at, problems, on);
-            Namesakes.warn(at, problems, except);
+            // A namesake is an exception class that looks like a wrong import.
+            Namesakes.warn(subject, problems, on);
+            Namesakes.warn(subject, problems, except);
         }
         if (!values().isWritten(except)) {
             return;
@@ -89,7 +90,7 @@ public final class FailureLists {
         }
         if (isAllCovered(included, excluded)) {
             problems.error(
-                    at.declaration(),
+                    subject.declaration(),
                     except,
                     excluded,
                     null,
@@ -100,14 +101,14 @@ public final class FailureLists {
         for (Type each : included) {
             if (excluded.contains(each)) {
                 problems.error(
-                        at.declaration(),
+                        subject.declaration(),
                         except,
                         each,
                         null,
                         "is in " + on + " too, and " + except + " takes precedence; keep it in one of the two");
-            } else if (Namesakes.covers(at, excluded, each)) {
+            } else if (Namesakes.covers(subject, excluded, each)) {
                 problems.warning(
-                        at.declaration(),
+                        subject.declaration(),
                         on,
                         each,
                         "has no effect, since " + except + " = " + Display.value(excluded)
@@ -121,9 +122,9 @@ public final class FailureLists {
      * as a failure.
      */
     public void checkTimeouts() {
-        if (values().isWritten(on) && at.hasPolicy(TIMEOUT) && !covers(on) && !covers(except)) {
+        if (values().isWritten(on) && subject.hasPolicy(TIMEOUT) && !coversTimeout(on) && !coversTimeout(except)) {
             problems.warning(
-                    at.declaration(),
+                    subject.declaration(),
                     on,
                     values().types(on),
                     "does not cover dev.reknit.TimeoutException, so a call that times out does not count"
@@ -131,16 +132,16 @@ public final class FailureLists {
         }
     }
 
-    private boolean covers(String list) {
+    private boolean coversTimeout(String list) {
         return values().types(list).stream()
                 .map(Type::getInternalName)
                 .anyMatch(
-                        each -> each.endsWith("/TimeoutException") || at.types().overlap(each, TIMED_OUT));
+                        each -> each.endsWith("/TimeoutException") || subject.types().overlap(each, TIMED_OUT));
     }
 
     private boolean isAllCovered(List<Type> types, List<Type> by) {
         for (Type each : types) {
-            if (!Namesakes.covers(at, by, each)) {
+            if (!Namesakes.covers(subject, by, each)) {
                 return false;
             }
         }
@@ -152,12 +153,12 @@ public final class FailureLists {
      * serve all methods, and asynchronous methods, whose stages may fail with anything.
      */
     public void checkOccurrence(Collection<MethodModel> invoked) {
-        MethodModel method = at.guarded();
+        MethodModel method = subject.guarded();
         if (!problems.wantsHints()
-                || !at.isOwn()
+                || !subject.isOwn()
                 || method.isAsynchronous()
-                || !declaresWhatItThrows(at.type())
-                || at.declares("Ldev/reknit/Classify;", "causes", true)) {
+                || !declaresWhatItThrows(subject.type())
+                || subject.declares("Ldev/reknit/Classify;", "causes", true)) {
             return;
         }
         Set<String> declared = new TreeSet<>();
@@ -166,19 +167,19 @@ public final class FailureLists {
         }
         for (String list : List.of(on, except)) {
             if (values().isWritten(list)) {
-                checkOccurrence(list, declared);
+                warnOfUndeclared(list, declared);
             }
         }
     }
 
-    private void checkOccurrence(String list, Set<String> declared) {
+    private void warnOfUndeclared(String list, Set<String> declared) {
         for (Type each : values().types(list)) {
             if (cannotOccur(each.getInternalName(), declared)) {
                 problems.warning(
-                        at,
+                        subject,
                         list,
                         each,
-                        "is not declared by " + at.guarded().display()
+                        "is not declared by " + subject.guarded().display()
                                 + ", so it occurs only where code throws it undeclared, as with @SneakyThrows;"
                                 + " declare it with throws, or remove it here");
             }
@@ -186,7 +187,7 @@ public final class FailureLists {
     }
 
     private boolean cannotOccur(String failure, Set<String> declared) {
-        Types types = at.types();
+        Types types = subject.types();
         boolean unchecked = types.mayBe(failure, "java/lang/RuntimeException")
                 || types.mayBe(failure, "java/lang/Error")
                 || types.mayBe("java/lang/RuntimeException", failure);
@@ -212,6 +213,6 @@ public final class FailureLists {
     }
 
     private AnnotationValues values() {
-        return at.annotation();
+        return subject.annotation();
     }
 }

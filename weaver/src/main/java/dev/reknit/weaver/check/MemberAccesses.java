@@ -59,6 +59,7 @@ public final class MemberAccesses extends MethodVisitor {
         /** Whether no branch precedes this instruction. */
         public boolean unconditional;
 
+        /** Whether the instruction yields a value that is not discarded by a {@code pop}. */
         public boolean resultUsed;
 
         /** The next access in the same method. */
@@ -95,12 +96,12 @@ public final class MemberAccesses extends MethodVisitor {
         return methods;
     }
 
-    /** Records an access that pops {@code taken} slots from the stack, and pushes {@code left} slots. */
-    private void add(int opcode, Use use, int taken, int left) {
+    /** Records an access that pops {@code popped} slots from the stack, and pushes {@code pushed} slots. */
+    private void add(int opcode, Use use, int popped, int pushed) {
         Access access = new Access(opcode, use);
-        access.origin = origins.get(height - taken);
+        access.origin = origins.get(height - popped);
         access.unconditional = heightsAtTargets.isEmpty();
-        access.resultUsed = left > 0;
+        access.resultUsed = pushed > 0;
         for (Handler each : handlers) {
             if (visitedLabels.contains(each.start) && !visitedLabels.contains(each.end)) {
                 access.isUnderHandler |= HandledCalls.catchesErrors(each.type);
@@ -113,16 +114,16 @@ public final class MemberAccesses extends MethodVisitor {
             accesses.get(accesses.size() - 1).next = access;
         }
         accesses.add(access);
-        move(taken, left);
-        if (left > 0) {
-            origins.put(height - left, access);
+        adjustStack(popped, pushed);
+        if (pushed > 0) {
+            origins.put(height - pushed, access);
         }
     }
 
-    /** Pops {@code taken} slots, and pushes {@code left} slots of unknown origin. */
-    private void move(int taken, int left) {
-        origins.tailMap(height - taken).clear();
-        height += left - taken;
+    /** Pops {@code popped} slots, and pushes {@code pushed} slots of unknown origin. */
+    private void adjustStack(int popped, int pushed) {
+        origins.tailMap(height - popped).clear();
+        height += pushed - popped;
     }
 
     @Override
@@ -141,8 +142,8 @@ public final class MemberAccesses extends MethodVisitor {
     public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
         // The sizes are packed: the argument slots plus 1 for a receiver, then two bits for the result.
         int sizes = Type.getArgumentsAndReturnSizes(descriptor);
-        int taken = (sizes >> 2) - (opcode == Opcodes.INVOKESTATIC ? 1 : 0);
-        add(opcode, new Use(false, owner, name, descriptor), taken, sizes & 3);
+        int popped = (sizes >> 2) - (opcode == Opcodes.INVOKESTATIC ? 1 : 0);
+        add(opcode, new Use(false, owner, name, descriptor), popped, sizes & 3);
     }
 
     @Override
@@ -155,7 +156,7 @@ public final class MemberAccesses extends MethodVisitor {
                     (sizes >> 2) - 1,
                     1);
         } else {
-            move((sizes >> 2) - 1, sizes & 3);
+            adjustStack((sizes >> 2) - 1, sizes & 3);
         }
     }
 
@@ -166,12 +167,12 @@ public final class MemberAccesses extends MethodVisitor {
             if (origins.get(height - size) instanceof Access dropped) {
                 dropped.resultUsed = false;
             }
-            move(size, 0);
+            adjustStack(size, 0);
         } else if (opcode >= Opcodes.DUP && opcode <= Opcodes.DUP2_X2) {
             // The three variants of DUP add one slot, and those of DUP2 add two.
-            move(0, opcode < Opcodes.DUP2 ? 1 : 2);
+            adjustStack(0, opcode < Opcodes.DUP2 ? 1 : 2);
         } else {
-            move(StackEffects.taken(opcode), StackEffects.left(opcode));
+            adjustStack(StackEffects.taken(opcode), StackEffects.left(opcode));
         }
     }
 
@@ -179,21 +180,21 @@ public final class MemberAccesses extends MethodVisitor {
     public void visitVarInsn(int opcode, int variable) {
         switch (opcode) {
             case Opcodes.ALOAD -> origins.put(height++, variable);
-            case Opcodes.ILOAD, Opcodes.FLOAD -> move(0, 1);
-            case Opcodes.LLOAD, Opcodes.DLOAD -> move(0, 2);
-            case Opcodes.LSTORE, Opcodes.DSTORE -> move(2, 0);
-            default -> move(1, 0);
+            case Opcodes.ILOAD, Opcodes.FLOAD -> adjustStack(0, 1);
+            case Opcodes.LLOAD, Opcodes.DLOAD -> adjustStack(0, 2);
+            case Opcodes.LSTORE, Opcodes.DSTORE -> adjustStack(2, 0);
+            default -> adjustStack(1, 0);
         }
     }
 
     @Override
     public void visitIntInsn(int opcode, int operand) {
-        move(opcode == Opcodes.NEWARRAY ? 1 : 0, 1);
+        adjustStack(opcode == Opcodes.NEWARRAY ? 1 : 0, 1);
     }
 
     @Override
     public void visitLdcInsn(Object value) {
-        move(0, value instanceof Long || value instanceof Double ? 2 : 1);
+        adjustStack(0, value instanceof Long || value instanceof Double ? 2 : 1);
         if (value instanceof String) {
             origins.put(height - 1, value);
         }
@@ -201,18 +202,18 @@ public final class MemberAccesses extends MethodVisitor {
 
     @Override
     public void visitTypeInsn(int opcode, String type) {
-        move(0, opcode == Opcodes.NEW ? 1 : 0);
+        adjustStack(0, opcode == Opcodes.NEW ? 1 : 0);
     }
 
     @Override
     public void visitMultiANewArrayInsn(String descriptor, int dimensions) {
-        move(dimensions, 1);
+        adjustStack(dimensions, 1);
     }
 
     @Override
     public void visitJumpInsn(int opcode, Label target) {
         // A comparison of two values pops both; any other conditional jump pops one.
-        move(opcode == Opcodes.GOTO ? 0 : opcode >= Opcodes.IF_ICMPEQ && opcode <= Opcodes.IF_ACMPNE ? 2 : 1, 0);
+        adjustStack(opcode == Opcodes.GOTO ? 0 : opcode >= Opcodes.IF_ICMPEQ && opcode <= Opcodes.IF_ACMPNE ? 2 : 1, 0);
         heightsAtTargets.put(target, height);
     }
 
@@ -237,6 +238,7 @@ public final class MemberAccesses extends MethodVisitor {
     @Override
     public void visitLabel(Label label) {
         visitedLabels.add(label);
-        move(height - heightsAtTargets.getOrDefault(label, height), 0);
+        // At a jump target or a handler, continue with the stack height that was recorded for it.
+        adjustStack(height - heightsAtTargets.getOrDefault(label, height), 0);
     }
 }

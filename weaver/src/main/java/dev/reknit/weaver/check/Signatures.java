@@ -19,7 +19,7 @@ public final class Signatures {
     private static final int MAX_DEPTH = 255;
 
     private final String text;
-    private int at;
+    private int position;
     private int depth;
     /** Whether {@code ? super T} is read as {@code T} in the type arguments of a parameter, instead of as unknown. */
     private boolean keepsLowerBounds;
@@ -67,12 +67,12 @@ public final class Signatures {
     }
 
     public static TypeUse of(FieldModel field) {
-        return type(field.signature(), Type.getType(field.descriptor()));
+        return parseOrErase(field.signature(), Type.getType(field.descriptor()));
     }
 
     public static TypeUse result(MethodModel method) {
         String signature = method.signature();
-        return type(signature == null ? null : signature.substring(signature.indexOf(')') + 1), method.result());
+        return parseOrErase(signature == null ? null : signature.substring(signature.indexOf(')') + 1), method.result());
     }
 
     /**
@@ -129,7 +129,7 @@ public final class Signatures {
         }
     }
 
-    private static TypeUse type(@Nullable String signature, Type erased) {
+    private static TypeUse parseOrErase(@Nullable String signature, Type erased) {
         if (signature == null) {
             return TypeUse.of(erased);
         }
@@ -140,11 +140,13 @@ public final class Signatures {
         }
     }
 
+    // ---- the recursive-descent parser: each method consumes one construct of the text
+
     private Declaration declaration() {
         List<String> variables = variables();
         List<TypeUse.Named> supertypes = new ArrayList<>();
-        while (at < text.length()) {
-            supertypes.add(named());
+        while (position < text.length()) {
+            supertypes.add(classType());
         }
         return new Declaration(variables, supertypes);
     }
@@ -152,8 +154,8 @@ public final class Signatures {
     private List<TypeUse> parameters() {
         variables();
         List<TypeUse> parameters = new ArrayList<>();
-        at++; // skip the opening parenthesis
-        while (text.charAt(at) != ')') {
+        position++; // skip the opening parenthesis
+        while (text.charAt(position) != ')') {
             parameters.add(type());
         }
         return parameters;
@@ -161,18 +163,18 @@ public final class Signatures {
 
     private List<String> variables() {
         List<String> names = new ArrayList<>();
-        if (text.charAt(at) == '<') {
-            at++;
-            while (text.charAt(at) != '>') {
-                names.add(until(":"));
-                while (text.charAt(at) == ':') {
-                    at++;
-                    if (text.charAt(at) != ':') { // the class bound may be empty
+        if (text.charAt(position) == '<') {
+            position++;
+            while (text.charAt(position) != '>') {
+                names.add(readUntil(":"));
+                while (text.charAt(position) == ':') {
+                    position++;
+                    if (text.charAt(position) != ':') { // the class bound may be empty
                         type();
                     }
                 }
             }
-            at++;
+            position++;
         }
         return names;
     }
@@ -181,75 +183,76 @@ public final class Signatures {
         if (++depth > MAX_DEPTH) {
             throw new IllegalArgumentException("nested too deeply");
         }
-        TypeUse type = nestedType();
+        TypeUse type = typeByPrefix();
         depth--;
         return type;
     }
 
-    private TypeUse nestedType() {
-        switch (text.charAt(at)) {
+    private TypeUse typeByPrefix() {
+        switch (text.charAt(position)) {
             case 'L':
-                return named();
+                return classType();
             case '[':
-                at++;
+                position++;
                 return new TypeUse.Array(type());
             case 'T':
-                at++;
-                TypeUse variable = new TypeUse.Variable(until(";"));
-                at++;
+                position++;
+                TypeUse variable = new TypeUse.Variable(readUntil(";"));
+                position++;
                 return variable;
             default:
-                if ("ZBCSIFJDV".indexOf(text.charAt(at)) < 0) {
-                    throw new IllegalArgumentException("no type at " + at);
+                if ("ZBCSIFJDV".indexOf(text.charAt(position)) < 0) {
+                    throw new IllegalArgumentException("no type at " + position);
                 }
-                return TypeUse.of(Type.getType(text.substring(at, ++at)));
+                return TypeUse.of(Type.getType(text.substring(position, ++position)));
         }
     }
 
-    private TypeUse.Named named() {
-        at++; // skip the 'L' that starts a class type
+    private TypeUse.Named classType() {
+        position++; // skip the 'L' that starts a class type
         StringBuilder name = new StringBuilder();
         List<TypeUse> arguments = List.of();
         while (true) {
-            name.append(until("<.;"));
-            arguments = text.charAt(at) == '<' ? arguments() : List.of();
-            if (text.charAt(at++) == ';') {
+            name.append(readUntil("<.;"));
+            arguments = text.charAt(position) == '<' ? arguments() : List.of();
+            if (text.charAt(position++) == ';') {
                 return new TypeUse.Named(name.toString(), arguments);
             }
+            // A dot introduces an inner class. Only the type arguments of the innermost class are kept.
             name.append('$');
         }
     }
 
     private List<TypeUse> arguments() {
         List<TypeUse> arguments = new ArrayList<>();
-        at++; // skip the opening angle bracket
-        while (text.charAt(at) != '>') {
-            switch (text.charAt(at)) {
-                case '*' -> {
-                    at++;
+        position++; // skip the opening angle bracket
+        while (text.charAt(position) != '>') {
+            switch (text.charAt(position)) {
+                case '*' -> { // ?
+                    position++;
                     arguments.add(TypeUse.UNKNOWN);
                 }
-                case '+' -> {
-                    at++;
+                case '+' -> { // ? extends T
+                    position++;
                     arguments.add(type());
                 }
-                case '-' -> {
-                    at++;
+                case '-' -> { // ? super T
+                    position++;
                     TypeUse bound = type();
                     arguments.add(keepsLowerBounds && depth == 1 ? bound : TypeUse.UNKNOWN);
                 }
                 default -> arguments.add(type());
             }
         }
-        at++; // skip the closing angle bracket
+        position++; // skip the closing angle bracket
         return List.copyOf(arguments);
     }
 
-    private String until(String ends) {
-        int from = at;
-        while (ends.indexOf(text.charAt(at)) < 0) {
-            at++;
+    private String readUntil(String ends) {
+        int from = position;
+        while (ends.indexOf(text.charAt(position)) < 0) {
+            position++;
         }
-        return text.substring(from, at);
+        return text.substring(from, position);
     }
 }

@@ -36,9 +36,9 @@ public final class CallGraph {
     private final ClassIndex index;
     private final CodeUses code;
     /** Selects, by internal name, the classes that the search covers. */
-    private final Predicate<String> within;
+    private final Predicate<String> isInScope;
     /** Selects those of them whose methods are visited. */
-    private final Predicate<ClassModel> entered;
+    private final Predicate<ClassModel> mayVisit;
 
     private final int maxMethods;
 
@@ -52,11 +52,11 @@ public final class CallGraph {
     private final Map<String, Set<String>> instantiated = new HashMap<>();
 
     private CallGraph(
-            ClassIndex index, CodeUses code, Predicate<String> within, Predicate<ClassModel> entered, int maxMethods) {
+            ClassIndex index, CodeUses code, Predicate<String> isInScope, Predicate<ClassModel> mayVisit, int maxMethods) {
         this.index = index;
         this.code = code;
-        this.within = within;
-        this.entered = entered;
+        this.isInScope = isInScope;
+        this.mayVisit = mayVisit;
         this.maxMethods = maxMethods;
     }
 
@@ -129,7 +129,7 @@ public final class CallGraph {
      * initializer makes between its previous access to a field of that class and its assignment of this field.
      */
     private void initialize(Use field) {
-        if (!within.test(field.owner())) {
+        if (!isInScope.test(field.owner())) {
             return;
         }
         List<Use> calls = new ArrayList<>();
@@ -147,16 +147,17 @@ public final class CallGraph {
         }
     }
 
+    /** Follows a call to the method that it names, and to its overrides in the classes instantiated so far. */
     private void call(Use call) {
         if (call.name().equals("<init>")) {
             instantiate(call.owner());
-            enter(call.owner(), call, new HashSet<>());
+            reachImplementation(call.owner(), call, new HashSet<>());
         } else if (calls.computeIfAbsent(call.owner(), any -> new LinkedHashSet<>())
                 .add(call)) {
-            enter(call.owner(), call, new HashSet<>());
-            instantiated.getOrDefault(call.owner(), Set.of()).forEach(each -> enter(each, call, new HashSet<>()));
-            if (within.test(call.owner())) {
-                index.find(call.owner()).ifPresent(this::knownSubclasses);
+            reachImplementation(call.owner(), call, new HashSet<>());
+            instantiated.getOrDefault(call.owner(), Set.of()).forEach(each -> reachImplementation(each, call, new HashSet<>()));
+            if (isInScope.test(call.owner())) {
+                index.find(call.owner()).ifPresent(this::instantiateKnownSubclasses);
             }
         }
     }
@@ -165,31 +166,32 @@ public final class CallGraph {
      * Marks as instantiated the permitted subclasses of a sealed type, and the bodies of enum constants, which older
      * compilers do not seal.
      */
-    private void knownSubclasses(ClassModel type) {
+    private void instantiateKnownSubclasses(ClassModel type) {
         boolean isEnum = (type.access() & Opcodes.ACC_ENUM) != 0;
         (isEnum && type.permitted().isEmpty() ? type.nest().members() : type.permitted()).forEach(this::instantiate);
     }
 
+    /** Records that a class may have instances, so that earlier and later calls reach its overrides. */
     private void instantiate(String type) {
-        if (within.test(type) && !instantiated.getOrDefault(type, Set.of()).contains(type)) {
-            instantiate(type, type);
-            index.find(type).ifPresent(this::knownSubclasses);
+        if (isInScope.test(type) && !instantiated.getOrDefault(type, Set.of()).contains(type)) {
+            registerAs(type, type);
+            index.find(type).ifPresent(this::instantiateKnownSubclasses);
         }
     }
 
     /** Registers a class as an instance of a type and its supertypes, and resolves the calls that name those types. */
-    private void instantiate(String type, String as) {
-        if (instantiated.computeIfAbsent(as, any -> new LinkedHashSet<>()).add(type)) {
-            calls.getOrDefault(as, Set.of()).forEach(each -> enter(type, each, new HashSet<>()));
-            index.find(as).ifPresent(found -> found.supertypes().forEach(each -> instantiate(type, each)));
+    private void registerAs(String type, String supertype) {
+        if (instantiated.computeIfAbsent(supertype, any -> new LinkedHashSet<>()).add(type)) {
+            calls.getOrDefault(supertype, Set.of()).forEach(each -> reachImplementation(type, each, new HashSet<>()));
+            index.find(supertype).ifPresent(found -> found.supertypes().forEach(each -> registerAs(type, each)));
         }
     }
 
     /** Visits the method that a class declares or inherits for a call, and returns whether there is one. */
-    private boolean enter(String name, Use call, Set<String> visited) {
+    private boolean reachImplementation(String name, Use call, Set<String> visited) {
         ClassModel type =
-                within.test(name) && visited.add(name) ? index.find(name).orElse(null) : null;
-        if (type == null || !entered.test(type)) {
+                isInScope.test(name) && visited.add(name) ? index.find(name).orElse(null) : null;
+        if (type == null || !mayVisit.test(type)) {
             return false;
         }
         if (type.method(call.name(), call.descriptor()).isPresent()) {
@@ -200,8 +202,8 @@ public final class CallGraph {
             return true;
         }
         String parent = type.superName();
-        return (parent != null && enter(parent, call, visited))
-                || type.interfaces().stream().anyMatch(each -> enter(each, call, visited));
+        return (parent != null && reachImplementation(parent, call, visited))
+                || type.interfaces().stream().anyMatch(each -> reachImplementation(each, call, visited));
     }
 
     private static boolean isAnotherDurable(ClassIndex index, ClassModel type, ClassModel durable) {

@@ -26,17 +26,19 @@ public final class ClassModelReader extends ClassVisitor {
     private final List<String> attributes = new ArrayList<>();
     private final List<String> permitted = new ArrayList<>();
     /** The parameters with Spring's {@code @Value}. */
-    private final List<InjectedFields.Parameter> configured = new ArrayList<>(0);
+    private final List<InjectedFields.Parameter> valueParameters = new ArrayList<>(0);
 
     private int version;
     private int access;
+    /** The modifiers of a nested class as declared, from its {@code InnerClasses} entry; -1 if it has none. */
     private int nestedAccess = -1;
     private String name = "";
     private @Nullable String signature;
     private @Nullable String superName;
     private List<String> interfaces = List.of();
     private final Nesting nesting = new Nesting();
-    private boolean local;
+    /** Whether the class is local or anonymous. */
+    private boolean isLocal;
     private final List<ClassModel.Lambda> lambdas = new ArrayList<>(0);
 
     private ClassModelReader() {
@@ -99,7 +101,7 @@ public final class ClassModelReader extends ClassVisitor {
             ClassModel code = (flags & ClassReader.SKIP_CODE) == 0
                     ? type
                     : parse(classFile, ClassReader.SKIP_DEBUG, new ClassModelReader());
-            InjectedFields.mark(type, code, reader.configured);
+            InjectedFields.mark(type, code, reader.valueParameters);
         }
         return type;
     }
@@ -124,7 +126,7 @@ public final class ClassModelReader extends ClassVisitor {
                 reader.attributes,
                 reader.nesting.of(reader.name, reader.version),
                 reader.permitted,
-                reader.local,
+                reader.isLocal,
                 reader.lambdas);
     }
 
@@ -160,7 +162,7 @@ public final class ClassModelReader extends ClassVisitor {
     public void visitInnerClass(String nested, @Nullable String outer, @Nullable String simpleName, int modifiers) {
         if (nested.equals(name)) {
             nestedAccess = modifiers;
-            local |= outer == null;
+            isLocal |= outer == null;
         }
         nesting.inner(nested, outer);
     }
@@ -168,7 +170,7 @@ public final class ClassModelReader extends ClassVisitor {
     @Override
     public void visitOuterClass(String owner, @Nullable String method, @Nullable String descriptor) {
         nesting.outer(owner);
-        local = true;
+        isLocal = true;
     }
 
     @Override
@@ -190,12 +192,12 @@ public final class ClassModelReader extends ClassVisitor {
     public FieldVisitor visitField(
             int access, String name, String descriptor, @Nullable String signature, @Nullable Object value) {
         expect(!name.isEmpty() && Descriptor.isOfField(descriptor), name, descriptor);
-        List<AnnotationModel> own = new ArrayList<>();
-        fields.add(new FieldModel(access, name, descriptor, signature, value, own));
+        List<AnnotationModel> memberAnnotations = new ArrayList<>();
+        fields.add(new FieldModel(access, name, descriptor, signature, value, memberAnnotations));
         return new FieldVisitor(api) {
             @Override
             public AnnotationVisitor visitAnnotation(String descriptor, boolean visible) {
-                return new AnnotationReader(descriptor, own);
+                return new AnnotationReader(descriptor, memberAnnotations);
             }
         };
     }
@@ -204,7 +206,7 @@ public final class ClassModelReader extends ClassVisitor {
     public MethodVisitor visitMethod(
             int access, String name, String descriptor, @Nullable String signature, String @Nullable [] exceptions) {
         expect(!name.isEmpty() && Descriptor.isOfMethod(descriptor), name, descriptor);
-        List<AnnotationModel> own = new ArrayList<>();
+        List<AnnotationModel> memberAnnotations = new ArrayList<>();
         List<Integer> keys = new ArrayList<>();
         List<MethodModel.FieldWrite> writes = new ArrayList<>();
         List<MethodModel.Call> passedOn = new ArrayList<>(1);
@@ -219,7 +221,7 @@ public final class ClassModelReader extends ClassVisitor {
                 descriptor,
                 signature,
                 exceptions == null ? List.of() : List.of(exceptions),
-                own,
+                memberAnnotations,
                 keys,
                 writes,
                 passedOn,
@@ -231,14 +233,14 @@ public final class ClassModelReader extends ClassVisitor {
         return new MethodVisitor(api, values) {
             @Override
             public AnnotationVisitor visitAnnotation(String descriptor, boolean visible) {
-                return new AnnotationReader(descriptor, own);
+                return new AnnotationReader(descriptor, memberAnnotations);
             }
 
             @Override
             public @Nullable AnnotationVisitor visitParameterAnnotation(
                     int parameter, String descriptor, boolean visible) {
                 if (descriptor.equals(InjectedFields.VALUE)) {
-                    configured.add(new InjectedFields.Parameter(methods.get(methods.size() - 1), parameter));
+                    valueParameters.add(new InjectedFields.Parameter(methods.get(methods.size() - 1), parameter));
                 }
                 if (descriptor.equals(Marks.KEY)) {
                     keys.add(parameter);
@@ -248,6 +250,7 @@ public final class ClassModelReader extends ClassVisitor {
 
             @Override
             public void visitInvokeDynamicInsn(String method, String factory, Handle bootstrap, Object... arguments) {
+                // The first two bootstrap arguments are the interface method's erased type and the lambda's body.
                 if (bootstrap.getOwner().equals(LAMBDAS)
                         && arguments.length > 1
                         && arguments[0] instanceof Type erased

@@ -34,7 +34,7 @@ public final class Declarations {
     private final ClassIndex index;
 
     /** The supertypes that pass on annotations, in search order. */
-    private final List<ClassModel> above = new ArrayList<>();
+    private final List<ClassModel> supertypes = new ArrayList<>();
 
     /**
      * An annotation that applies to a method.
@@ -62,7 +62,7 @@ public final class Declarations {
                 classChain.add(parent);
             }
         }
-        above.addAll(classChain.subList(1, classChain.size()));
+        supertypes.addAll(classChain.subList(1, classChain.size()));
         for (ClassModel each : classChain) {
             addInterfaces(each, seen);
         }
@@ -73,7 +73,7 @@ public final class Declarations {
         for (String next = pending.poll(); next != null; next = pending.poll()) {
             ClassModel found = seen.add(next) ? index.annotated(next).orElse(null) : null;
             if (found != null) {
-                above.add(found);
+                supertypes.add(found);
                 pending.addAll(found.interfaces());
             }
         }
@@ -81,19 +81,19 @@ public final class Declarations {
 
     /** Returns the supertypes that pass on annotations, nearest first and classes before interfaces. */
     public List<ClassModel> supertypes() {
-        return above;
+        return supertypes;
     }
 
     /** Finds the annotation with a descriptor that applies to a method. */
     public Optional<Found> find(MethodModel method, String descriptor) {
-        Found own = on(type, method, method.annotations(), descriptor);
+        Found own = findOnElement(type, method, method.annotations(), descriptor);
         if (own != null || method.isStatic() || method.has(Opcodes.ACC_PRIVATE) || method.isInitializer()) {
             return Optional.ofNullable(own);
         }
-        Found found = on(type, null, type.annotations(), descriptor);
-        for (int i = 0; found == null && i < above.size(); i++) {
-            boolean mayApply = !above.get(i).isInterface() || !isOfObject(method);
-            found = mayApply ? from(above.get(i), each -> isImplementedBy(each, method), descriptor) : null;
+        Found found = findOnElement(type, null, type.annotations(), descriptor);
+        for (int i = 0; found == null && i < supertypes.size(); i++) {
+            boolean mayApply = !supertypes.get(i).isInterface() || !isOfObject(method);
+            found = mayApply ? findInSupertype(supertypes.get(i), each -> isImplementedBy(each, method), descriptor) : null;
         }
         return Optional.ofNullable(found);
     }
@@ -103,7 +103,7 @@ public final class Declarations {
      * none.
      */
     public @Nullable Found onClass(String descriptor) {
-        return on(type, null, type.annotations(), descriptor);
+        return findOnElement(type, null, type.annotations(), descriptor);
     }
 
     /**
@@ -117,13 +117,13 @@ public final class Declarations {
 
     /** Finds an annotation on the nearest overridden method that has it. */
     public Optional<Found> findOnOverridden(MethodModel method, String descriptor) {
-        if (above.isEmpty() || method.isStatic() || method.has(Opcodes.ACC_PRIVATE)) {
+        if (supertypes.isEmpty() || method.isStatic() || method.has(Opcodes.ACC_PRIVATE)) {
             return Optional.empty();
         }
-        return above.stream()
+        return supertypes.stream()
                 .flatMap(supertype -> supertype.methods().stream()
                         .filter(each -> supertype.isOverridable(each) && isImplementedBy(each, method))
-                        .map(each -> on(supertype, each, each.annotations(), descriptor)))
+                        .map(each -> findOnElement(supertype, each, each.annotations(), descriptor)))
                 .filter(Objects::nonNull)
                 .findFirst();
     }
@@ -144,26 +144,28 @@ public final class Declarations {
     public Optional<Found> find(ClassModel.Lambda lambda, String descriptor) {
         Predicate<MethodModel> implemented = each -> each.name().equals(lambda.name())
                 && parameters(each.descriptor()).equals(parameters(lambda.descriptor()));
-        Found found = from(type, implemented, descriptor);
-        for (int i = 0; found == null && i < above.size(); i++) {
-            found = from(above.get(i), implemented, descriptor);
+        Found found = findInSupertype(type, implemented, descriptor);
+        for (int i = 0; found == null && i < supertypes.size(); i++) {
+            found = findInSupertype(supertypes.get(i), implemented, descriptor);
         }
         return Optional.ofNullable(found);
     }
 
-    private @Nullable Found from(ClassModel supertype, Predicate<MethodModel> implemented, String descriptor) {
+    /** Searches the implemented method of a supertype, and then the supertype itself. */
+    private @Nullable Found findInSupertype(ClassModel supertype, Predicate<MethodModel> implemented, String descriptor) {
         for (MethodModel each : supertype.methods()) {
             if (supertype.isContract(each) && implemented.test(each)) {
-                Found found = on(supertype, each, each.annotations(), descriptor);
+                Found found = findOnElement(supertype, each, each.annotations(), descriptor);
                 if (found != null) {
                     return found;
                 }
             }
         }
-        return on(supertype, null, supertype.annotations(), descriptor);
+        return findOnElement(supertype, null, supertype.annotations(), descriptor);
     }
 
-    private @Nullable Found on(
+    /** Searches the annotations of a method, or of the class if {@code method} is null, and those that they carry. */
+    private @Nullable Found findOnElement(
             ClassModel owner, @Nullable MethodModel method, List<AnnotationModel> annotations, String descriptor) {
         if (method == null && descriptor.equals(Marks.REDUNDANT)) {
             return null; // On a class, this annotation applies to instances, not to methods.
@@ -174,11 +176,11 @@ public final class Declarations {
         }
         return index.carriers()
                 .find(annotations, descriptor)
-                .map(each -> new Found(each.annotation(), owner, method, name(each.by())))
+                .map(each -> new Found(each.annotation(), owner, method, binaryName(each.by())))
                 .orElse(null);
     }
 
-    private static String name(String descriptor) {
+    private static String binaryName(String descriptor) {
         return descriptor.substring(1, descriptor.length() - 1).replace('/', '.');
     }
 
@@ -197,14 +199,14 @@ public final class Declarations {
             if (each.has(Opcodes.ACC_BRIDGE)
                     && each.name().equals(above.name())
                     && parameters(each).equals(parameters(above))
-                    && leadsTo(each, method)) {
+                    && bridgesTo(each, method)) {
                 return true;
             }
         }
         return false;
     }
 
-    private boolean leadsTo(MethodModel bridge, MethodModel method) {
+    private boolean bridgesTo(MethodModel bridge, MethodModel method) {
         for (MethodModel.Call each : bridge.passedOn()) {
             if (each.owner().equals(type.name())
                     && each.name().equals(method.name())

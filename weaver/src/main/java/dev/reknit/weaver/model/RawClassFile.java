@@ -20,6 +20,13 @@ import org.jspecify.annotations.Nullable;
  * Malformed input never causes an exception. Not thread-safe.
  */
 public final class RawClassFile {
+    // "entry" is an index into the constant pool, and "at" is an offset into the bytes. A text is a UTF-8 entry: a tag
+    // byte, a two-byte length, and the characters from offset 3. The pool is followed by two bytes each for the access
+    // flags (at poolEnd), the class (+2), the superclass (+4) and the number of interfaces (+6).
+    //
+    // hasTextBeginning walks the pool at each call. The queries for names and references run scan once, and then use
+    // the offsets that it has cached.
+
     /** The offset of the first constant pool entry. */
     private static final int POOL = 10;
 
@@ -90,17 +97,18 @@ public final class RawClassFile {
     private final byte[] bytes;
     private final int entries;
     /** The offset at which the constant pool ends; set by the scan. */
-    private int end = UNKNOWN;
+    private int poolEnd = UNKNOWN;
 
     /** The offset of each constant pool entry; null until the pool has been {@linkplain #scan scanned}. */
     private int @Nullable [] positions;
 
     /** The constant pool index of the name {@code RuntimeVisibleAnnotations}; 0 if the pool lacks it. */
-    private int visible;
+    private int visibleEntry;
 
     /** The constant pool index of the name {@code RuntimeInvisibleAnnotations}; 0 if the pool lacks it. */
-    private int invisible;
+    private int invisibleEntry;
 
+    // Set by scan: whether the pool has an invokedynamic entry, and the texts MAIN, LOAD_CLASS and RECORD.
     private boolean hasDynamic;
     private boolean hasMain;
     private boolean hasLoadClass;
@@ -140,7 +148,7 @@ public final class RawClassFile {
                 return false;
             }
             at += size;
-            entry += furtherEntries(tag);
+            entry += extraEntries(tag);
         }
         return false;
     }
@@ -172,7 +180,8 @@ public final class RawClassFile {
 
     /**
      * Like {@link #hasTextBeginning(String)}, but also caches the data that the other queries of this class need, so
-     * that the pool is scanned only once. Returns false for a truncated file.
+     * that the pool is scanned only once. The scan stops at a match, and is then incomplete. Returns false for a
+     * truncated file.
      *
      * @param beginning null to scan the whole pool
      */
@@ -188,9 +197,9 @@ public final class RawClassFile {
                     return true;
                 }
                 if (length == VISIBLE.length() && matches(at + 3, VISIBLE)) {
-                    visible = entry;
+                    visibleEntry = entry;
                 } else if (length == INVISIBLE.length() && matches(at + 3, INVISIBLE)) {
-                    invisible = entry;
+                    invisibleEntry = entry;
                 } else if (length == MAIN.length()) {
                     hasMain |= matches(at + 3, MAIN);
                 } else if (length == LOAD_CLASS.length()) {
@@ -205,10 +214,10 @@ public final class RawClassFile {
                 return false;
             }
             at += size;
-            entry += furtherEntries(tag);
+            entry += extraEntries(tag);
         }
         positions = found;
-        end = at;
+        poolEnd = at;
         return false;
     }
 
@@ -225,7 +234,7 @@ public final class RawClassFile {
     }
 
     /** Returns the number of extra pool entries that a constant occupies: 1 for a long or double, otherwise 0. */
-    private static int furtherEntries(int tag) {
+    private static int extraEntries(int tag) {
         return tag == LONG || tag == DOUBLE ? 1 : 0;
     }
 
@@ -236,25 +245,25 @@ public final class RawClassFile {
         if (positions == null) {
             scan(null);
         }
-        return end != UNKNOWN && end + 8 <= bytes.length;
+        return poolEnd != UNKNOWN && poolEnd + 8 <= bytes.length;
     }
 
     /** The internal name of the class; null if it cannot be read. */
     public @Nullable String name() {
-        return hasHeader() ? className(unsignedShort(end + 2)) : null;
+        return hasHeader() ? className(unsignedShort(poolEnd + 2)) : null;
     }
 
     /** The internal name of the superclass; null if there is none or it cannot be read. */
     public @Nullable String superName() {
-        return hasHeader() ? className(unsignedShort(end + 4)) : null;
+        return hasHeader() ? className(unsignedShort(poolEnd + 4)) : null;
     }
 
     /** Returns the internal names of the direct interfaces of the class, omitting names that cannot be read. */
     public List<String> interfaces() {
         List<String> names = new ArrayList<>();
-        int count = hasHeader() ? unsignedShort(end + 6) : 0;
-        for (int i = 0; i < count && end + 10 + 2 * i <= bytes.length; i++) {
-            String name = className(unsignedShort(end + 8 + 2 * i));
+        int count = hasHeader() ? unsignedShort(poolEnd + 6) : 0;
+        for (int i = 0; i < count && poolEnd + 10 + 2 * i <= bytes.length; i++) {
+            String name = className(unsignedShort(poolEnd + 8 + 2 * i));
             if (name != null) {
                 names.add(name);
             }
@@ -283,11 +292,11 @@ public final class RawClassFile {
     private List<MemberReference> references(int tag) {
         List<MemberReference> members = new ArrayList<>();
         for (int i = 1; i < entries; i++) {
-            int at = at(i, tag);
+            int at = offsetOf(i, tag);
             String owner = at == 0 ? null : className(unsignedShort(at + 1));
-            int named = at == 0 ? 0 : at(unsignedShort(at + 3), NAME_AND_TYPE);
-            String name = named == 0 ? null : textEntry(unsignedShort(named + 1));
-            String descriptor = named == 0 ? null : textEntry(unsignedShort(named + 3));
+            int nameAndType = at == 0 ? 0 : offsetOf(unsignedShort(at + 3), NAME_AND_TYPE);
+            String name = nameAndType == 0 ? null : textEntry(unsignedShort(nameAndType + 1));
+            String descriptor = nameAndType == 0 ? null : textEntry(unsignedShort(nameAndType + 3));
             if (owner != null && !owner.startsWith("[") && name != null && descriptor != null) {
                 members.add(new MemberReference(owner, name, descriptor));
             }
@@ -299,7 +308,7 @@ public final class RawClassFile {
     public List<String> strings() {
         List<String> strings = new ArrayList<>();
         for (int i = 1; i < entries; i++) {
-            int at = at(i, STRING);
+            int at = offsetOf(i, STRING);
             String text = at == 0 ? null : textEntry(unsignedShort(at + 1));
             if (text != null) {
                 strings.add(text);
@@ -315,7 +324,7 @@ public final class RawClassFile {
      */
     public boolean hasTextEnding(byte[] wanted) {
         for (int i = 1; i < entries; i++) {
-            int at = at(i, TEXT);
+            int at = offsetOf(i, TEXT);
             if (at != 0 && unsignedShort(at + 1) >= wanted.length) {
                 int to = at + 3 + unsignedShort(at + 1);
                 if (Arrays.equals(bytes, to - wanted.length, to, wanted, 0, wanted.length)) {
@@ -327,17 +336,17 @@ public final class RawClassFile {
     }
 
     private @Nullable String className(int entry) {
-        int at = at(entry, CLASS);
+        int at = offsetOf(entry, CLASS);
         return at == 0 ? null : textEntry(unsignedShort(at + 1));
     }
 
     private @Nullable String textEntry(int entry) {
-        int at = at(entry, TEXT);
+        int at = offsetOf(entry, TEXT);
         return at == 0 ? null : new String(bytes, at + 3, unsignedShort(at + 1), UTF_8);
     }
 
     /** Returns the offset of an entry; 0 if it does not exist or has another tag. */
-    private int at(int entry, int tag) {
+    private int offsetOf(int entry, int tag) {
         int at = entry < entries && hasHeader() ? Objects.requireNonNull(positions)[entry] : 0;
         return at != 0 && bytes[at] == tag ? at : 0;
     }
@@ -354,26 +363,26 @@ public final class RawClassFile {
         Set<String> names = new LinkedHashSet<>();
         try {
             if (positions == null) {
-                scan("\0");
+                scan("\0"); // No text has a zero byte, so this scans the whole pool.
             }
             int[] pool = positions;
             if (pool == null) {
                 return names;
             }
-            add(kinName(unsignedShort(end + 4), pool), names);
-            int interfaces = unsignedShort(end + 6);
-            int at = end + 8;
+            addIfPresent(nonForeignClassName(unsignedShort(poolEnd + 4), pool), names);
+            int interfaces = unsignedShort(poolEnd + 6);
+            int at = poolEnd + 8;
             for (int i = 0; i < interfaces; i++, at += 2) {
-                add(kinName(unsignedShort(at), pool), names);
+                addIfPresent(nonForeignClassName(unsignedShort(at), pool), names);
             }
             if (hasDynamic) {
                 addLambdas(pool, names);
             }
-            if (visible + invisible > 0) {
+            if (visibleEntry + invisibleEntry > 0) {
                 // The fields, the methods, and the attributes of the class follow in this order.
-                at = members(at, null, pool);
-                at = members(at, names, pool);
-                int unused = attributes(at, names, pool);
+                at = skipMembers(at, null, pool);
+                at = skipMembers(at, names, pool);
+                int unused = skipAttributes(at, names, pool);
             }
         } catch (ArrayIndexOutOfBoundsException damaged) {
             // The class file is damaged; return the names found so far.
@@ -385,6 +394,7 @@ public final class RawClassFile {
     private void addLambdas(int[] pool, Set<String> names) {
         for (int position : pool) {
             if (position != 0 && bytes[position] == DYNAMIC) {
+                // Follow the entry to its name and type, and that to its descriptor. The result type comes after ")".
                 int descriptor = pool[unsignedShort(pool[unsignedShort(position + 3)] + 3)];
                 int last = descriptor + 2 + unsignedShort(descriptor + 1);
                 int from = last;
@@ -392,39 +402,41 @@ public final class RawClassFile {
                     from--;
                 }
                 if (bytes[last] == ';' && bytes[from + 1] == 'L' && !isForeign(from + 2)) {
-                    add(text(from + 2, last), names);
+                    addIfPresent(textBetween(from + 2, last), names);
                 }
             }
         }
     }
 
-    private @Nullable String text(int from, int to) {
+    private @Nullable String textBetween(int from, int to) {
         String text = new String(bytes, from, to - from, UTF_8);
         return text.indexOf('\uFFFD') < 0 ? text : null;
     }
 
-    private @Nullable String kinName(int entry, int[] pool) {
+    private @Nullable String nonForeignClassName(int entry, int[] pool) {
         int at = pool[entry];
         int name = at == 0 || bytes[at] != CLASS ? 0 : pool[unsignedShort(at + 1)];
-        return name == 0 || bytes[name] != TEXT || isForeign(name + 3) ? null : text(name + 1);
+        return name == 0 || bytes[name] != TEXT || isForeign(name + 3) ? null : textWithLength(name + 1);
     }
 
-    private static void add(@Nullable String name, Set<String> to) {
+    private static void addIfPresent(@Nullable String name, Set<String> to) {
         if (name != null) {
             to.add(name);
         }
     }
 
     /** Skips the fields or methods, collecting their annotations if asked to. Returns the offset after them. */
-    private int members(int from, @Nullable Set<String> annotations, int[] pool) {
+    private int skipMembers(int from, @Nullable Set<String> annotations, int[] pool) {
         int at = from + 2;
         for (int left = unsignedShort(from); left > 0; left--) {
-            at = attributes(at + 6, annotations, pool);
+            // The attributes follow the access flags, the name and the descriptor.
+            at = skipAttributes(at + 6, annotations, pool);
         }
         return at;
     }
 
-    private int attributes(int from, @Nullable Set<String> annotations, int[] pool) {
+    /** Skips a table of attributes, collecting annotation types if asked to. Returns the offset after it. */
+    private int skipAttributes(int from, @Nullable Set<String> annotations, int[] pool) {
         int at = from + 2;
         for (int left = unsignedShort(from); left > 0; left--) {
             int name = unsignedShort(at);
@@ -432,19 +444,20 @@ public final class RawClassFile {
             if (length < 0) {
                 throw new ArrayIndexOutOfBoundsException(at);
             }
-            if (annotations != null && (name == visible || name == invisible)) {
-                annotations(at + 6, annotations, pool);
+            if (annotations != null && (name == visibleEntry || name == invisibleEntry)) {
+                addAnnotationTypes(at + 6, annotations, pool);
             }
             at += 6 + length;
         }
         return at;
     }
 
-    private void annotations(int from, Set<String> names, int[] pool) {
+    private void addAnnotationTypes(int from, Set<String> names, int[] pool) {
         int at = from + 2;
         for (int left = unsignedShort(from); left > 0; left--) {
             int type = pool[unsignedShort(at)];
-            String descriptor = isForeign(type + 4) ? null : text(type + 1);
+            // The class name begins after the tag, the length and the "L" of the descriptor.
+            String descriptor = isForeign(type + 4) ? null : textWithLength(type + 1);
             if (descriptor != null && descriptor.length() > 2) {
                 names.add(descriptor.substring(1, descriptor.length() - 1));
             }
@@ -462,7 +475,7 @@ public final class RawClassFile {
 
     private int skipElementValue(int at) {
         return switch (bytes[at]) {
-            case 'e' -> at + 5;
+            case 'e' -> at + 5; // an enum constant: two pool indexes
             case '@' -> skipAnnotation(at + 1);
             case '[' -> {
                 int next = at + 3;
@@ -471,12 +484,14 @@ public final class RawClassFile {
                 }
                 yield next;
             }
-            default -> at + 3;
+            default -> at + 3; // a constant or a class: one pool index
         };
     }
 
+    // ---- reading texts and numbers
+
     /** Decodes the modified UTF-8 string whose two-byte length is at an offset; null if it is malformed. */
-    private @Nullable String text(int at) {
+    private @Nullable String textWithLength(int at) {
         String text = new String(bytes, at + 2, Math.min(unsignedShort(at), bytes.length - at - 2), UTF_8);
         if (text.indexOf('\uFFFD') < 0) {
             return text;

@@ -45,7 +45,7 @@ public final class ProjectWeaver {
     /** The class files that this run has changed, by relative path. */
     private final Map<String, byte[]> rewritten = new TreeMap<>();
     /** The woven class files, including those that were already woven, by relative path. */
-    private final Map<String, byte[]> guarded = new TreeMap<>();
+    private final Map<String, byte[]> wovenClasses = new TreeMap<>();
 
     private final Map<String, RuntimeException> failures = new TreeMap<>();
     private final Set<String> matchedRules = new TreeSet<>();
@@ -85,12 +85,12 @@ public final class ProjectWeaver {
             }
         });
         reportSettings();
-        RuntimePart needed = RuntimePart.neededBy(guarded.values());
+        RuntimePart needed = RuntimePart.neededBy(wovenClasses.values());
         ModuleDeclaration module = declareRuntime(needed);
         List<RuntimePart> available =
                 Stream.of(RuntimePart.values()).filter(each -> each.isOn(index)).toList();
-        String older = !guarded.isEmpty() && OlderRuntime.isOn(index) ? classPath.runtimeRelease() : null;
-        return new WovenProject(rewritten, guarded.keySet(), needed, available, older, module, report, failures);
+        String olderRuntime = !wovenClasses.isEmpty() && OlderRuntime.isOn(index) ? classPath.runtimeRelease() : null;
+        return new WovenProject(rewritten, wovenClasses.keySet(), needed, available, olderRuntime, module, report, failures);
     }
 
     /** Finds the classes that checkpointed objects contain. Excluded classes may still write their fields. */
@@ -141,9 +141,9 @@ public final class ProjectWeaver {
                 woven = CoveredBodies.reveal(woven, ClassModelReader.whole(content));
             }
             rewritten.put(file, woven);
-            guarded.put(file, woven);
+            wovenClasses.put(file, woven);
         } else if (weaving.alreadyWoven()) {
-            guarded.put(file, content);
+            wovenClasses.put(file, content);
         }
         report.add(weaving.report());
         matchedRules.addAll(weaving.report().rules());
@@ -170,6 +170,7 @@ public final class ProjectWeaver {
         Map<String, ClassReport> known =
                 report.classes().stream().collect(Collectors.toMap(ClassReport::className, each -> each));
         problems.stream()
+                // These problems have a place, such as "file:line", instead of a class name.
                 .collect(Collectors.groupingBy(each -> each.className().replaceFirst(":\\d+$", "")))
                 .forEach((place, found) -> {
                     ClassReport before = known.getOrDefault(place, new ClassReport(place, List.of(), List.of()));
@@ -184,7 +185,7 @@ public final class ProjectWeaver {
      */
     private @Nullable ModuleDeclaration declareRuntime(RuntimePart needed) throws IOException {
         byte[] classFile = classes.get(ModuleDeclaration.FILE);
-        ModuleDeclaration declared = classFile == null || !RuntimePart.isAnyNeededBy(guarded.values())
+        ModuleDeclaration declared = classFile == null || !RuntimePart.isAnyNeededBy(wovenClasses.values())
                 ? null
                 : ModuleDeclaration.of(classFile).orElse(null);
         if (declared == null || declared.isSealed() || declared.reads(declared.toRequire(needed)) || isSigned()) {

@@ -14,6 +14,10 @@ import net.bytebuddy.jar.asm.Type;
  * equivalent Java code. Stack map frames are written explicitly, so that no other class has to be read.
  */
 final class AttemptsWrapper {
+    // An admission is a policy that must see every call, such as a circuit breaker. It has a numbered slot in the
+    // policy chain (Way), and gives each call a ticket of type long. The generated code enters the admissions, calls
+    // the next tier ("inner"), and leaves them. Only a call that cannot end on this fast path gets a Run.
+
     private static final String SELF_AND_ARGUMENTS = "Ljava/lang/Object;[Ljava/lang/Object;";
     private static final String CHAIN_AND_TICKETS = "L" + Names.WAY + ";[J";
     private static final String FAILED = "(L" + Names.RUN + ";" + CHAIN_AND_TICKETS + "Ljava/lang/Throwable;"
@@ -34,6 +38,7 @@ final class AttemptsWrapper {
     /** The local variable that holds the resolved policy chain. */
     private final int way;
 
+    /** Whether the admissions receive the result when they are left, because it may be classified as a failure. */
     private final boolean passesResult;
 
     /** The frame types of the locals that hold the policy chain ({@code Way}) and the admission tickets. */
@@ -57,23 +62,24 @@ final class AttemptsWrapper {
 
     /** Generates the attempts tier of a blocking method. */
     static void attempts(Emitter emit, String owner, Constant gate, MethodPlan method, String inner) {
-        new AttemptsWrapper(emit, owner, gate, method).attempts(inner);
+        new AttemptsWrapper(emit, owner, gate, method).writeBlocking(inner);
     }
 
     /** Generates the attempts tier of a method that returns a stage. */
     static void stages(Emitter emit, String owner, Constant gate, MethodPlan method, String inner) {
-        new AttemptsWrapper(emit, owner, gate, method).stages(inner);
+        new AttemptsWrapper(emit, owner, gate, method).writeAsynchronous(inner);
     }
 
-    private void attempts(String inner) {
+    private void writeBlocking(String inner) {
         int run = emit.local(1);
+        // Large enough for any result. The handler uses it for the exception.
         int result = emit.local(2);
         List<Object> locals = concat(chainAndTickets, List.of(Names.RUN));
         Label entered = new Label();
         Label attempt = new Label();
         Label attempted = new Label();
         Label handler = new Label();
-        Label report = new Label();
+        Label slowResult = new Label();
         Label decided = new Label();
         emit.protect(entered, attempted, handler);
 
@@ -81,7 +87,7 @@ final class AttemptsWrapper {
         code.visitInsn(Opcodes.ACONST_NULL);
         code.visitVarInsn(Opcodes.ASTORE, run);
         code.visitLabel(entered);
-        enter(locals);
+        enterAdmissions(locals);
 
         // One attempt. If it succeeds and there is no run yet, the method returns on the fast path.
         code.visitLabel(attempt);
@@ -91,12 +97,12 @@ final class AttemptsWrapper {
         emit.storeResult(result);
         inspectResult(result);
         code.visitVarInsn(Opcodes.ALOAD, run);
-        code.visitJumpInsn(Opcodes.IFNONNULL, report);
-        leave(concat(locals, emit.resultFrame()), result, report);
+        code.visitJumpInsn(Opcodes.IFNONNULL, slowResult);
+        leaveAdmissions(concat(locals, emit.resultFrame()), result, slowResult);
         emit.returnResult(result);
 
         // The slow path of a result.
-        code.visitLabel(report);
+        code.visitLabel(slowResult);
         emit.frame(concat(locals, emit.resultFrame()));
         gate.load(code, owner);
         code.visitVarInsn(Opcodes.ALOAD, run);
@@ -138,27 +144,28 @@ final class AttemptsWrapper {
         }
     }
 
-    private void stages(String inner) {
+    private void writeAsynchronous(String inner) {
         int result = emit.local(1);
         Label entered = new Label();
         Label attempted = new Label();
-        Label follow = new Label();
+        Label slowStage = new Label();
         Label handler = new Label();
         emit.protect(entered, attempted, handler);
 
         initializeChainAndTickets();
         code.visitLabel(entered);
-        enter(chainAndTickets);
+        enterAdmissions(chainAndTickets);
         emit.callWithParameters(inner);
         code.visitLabel(attempted);
         emit.storeResult(result);
         code.visitVarInsn(Opcodes.ALOAD, result);
         code.visitMethodInsn(Opcodes.INVOKESTATIC, Names.GATE, "succeededAlready", "(Ljava/lang/Object;)Z", false);
-        code.visitJumpInsn(Opcodes.IFEQ, follow);
-        leave(concat(chainAndTickets, emit.resultFrame()), result, follow);
+        code.visitJumpInsn(Opcodes.IFEQ, slowStage);
+        leaveAdmissions(concat(chainAndTickets, emit.resultFrame()), result, slowStage);
         emit.returnResult(result);
 
-        code.visitLabel(follow);
+        // The stage is incomplete or has failed, or a policy needs the slow path: the gate takes over the call.
+        code.visitLabel(slowStage);
         emit.frame(concat(chainAndTickets, emit.resultFrame()));
         gate.load(code, owner);
         loadChainAndTickets();
@@ -166,6 +173,7 @@ final class AttemptsWrapper {
         emit.callWithReceiverAndArguments(Names.GATE, "staged", STAGED);
         emit.returnUnboxed();
 
+        // An admission or the next tier has thrown instead of returning a stage.
         code.visitLabel(handler);
         emit.frame(chainAndTickets, Names.THROWABLE);
         code.visitVarInsn(Opcodes.ASTORE, result);
@@ -186,7 +194,7 @@ final class AttemptsWrapper {
     }
 
     /** Generates the start of a call: enters each admission and stores its ticket. */
-    private void enter(List<Object> locals) {
+    private void enterAdmissions(List<Object> locals) {
         if (tickets.length == 0) {
             gate.load(code, owner);
             emit.loadSelf();
@@ -242,7 +250,7 @@ final class AttemptsWrapper {
     }
 
     /** Leaves the admissions, innermost first. Jumps to {@code slowPath} if a policy needs the slow path. */
-    private void leave(List<Object> locals, int result, Label slowPath) {
+    private void leaveAdmissions(List<Object> locals, int result, Label slowPath) {
         if (tickets.length == 0) {
             reportSuccess(locals);
             return;
@@ -269,6 +277,7 @@ final class AttemptsWrapper {
             code.visitJumpInsn(Opcodes.IFEQ, slowPath);
             code.visitLabel(left);
             emit.frame(locals);
+            // An outer admission may still take the slow path, which must not leave this one again.
             if (slot > 0) {
                 code.visitLdcInsn(Admission.LEFT);
                 code.visitVarInsn(Opcodes.LSTORE, tickets[slot]);

@@ -44,10 +44,17 @@ import org.jspecify.annotations.Nullable;
  * for the next attempt.
  */
 public final class ClassRewriter extends ClassVisitor {
+    // Order of calls: the constructor names the constants; takeMonitorsAs, callLoggingBodies and makeDurable configure
+    // the visitor; visitMethod splits each guarded method into tiers (see split); and visitEnd adds the fields.
+    //
+    // A gate is the runtime object that a wrapper calls. "gates" serve the attempts tier, which applies call policies
+    // such as a retry, and "stateGates" serve the state tier of a checkpointed, journaled or atomic method.
+
     private static final int FLAGS_KEPT_BY_BODY = Opcodes.ACC_STATIC | Opcodes.ACC_STRICT;
 
     private final ClassPlan plan;
     private final ClassModel type;
+    /** The {@code serialVersionUID} to add, so that weaving does not change it; null if none is needed. */
     private final @Nullable Long serialVersion;
     // The gates by method name and descriptor. The plan is not used as the key, because hashing it would traverse the
     // whole plan, and would link the record's {@code hashCode} at start-up.
@@ -60,8 +67,9 @@ public final class ClassRewriter extends ClassVisitor {
     /**
      * For each workflow, the methods that it calls inside a {@code finally}-protected block or one that catches errors.
      */
-    private final Map<String, Set<String>> handled = new LinkedHashMap<>();
+    private final Map<String, Set<String>> handledCalls = new LinkedHashMap<>();
 
+    /** Set by {@link #callLoggingBodies}; in an untracked class, no method has such a body. */
     private Function<MethodModel, @Nullable LoggingBody> loggingBodies = method -> null;
     /** The gate through which constructors register their objects; null if the class is not durable. */
     private @Nullable Constant durable;
@@ -69,6 +77,7 @@ public final class ClassRewriter extends ClassVisitor {
     /** The methods that do all their work under their object's monitor, by name and descriptor. */
     private Set<String> exclusive = Set.of();
 
+    // Set while the members are visited, so that visitEnd adds only what is missing.
     private boolean hasClassInitializer;
     private boolean hasSerialVersion;
 
@@ -85,7 +94,7 @@ public final class ClassRewriter extends ClassVisitor {
         this.serialVersion = SerialVersion.toKeep(plan, index);
         this.plainReads = PlainReads.of(plan);
         for (MethodPlan each : plan.methods()) {
-            constants(each);
+            declareGates(each);
         }
         for (ClassPlan.FieldPlan each : plan.fields()) {
             String name = Names.redundantField(redundantFields.size());
@@ -174,7 +183,7 @@ public final class ClassRewriter extends ClassVisitor {
         }
     }
 
-    private void constants(MethodPlan method) {
+    private void declareGates(MethodPlan method) {
         MethodModel model = method.method();
         Limits.checkName(Names.locked(model.name()));
         if (method.hasAttempts()) {
@@ -197,6 +206,8 @@ public final class ClassRewriter extends ClassVisitor {
         return method.name() + method.descriptor();
     }
 
+    // ---- existing members
+
     /** Notes whether an earlier visitor has already added {@code serialVersionUID}. */
     @Override
     public @Nullable FieldVisitor visitField(
@@ -214,27 +225,27 @@ public final class ClassRewriter extends ClassVisitor {
         }
         MethodVisitor next = super.visitMethod(access, name, descriptor, signature, exceptions);
         if (plan.refusal(name, descriptor) != null) {
-            return refusing(name, descriptor, new Limits(next));
+            return throwingIfRefused(name, descriptor, new Limits(next));
         }
         if (name.equals("<clinit>")) {
             hasClassInitializer = true;
             return new Initializer(new Limits(next));
         }
-        MethodVisitor code = prologue(next, name, descriptor, name);
-        return name.equals("<init>") ? constructor(new Limits(code)) : code;
+        MethodVisitor code = withPrologue(next, name, descriptor, name);
+        return name.equals("<init>") ? withConstructorHooks(new Limits(code)) : code;
     }
 
-    private MethodVisitor prologue(MethodVisitor code, String name, String descriptor, String body) {
+    private MethodVisitor withPrologue(MethodVisitor code, String name, String descriptor, String body) {
         return plainReads.contains(name + descriptor)
                 ? new ReadPrologue(code, type, type.method(name, descriptor).orElseThrow(), body)
-                : proxyPrologue(code, name, descriptor, body);
+                : withProxyPrologue(code, name, descriptor, body);
     }
 
     /**
      * Adds the prologue by which the proxy of a replicated object forwards calls. Lambda bodies get no prologue,
      * because they run on the replica that created them.
      */
-    private MethodVisitor proxyPrologue(MethodVisitor code, String name, String descriptor, String body) {
+    private MethodVisitor withProxyPrologue(MethodVisitor code, String name, String descriptor, String body) {
         MethodModel method =
                 plan.replicas() == null ? null : type.method(name, descriptor).orElse(null);
         return method == null || method.isStatic() || (method.has(Opcodes.ACC_SYNTHETIC) && !method.isInitializer())
@@ -242,12 +253,14 @@ public final class ClassRewriter extends ClassVisitor {
                 : new FrontPrologue(code, type, method, body);
     }
 
-    private MethodVisitor refusing(String name, String descriptor, MethodVisitor code) {
+    /** Makes a method throw if the plan refuses it, because it is invalid and must not run unguarded. */
+    private MethodVisitor throwingIfRefused(String name, String descriptor, MethodVisitor code) {
         String refusal = plan.refusal(name, descriptor);
         return refusal == null ? code : new RefusedCode(code, refusal);
     }
 
-    private MethodVisitor constructor(MethodVisitor next) {
+    /** Makes a constructor register a durable object, and fill the {@code @Redundant} instance fields. */
+    private MethodVisitor withConstructorHooks(MethodVisitor next) {
         MethodVisitor code =
                 durable == null || plan.replicas() != null ? next : new ConstructionEnd(next, type, durable);
         return hasRedundantInstanceField() ? new FieldFiller(code, type, redundantFields) : code;
@@ -262,11 +275,13 @@ public final class ClassRewriter extends ClassVisitor {
         return false;
     }
 
+    // ---- guarded methods
+
     /**
      * Splits a guarded method into wrappers, called tiers, and a body. From the outside in, these are the attempts
-     * tier, which applies the call policies; the state tier, which opens a scope; for an exclusive method, a
-     * synchronized method to which the state tier leaves that; and the body. A method gets only the tiers that it
-     * needs, and the outermost has its name.
+     * tier, which applies the call policies; the state tier, which opens a scope; for an {@link #exclusive}
+     * method, a synchronized method that opens the scope in place of the state tier; and the body. A method gets only
+     * the tiers that it needs, and the outermost keeps the original name.
      */
     private MethodVisitor split(
             MethodPlan method, int access, @Nullable String signature, String @Nullable [] exceptions) {
@@ -274,52 +289,55 @@ public final class ClassRewriter extends ClassVisitor {
         boolean twoTiers = method.hasAttempts() && method.hasState();
         // The monitor is held during an attempt and its commit or rollback, but not between attempts.
         int monitor = access & Opcodes.ACC_SYNCHRONIZED;
-        int outer = method.hasAttempts() ? access & ~Opcodes.ACC_SYNCHRONIZED : access;
+        int outerAccess = method.hasAttempts() ? access & ~Opcodes.ACC_SYNCHRONIZED : access;
         // The body method is not marked synthetic, because debuggers would then not stop in it, and its lines would not
         // count for coverage.
-        int hidden = Opcodes.ACC_PRIVATE | access & FLAGS_KEPT_BY_BODY;
+        int privateAccess = Opcodes.ACC_PRIVATE | access & FLAGS_KEPT_BY_BODY;
         String inner = Names.inner(model.name());
         String bodyName = twoTiers ? Names.innermost(model.name()) : inner;
-        int bodyAccess = method.hasState() ? hidden : hidden | monitor;
-        String locked = exclusive.contains(key(model)) ? Names.locked(model.name()) : null;
-        if (locked != null) {
-            outer &= ~Opcodes.ACC_SYNCHRONIZED;
+        int bodyAccess = method.hasState() ? privateAccess : privateAccess | monitor;
+        String lockedName = exclusive.contains(key(model)) ? Names.locked(model.name()) : null;
+        if (lockedName != null) {
+            outerAccess &= ~Opcodes.ACC_SYNCHRONIZED;
             monitor = 0;
         }
 
-        MethodVisitor visible = RuleAnnotations.of(
-                method, super.visitMethod(outer, model.name(), model.descriptor(), signature, exceptions));
-        MethodVisitor body = refusing(
+        // Declare the outermost tier and the body. Their code follows when the original method is visited.
+        MethodVisitor outermost = RuleAnnotations.of(
+                method, super.visitMethod(outerAccess, model.name(), model.descriptor(), signature, exceptions));
+        MethodVisitor body = throwingIfRefused(
                 model.name(),
                 model.descriptor(),
-                new Limits(prologue(
+                new Limits(withPrologue(
                         super.visitMethod(bodyAccess, bodyName, model.descriptor(), null, exceptions),
                         model.name(),
                         model.descriptor(),
                         bodyName)));
-        if (locked != null) {
+        // Write the tiers between them, which do not depend on the original code.
+        if (lockedName != null) {
             MethodVisitor tier =
-                    super.visitMethod(hidden | Opcodes.ACC_SYNCHRONIZED, locked, model.descriptor(), null, exceptions);
+                    super.visitMethod(privateAccess | Opcodes.ACC_SYNCHRONIZED, lockedName, model.descriptor(), null, exceptions);
             tier.visitCode();
             writeScope(method, tier, bodyName, /* hasMonitor= */ true).visitMaxs();
             tier.visitEnd();
         }
         if (twoTiers) {
             MethodVisitor middle = super.visitMethod(
-                    hidden | monitor | Opcodes.ACC_SYNTHETIC, inner, model.descriptor(), null, exceptions);
+                    privateAccess | monitor | Opcodes.ACC_SYNTHETIC, inner, model.descriptor(), null, exceptions);
             WrittenGuards.write(method, middle);
             middle.visitCode();
-            writeState(method, middle, bodyName, locked).visitMaxs();
+            writeState(method, middle, bodyName, lockedName).visitMaxs();
             middle.visitEnd();
         } else {
             WrittenGuards.write(method, body);
         }
         if (method.isWorkflow()) {
-            handled.putIfAbsent(model.name(), new TreeSet<>());
-            body = new HandledCalls(body, Objects.requireNonNull(handled.get(model.name())));
+            handledCalls.putIfAbsent(model.name(), new TreeSet<>());
+            body = new HandledCalls(body, Objects.requireNonNull(handledCalls.get(model.name())));
         }
+        // SplitMethod sends the original code to the body, and writes the outermost tier in its place.
         Resumption resumption = model.isSuspend() ? new Resumption(body) : null;
-        return new SplitMethod(visible, resumption == null ? body : resumption, model.isStatic(), model.parameters()) {
+        return new SplitMethod(outermost, resumption == null ? body : resumption, model.isStatic(), model.parameters()) {
             @Override
             Emitter writeReplacement(MethodVisitor code) {
                 if (resumption != null) {
@@ -327,7 +345,7 @@ public final class ClassRewriter extends ClassVisitor {
                 }
                 return method.hasAttempts()
                         ? writeAttempts(method, code, inner)
-                        : writeState(method, code, bodyName, locked);
+                        : writeState(method, code, bodyName, lockedName);
             }
         };
     }
@@ -343,13 +361,13 @@ public final class ClassRewriter extends ClassVisitor {
         return emit;
     }
 
-    /** Generates the state tier. {@code locked} names the method that acquires the monitor first, or is null. */
-    private Emitter writeState(MethodPlan method, MethodVisitor code, String inner, @Nullable String locked) {
-        if (locked == null) {
+    /** Generates the state tier. {@code lockedName} names the method that acquires the monitor first, or is null. */
+    private Emitter writeState(MethodPlan method, MethodVisitor code, String inner, @Nullable String lockedName) {
+        if (lockedName == null) {
             return writeScope(method, code, inner, /* hasMonitor= */ false);
         }
         Emitter emit = emitter(method, code);
-        MonitorTier.write(emit, type.name(), stateGate(method), method.isJournaled(), locked);
+        MonitorTier.write(emit, type.name(), stateGate(method), method.isJournaled(), lockedName);
         return emit;
     }
 
@@ -359,26 +377,29 @@ public final class ClassRewriter extends ClassVisitor {
 
     private Emitter writeScope(MethodPlan method, MethodVisitor code, String inner, boolean hasMonitor) {
         Emitter emit = emitter(method, code);
-        LoggingBody scoped = plan.replicas() == null ? loggingBodies.apply(method.method()) : null;
-        wrapper(method, emit, hasMonitor).write(type.name(), stateGate(method), inner, scoped);
+        LoggingBody loggingBody = plan.replicas() == null ? loggingBodies.apply(method.method()) : null;
+        stateWrapper(method, emit, hasMonitor).write(type.name(), stateGate(method), inner, loggingBody);
         return emit;
     }
 
-    private StateWrapper wrapper(MethodPlan method, Emitter emit, boolean hasMonitor) {
+    private StateWrapper stateWrapper(MethodPlan method, Emitter emit, boolean hasMonitor) {
         if (method.isAtomic()) {
             return new AtomicWrapper(emit);
         }
-        boolean handsOut = plan.durable() != null
+        // The sorts from ARRAY upward are the reference types.
+        boolean mayReturnState = plan.durable() != null
                 && plan.replicas() == null
                 && method.method().result().getSort() >= Type.ARRAY;
         return method.isJournaled()
                 ? new JournalWrapper(emit, hasMonitor)
-                : new CheckpointWrapper(emit, method.capturesArguments(), method.testsResult(), handsOut);
+                : new CheckpointWrapper(emit, method.capturesArguments(), method.testsResult(), mayReturnState);
     }
 
     private Emitter emitter(MethodPlan method, MethodVisitor code) {
         return new Emitter(code, type, method.method());
     }
+
+    // ---- added members
 
     @Override
     public void visitEnd() {
@@ -389,7 +410,7 @@ public final class ClassRewriter extends ClassVisitor {
         for (Constant each : allConstants()) {
             addField(access, each.field(), each.fieldDescriptor(), null);
         }
-        for (Map.Entry<String, Set<String>> each : handled.entrySet()) {
+        for (Map.Entry<String, Set<String>> each : handledCalls.entrySet()) {
             addField(
                     access,
                     Marks.PREFIX + "handled$" + each.getKey(),

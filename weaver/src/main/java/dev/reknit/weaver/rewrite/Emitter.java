@@ -29,6 +29,7 @@ final class Emitter {
     private final boolean isFinal;
     private final MethodModel method;
     private final Type[] parameters;
+    /** The frame types of the receiver and the parameters, with which every frame begins. */
     private final List<Object> parameterFrame = new ArrayList<>();
     private int nextLocal;
 
@@ -64,7 +65,7 @@ final class Emitter {
         return method.result();
     }
 
-    /** Declares a local variable. */
+    /** Declares a local variable of {@code size} slots, and returns its index. */
     int local(int size) {
         int local = nextLocal;
         nextLocal += size;

@@ -38,6 +38,10 @@ import org.jspecify.annotations.Nullable;
  * configured values. It does not affect the woven code. Immutable.
  */
 public final class Configured {
+    // An attribute's value comes from the first of these: an override, which is a setting that applies even if the
+    // attribute is written in the annotation; the written value; a configured default; and the annotation's own
+    // default. "check" reports the problems of overrides and defaults, and "values" returns the valid ones.
+
     /** Nothing is configured. */
     public static final Configured NONE = new Configured(List.of());
 
@@ -51,6 +55,7 @@ public final class Configured {
             .toList());
 
     private final Map<String, Setting> settings = new LinkedHashMap<>();
+    /** The settings that are valid in themselves, with their parsed keys. The others are in {@code problems}. */
     private final List<ConfiguredKey> keys = new ArrayList<>();
     private final List<Problem> problems = new ArrayList<>();
 
@@ -86,14 +91,14 @@ public final class Configured {
                 found.add(Problem.at(
                         each.setting().origin(),
                         Problem.Severity.WARNING,
-                        each.setting().key() + ": there is no class " + name + nested(name, index)));
+                        each.setting().key() + ": there is no class " + name + nestedClassHint(name, index)));
             }
         }
         return found;
     }
 
     /** Suggests the binary name if a nested class was written with a dot, as in source code; otherwise returns "". */
-    private static String nested(String name, ClassIndex index) {
+    private static String nestedClassHint(String name, ClassIndex index) {
         String nested = name.replace('.', '/');
         for (int slash = nested.lastIndexOf('/'); slash > 0; slash = nested.lastIndexOf('/', slash - 1)) {
             nested = nested.substring(0, slash) + '$' + nested.substring(slash + 1);
@@ -118,10 +123,10 @@ public final class Configured {
         for (MethodPlan each : plan.methods()) {
             for (Applied applied : each.applied()) {
                 if (applied.guard().tier() != PolicyAnnotation.Tier.STATE) {
-                    check(plan.type(), each.method(), applied, index, found);
+                    checkPolicy(plan.type(), each.method(), applied, index, found);
                 }
             }
-            found.addAll(unreached(plan.type(), each, index));
+            found.addAll(unreachablePolicies(plan.type(), each, index));
         }
         return found;
     }
@@ -150,24 +155,24 @@ public final class Configured {
     /**
      * Warns of policies that the configuration makes unreachable, but that are reachable with the annotation's values.
      */
-    private List<Problem> unreached(ClassModel type, MethodPlan plan, ClassIndex index) {
-        List<Applied> inForce = new ArrayList<>();
-        Map<String, Setting> set = new LinkedHashMap<>();
+    private List<Problem> unreachablePolicies(ClassModel type, MethodPlan plan, ClassIndex index) {
+        List<Applied> asConfigured = new ArrayList<>();
+        Map<String, Setting> applicable = new LinkedHashMap<>();
         for (Applied each : plan.applied()) {
             Map<String, Object> changes = new LinkedHashMap<>();
             values(type, plan.method(), each, index).forEach((name, value) -> changes.put(name, value.value()));
-            settings(type, plan.method(), each).forEach((name, setting) -> set.put(setting.key(), setting));
+            overrideSettings(type, plan.method(), each).forEach((name, setting) -> applicable.put(setting.key(), setting));
             defaults(type, plan.method(), each, index)
                     .settings()
-                    .forEach((name, setting) -> set.put(setting.key(), setting));
-            inForce.add(changes.isEmpty() ? each : each.with(each.values().with(changes)));
+                    .forEach((name, setting) -> applicable.put(setting.key(), setting));
+            asConfigured.add(changes.isEmpty() ? each : each.with(each.values().with(changes)));
         }
-        if (set.isEmpty()) {
+        if (applicable.isEmpty()) {
             return List.of();
         }
-        List<Problem> found = new ArrayList<>(Unreached.warnings(type, plan.method(), inForce, index));
+        List<Problem> found = new ArrayList<>(Unreached.warnings(type, plan.method(), asConfigured, index));
         found.removeAll(Unreached.warnings(type, plan.method(), plan.applied(), index));
-        found.replaceAll(each -> withOrigin(each, set));
+        found.replaceAll(each -> withOrigin(each, applicable));
         return found;
     }
 
@@ -179,11 +184,11 @@ public final class Configured {
         if (settings.isEmpty() || applied.guard().tier() == PolicyAnnotation.Tier.STATE) {
             return Map.of();
         }
-        Map<String, Setting> set = settings(type, method, applied);
+        Map<String, Setting> applicable = overrideSettings(type, method, applied);
         Map<String, Value> values = new LinkedHashMap<>();
         // Ignore invalid settings here, because check() reports them.
-        parse(set, applied.values(), index, (name, refused) -> {})
-                .forEach((name, value) -> values.put(name, value(value, set.get(name))));
+        parseOverrides(applicable, applied.values(), index, (name, refused) -> {})
+                .forEach((name, value) -> values.put(name, value(value, applicable.get(name))));
         Map<String, Object> overrides = new LinkedHashMap<>();
         values.forEach((name, value) -> overrides.put(name, value.value()));
         Defaults defaults = defaults(type, method, applied, index);
@@ -202,16 +207,17 @@ public final class Configured {
                 AnnotationValues.modelled(value), by == null ? "unit conversion" : by.origin() + " " + by.key());
     }
 
-    private void check(ClassModel type, MethodModel method, Applied applied, ClassIndex index, List<Problem> found) {
-        Map<String, Setting> set = settings(type, method, applied);
-        Map<String, Object> changes = parse(
-                set,
+    /** Parses the overrides and defaults of a policy, and repeats the check of its annotation with those values. */
+    private void checkPolicy(ClassModel type, MethodModel method, Applied applied, ClassIndex index, List<Problem> found) {
+        Map<String, Setting> applicable = overrideSettings(type, method, applied);
+        Map<String, Object> changes = parseOverrides(
+                applicable,
                 applied.values(),
                 index,
                 (name, refused) -> found.add(problem(
                         type.binaryName(), method.display(), applied.values().name() + "." + name, refused)));
         Defaults defaults = defaults(type, method, applied, index);
-        set.putAll(defaults.settings());
+        applicable.putAll(defaults.settings());
         try {
             changes.putAll(parseDefaults(defaults, applied.values().with(changes), index));
         } catch (SettingException refused) {
@@ -224,7 +230,7 @@ public final class Configured {
             Checks.check(new Subject(type, method, null, values, index), asConfigured);
             for (Problem each : asConfigured.all()) {
                 if (each.severity() == Problem.Severity.ERROR) {
-                    found.add(withOrigin(each, set));
+                    found.add(withOrigin(each, applicable));
                 }
             }
         }
@@ -232,22 +238,24 @@ public final class Configured {
 
     /** Returns the configured defaults, which apply to attributes that are neither written nor overridden. */
     private Defaults defaults(ClassModel type, MethodModel method, Applied applied, ClassIndex index) {
-        Map<String, Setting> overrides = settings(type, method, applied);
+        Map<String, Setting> overrides = overrideSettings(type, method, applied);
         return new Defaults(
                 applied.values().type(),
-                configuration(type, method, index),
+                configurationName(type, method, index),
                 name -> applied.values().isWritten(name) || overrides.containsKey(name),
                 this::setting);
     }
 
+    /** Returns the setting of a key, or of the {@code maxAttempts} key that may replace it; null if neither is set. */
     private @Nullable Setting setting(String key) {
         Setting found = settings.get(key);
         return found != null ? found : settings.get(MaxAttempts.insteadOf(key));
     }
 
     /** Returns the name of a method's configuration; empty for none. */
-    private String configuration(ClassModel type, MethodModel method, ClassIndex index) {
+    private String configurationName(ClassModel type, MethodModel method, ClassIndex index) {
         Optional<Declarations.Found> found = new Declarations(type, index).find(method, CONFIGURED_ANNOTATION);
+        // A setting that selects a configuration takes precedence over @Configured.
         for (String key : target(type, method)
                 .configurations(found.isPresent() && found.get().on() != null)) {
             Setting setting = settings.get(key);
@@ -265,7 +273,7 @@ public final class Configured {
         return defaults.values(
                 values::number,
                 unit -> ChronoUnit.valueOf(values.constant(unit)),
-                (name, bound) -> find(name, bound, index));
+                (name, bound) -> findSubclass(name, bound, index));
     }
 
     private static Target target(ClassModel type, MethodModel method) {
@@ -273,37 +281,37 @@ public final class Configured {
     }
 
     /** Returns the settings that override the attributes of a method's policy, by attribute name. */
-    private Map<String, Setting> settings(ClassModel type, MethodModel method, Applied applied) {
+    private Map<String, Setting> overrideSettings(ClassModel type, MethodModel method, Applied applied) {
         Target target = target(type, method);
         boolean onClass = applied.source() == Applied.Source.CLASS;
-        Map<String, Setting> set = new LinkedHashMap<>();
+        Map<String, Setting> applicable = new LinkedHashMap<>();
         for (Method each : applied.values().type().getDeclaredMethods()) {
             for (String key : target.keys(applied.values().name(), each.getName(), onClass)) {
                 Setting setting = setting(key);
                 if (setting != null) {
-                    set.put(each.getName(), setting);
+                    applicable.put(each.getName(), setting);
                     break;
                 }
             }
         }
-        return set;
+        return applicable;
     }
 
-    private static Map<String, Object> parse(
-            Map<String, Setting> set,
+    private static Map<String, Object> parseOverrides(
+            Map<String, Setting> applicable,
             AnnotationValues written,
             ClassIndex index,
             BiConsumer<String, SettingException> refused) {
         return Values.parseAll(
                 written.type(),
-                set,
+                applicable,
                 written::number,
                 unit -> ChronoUnit.valueOf(written.constant(unit)),
-                (name, bound) -> find(name, bound, index),
+                (name, bound) -> findSubclass(name, bound, index),
                 refused);
     }
 
-    private static Type find(String name, Class<?> bound, ClassIndex index) {
+    private static Type findSubclass(String name, Class<?> bound, ClassIndex index) {
         String internal = name.replace('.', '/');
         if (index.find(internal).isEmpty()) {
             throw new IllegalArgumentException("there is no class " + name + "; allowed: binary names of subclasses of "
@@ -328,11 +336,11 @@ public final class Configured {
     }
 
     /** Appends the setting of the problem's attribute to its message, or all settings if that attribute has none. */
-    private static Problem withOrigin(Problem problem, Map<String, Setting> set) {
-        Setting own = set.get(problem.attribute().substring(problem.attribute().indexOf('.') + 1));
+    private static Problem withOrigin(Problem problem, Map<String, Setting> applicable) {
+        Setting own = applicable.get(problem.attribute().substring(problem.attribute().indexOf('.') + 1));
         String origins = own != null
                 ? own.toString()
-                : set.values().stream().map(Setting::toString).collect(Collectors.joining(", "));
+                : applicable.values().stream().map(Setting::toString).collect(Collectors.joining(", "));
         return new Problem(
                 problem.severity(),
                 problem.className(),

@@ -41,6 +41,16 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain GeneratedClasses container generated} are skipped.
  */
 public final class Selection {
+    // select handles the class's @Checkpointed and @Redundant, then the methods, fields and lambdas, and last the
+    // warnings that need the whole plan. For a method, policiesOf collects the policies, and addMethod validates them.
+    // The method then ends in one of three ways:
+    // - It is guarded: it is added to "methods".
+    // - It is refused: it has an error and must not run unguarded, so it is added to "refused", and will throw.
+    // - It is left unchanged: it has no policy, cannot be woven, or has an error but may run unguarded.
+    //
+    // An Applied is one policy annotation with its values and its origin, and guard() is its kind. A qualifier, such as
+    // @Idempotent or @Classify, only modifies other policies. A recorded method is a workflow method or a step.
+
     private static final int GENERATED = Opcodes.ACC_SYNTHETIC;
     private static final String SKIPPED_AS_GENERATED =
             "not applied: the name or the synthetic flag of the class marks it as generated, and calls"
@@ -49,9 +59,13 @@ public final class Selection {
     private final ClassModel type;
     private final ClassIndex index;
     private final Rules.ForClass rules;
+    /** Whether to compute the costly warnings about call policies. */
     private final boolean hints;
-    private final RuleMarks marks;
-    private final Set<String> places = new TreeSet<>();
+    /** What an already woven class records about the weaving rules that were applied to it. */
+    private final RuleMarks ruleMarks;
+    /** The locations of the weaving rules that match the class. */
+    private final Set<String> rulePlaces = new TreeSet<>();
+    /** Finds the annotations that apply to a method, including inherited ones. */
     private final Origins origins;
     private final RecordedMethods recorded;
     private final List<MethodPlan> methods = new ArrayList<>();
@@ -61,8 +75,11 @@ public final class Selection {
 
     private final List<ClassPlan.FieldPlan> fields = new ArrayList<>();
     private final List<Problem> problems = new ArrayList<>();
+    /** The class's valid {@code @Checkpointed}, or null; set by {@link #selectDurability}. */
     private @Nullable Applied durable;
+    /** The valid {@code @Redundant} of a durable class, or null; set by {@link #selectReplicas}. */
     private @Nullable Applied replicas;
+    /** Whether the journal has the calls or their effects, or null; set by {@link #selectDurability}. */
     private @Nullable JournalChoice journal;
 
     /** The per-method policy that the class's {@code @Checkpointed} implies; null if there is none. */
@@ -75,8 +92,8 @@ public final class Selection {
         this.rules = rules;
         this.recorded = new RecordedMethods(type, index);
         this.origins = new Origins(type, index);
-        this.marks = RuleMarks.of(type);
-        this.places.addAll(marks.places());
+        this.ruleMarks = RuleMarks.of(type);
+        this.rulePlaces.addAll(ruleMarks.places());
         String failure = rules.failure();
         if (failure != null) {
             problems.add(new Problem(Problem.Severity.ERROR, type.binaryName(), "", "", null, null, failure));
@@ -110,9 +127,12 @@ public final class Selection {
         return selection.plan();
     }
 
+    /** Returns the plan as far as it has been selected. */
     private ClassPlan plan() {
-        return new ClassPlan(type, methods, fields, List.copyOf(problems), places, durable, refused, replicas, journal);
+        return new ClassPlan(type, methods, fields, List.copyOf(problems), rulePlaces, durable, refused, replicas, journal);
     }
+
+    // ---- generated classes
 
     /**
      * Skips a generated class, which may have copies of annotations. Reports a warning, because a handwritten class may
@@ -138,12 +158,12 @@ public final class Selection {
             Optional<AnnotationModel> found = AnnotationModel.find(annotations, Type.getDescriptor(policy));
             if (found.isPresent()) {
                 AnnotationValues values = new AnnotationValues(policy, found.get());
-                Problems passedOver = new Problems();
-                passedOver.warning(
+                Problems skipped = new Problems();
+                skipped.warning(
                         WeaveCode.ANNOTATION_NOT_APPLIED,
                         new Subject(type, null, null, values, index),
                         SKIPPED_AS_GENERATED);
-                problems.addAll(passedOver.all());
+                problems.addAll(skipped.all());
                 return;
             }
         }
@@ -164,6 +184,8 @@ public final class Selection {
         }
     }
 
+    // ---- annotations of the class
+
     /**
      * Handles {@code @Checkpointed} on the class, which makes its objects durable besides checkpointing its methods.
      */
@@ -182,12 +204,12 @@ public final class Selection {
         Problems found = new Problems();
         Subject subject = new Subject(type, null, null, classPolicy.values(), index);
         Checks.check(subject, found);
-        List<String> unnoticed = InheritedChanges.of(type, PolicyAnnotation.CHECKPOINTED.descriptor(), index);
-        if (!unnoticed.isEmpty()) {
+        List<String> uncheckpointedMethods = InheritedChanges.of(type, PolicyAnnotation.CHECKPOINTED.descriptor(), index);
+        if (!uncheckpointedMethods.isEmpty()) {
             found.warning(
                     WeaveCode.WRITE_INHERITED,
                     subject,
-                    "inherits " + String.join(", ", unnoticed)
+                    "inherits " + String.join(", ", uncheckpointedMethods)
                             + ", whose calls are not checkpointed, so that its changes go undetected; annotate the"
                             + " class that it comes from, or override it");
         }
@@ -223,7 +245,7 @@ public final class Selection {
     private List<MethodModel> journaledMethods() {
         List<MethodModel> journaled = new ArrayList<>();
         for (MethodModel each : type.methods()) {
-            if (isDeclared(each) && new MethodPlan(each, applied(each, new Problems())).isJournaled()) {
+            if (isDeclared(each) && new MethodPlan(each, policiesOf(each, new Problems())).isJournaled()) {
                 journaled.add(each);
             }
         }
@@ -233,13 +255,15 @@ public final class Selection {
     private void selectReplicas() {
         ClassIndex.OnClass onClass = index.annotation(type, Marks.REDUNDANT).orElse(null);
         if (onClass != null) {
-            Applied applied = applied(PolicyAnnotation.REDUNDANT, onClass.annotation(), Applied.Source.CLASS);
+            Applied applied = plainPolicy(PolicyAnnotation.REDUNDANT, onClass.annotation(), Applied.Source.CLASS);
             Problems found = new Problems();
             Checks.check(new Subject(type, null, null, applied.values(), index), found);
             problems.addAll(found.all());
             replicas = found.hasErrors() || durable == null ? null : applied;
         }
     }
+
+    // ---- methods
 
     private void selectMembers() {
         Problems found = new Problems();
@@ -282,7 +306,7 @@ public final class Selection {
             return;
         }
         Problems found = new Problems();
-        List<Applied> applied = applied(method, found);
+        List<Applied> applied = policiesOf(method, found);
         warnOfOverride(method, applied);
         if (method.isSuspend()) {
             applied = withoutState(method, applied);
@@ -292,9 +316,10 @@ public final class Selection {
         }
         int before = problems.size();
         problems.addAll(found.all());
-        add(method, applied, !found.hasErrors(), before);
+        addMethod(method, applied, !found.hasErrors(), before);
     }
 
+    /** Refuses a method that is an invalid override of a recorded method, and returns whether it did so. */
     private boolean refusesOverride(MethodModel method) {
         Problems found = new Problems();
         if (hasBody(method)) {
@@ -302,7 +327,7 @@ public final class Selection {
         }
         if (found.hasErrors()) {
             problems.addAll(found.all());
-            refused.add(Durability.refused(type, method, String.join("; ", texts(found.all()))));
+            refused.add(Durability.refused(type, method, String.join("; ", errorLines(found.all()))));
         }
         return found.hasErrors();
     }
@@ -314,24 +339,25 @@ public final class Selection {
      * @param rulesAreValid whether the weaving rules were merged with the annotations without an error
      * @param before the number of problems that were found before this method was checked
      */
-    private void add(MethodModel method, List<Applied> applied, boolean rulesAreValid, int before) {
+    private void addMethod(MethodModel method, List<Applied> applied, boolean rulesAreValid, int before) {
         boolean canWeave = rulesAreValid;
         List<Applied> active = new ArrayList<>();
         for (Applied each : applied) {
+            // @Journaled also needs a class that was accepted as durable.
             boolean isValid = validate(method, each) && (each.guard() != PolicyAnnotation.JOURNALED || durable != null);
             if (isValid) {
                 active.add(each);
             }
             canWeave &= isValid || origins.isElsewhere(each);
         }
-        active = effective(method, active);
+        active = withoutUnusedQualifiers(method, active);
         if (canWeave && !active.isEmpty()) {
             warnOfCallerLookups(method, active.get(0));
-            methods.add(plan(method, active));
+            methods.add(planMethod(method, active));
         } else if (!canWeave
                 && (mustNotRunUnwoven(new MethodPlan(method, applied)) || new MethodPlan(method, applied).isRecorded())
                 && hasBody(method)) {
-            refused.add(Durability.refused(type, method, errors(before)));
+            refused.add(Durability.refused(type, method, errorsSince(before)));
         }
     }
 
@@ -346,13 +372,13 @@ public final class Selection {
             return;
         }
         for (PolicyAnnotation guard : List.of(PolicyAnnotation.JOURNALED, PolicyAnnotation.ATOMIC)) {
-            Applied above = origins.findOnOverridden(guard, method);
-            if (above != null) {
+            Applied overridden = origins.findOnOverridden(guard, method);
+            if (overridden != null) {
                 Problems found = new Problems();
                 found.warning(
                         WeaveCode.ANNOTATION_NOT_APPLIED,
-                        new Subject(type, method, null, above.values(), index),
-                        "not applied: it is on " + above.inheritedFrom()
+                        new Subject(type, method, null, overridden.values(), index),
+                        "not applied: it is on " + overridden.inheritedFrom()
                                 + ", which this overrides, so it does not cover the changes made here; annotate"
                                 + " this method, too");
                 problems.addAll(found.all());
@@ -380,7 +406,8 @@ public final class Selection {
         problems.addAll(found.all());
     }
 
-    private MethodPlan plan(MethodModel method, List<Applied> active) {
+    /** Plans a valid method. For one with call policies, also adds warnings and the facts that its wrapper needs. */
+    private MethodPlan planMethod(MethodModel method, List<Applied> active) {
         MethodPlan plan = new MethodPlan(method, active);
         if (!plan.hasAttempts()) {
             return plan;
@@ -411,12 +438,12 @@ public final class Selection {
     }
 
     /** Returns the error messages of a method, or the error messages of its class if the method has none. */
-    private String errors(int from) {
-        List<String> own = texts(problems.subList(from, problems.size()));
-        return String.join("; ", own.isEmpty() ? texts(problems) : own);
+    private String errorsSince(int from) {
+        List<String> own = errorLines(problems.subList(from, problems.size()));
+        return String.join("; ", own.isEmpty() ? errorLines(problems) : own);
     }
 
-    private static List<String> texts(List<Problem> problems) {
+    private static List<String> errorLines(List<Problem> problems) {
         return problems.stream()
                 .filter(each -> each.severity() == Problem.Severity.ERROR)
                 .map(Problem::line)
@@ -425,6 +452,7 @@ public final class Selection {
 
     /** Checks one policy of a method, records its problems, and returns whether it has no error. */
     private boolean validate(MethodModel method, Applied applied) {
+        // Hints are optional only for call policies, which form the attempts tier.
         Problems found = new Problems(hints || applied.guard().tier() != PolicyAnnotation.Tier.ATTEMPTS);
         Subject subject = new Subject(type, method, null, applied.values(), index);
         Checks.check(subject, found);
@@ -435,6 +463,8 @@ public final class Selection {
         }
         return !found.hasErrors();
     }
+
+    // ---- lambdas
 
     /** Guards lambdas, whose bodies are synthetic methods of the enclosing class. */
     private void selectLambdas() {
@@ -447,20 +477,21 @@ public final class Selection {
     }
 
     private void selectLambda(ClassModel.Lambda lambda, List<Applied> applied) {
+        // Only a synthetic method of this class is a lambda body. Anything else is the target of a method reference.
         MethodModel body = lambda.body().owner().equals(type.name())
                 ? type.method(lambda.body().name(), lambda.body().descriptor())
                         .filter(each -> each.has(GENERATED))
                         .orElse(null)
                 : null;
-        boolean known =
+        boolean isPlanned =
                 body != null && methods.stream().anyMatch(each -> each.method().equals(body));
-        if (known) {
+        if (isPlanned) {
             return;
         }
         if (body == null || applied.get(0).guard().isRecorded()) {
             reportUnguarded(lambda, applied, lambda.body().name());
         } else if (isWeavable(body, applied)) {
-            add(body, applied, /* rulesAreValid= */ true, problems.size());
+            addMethod(body, applied, /* rulesAreValid= */ true, problems.size());
         }
     }
 
@@ -483,37 +514,44 @@ public final class Selection {
         problems.addAll(found.all());
     }
 
+    // ---- finding the policies of a method
+
     /** Returns the policies of a method: its annotations, merged with those that weaving rules add. */
-    private List<Applied> applied(MethodModel method, Problems found) {
+    private List<Applied> policiesOf(MethodModel method, Problems found) {
         List<Rules.Added> added = fromRules(method);
         List<Applied> applied = new ArrayList<>();
         for (PolicyAnnotation guard : PolicyAnnotation.values()) {
-            Applied merged = new RuleMerge(guard, type, method, index, found).merge(own(guard, method), added);
+            Applied merged = new RuleMerge(guard, type, method, index, found).merge(fromAnnotations(guard, method), added);
             if (merged != null) {
                 applied.add(merged);
             }
         }
-        return effective(method, applied);
+        return withoutUnusedQualifiers(method, applied);
     }
 
-    private static List<Applied> effective(MethodModel method, List<Applied> applied) {
+    /**
+     * Drops qualifiers that have no policy to qualify, unless the method is declared not idempotent: enclosing retries
+     * must learn of that even so.
+     */
+    private static List<Applied> withoutUnusedQualifiers(MethodModel method, List<Applied> applied) {
         return hasBody(method) && new MethodPlan(method, applied).forbidsRepeats()
                 ? applied
                 : MethodPlan.effective(applied);
     }
 
     /** Returns a policy as annotations apply it to a method, before rules are merged; null if they do not. */
-    private @Nullable Applied own(PolicyAnnotation guard, MethodModel method) {
+    private @Nullable Applied fromAnnotations(PolicyAnnotation guard, MethodModel method) {
         if (recorded.isReplayed(method) && !origins.isOn(method, guard)) {
             return null; // Policies of the class do not apply to a replayed body.
         }
         if (guard == PolicyAnnotation.STEP && !origins.isOn(method, guard)) {
+            // A method can be a step without having the annotation itself.
             AnnotationModel step = hasBody(method) ? recorded.step(method) : null;
-            return step == null ? null : applied(guard, step, Applied.Source.METHOD);
+            return step == null ? null : plainPolicy(guard, step, Applied.Source.METHOD);
         }
         if (guard.tier() == PolicyAnnotation.Tier.QUALIFIER) {
             Applied qualifier = origins.findQualifier(guard, method);
-            return qualifier == null ? null : marks.read(method, qualifier);
+            return qualifier == null ? null : ruleMarks.read(method, qualifier);
         }
         // The only state policy that a class implies is @Checkpointed. Methods that change nothing do not need it,
         // unless the class is replicated.
@@ -524,10 +562,11 @@ public final class Selection {
                     ? checkpointed
                     : null;
         }
+        // Any other policy. If it comes from the class, it applies only to the methods that a class annotation covers.
         Applied found = origins.find(guard, method);
         return found == null || (found.source() != Applied.Source.METHOD && !isCoveredByClass(method))
                 ? null
-                : marks.read(method, found);
+                : ruleMarks.read(method, found);
     }
 
     /**
@@ -538,7 +577,7 @@ public final class Selection {
         return index.annotation(type, Type.getDescriptor(Replicated.class)).isPresent();
     }
 
-    private static Applied applied(PolicyAnnotation guard, AnnotationModel annotation, Applied.Source source) {
+    private static Applied plainPolicy(PolicyAnnotation guard, AnnotationModel annotation, Applied.Source source) {
         return Applied.plain(guard, new AnnotationValues(guard.annotation(), annotation), source, null);
     }
 
@@ -548,7 +587,7 @@ public final class Selection {
         }
         List<Rules.Added> added = rules.of(method);
         for (Rules.Added each : added) {
-            places.add(each.place());
+            rulePlaces.add(each.place());
         }
         return added;
     }
@@ -565,12 +604,13 @@ public final class Selection {
         return (method.access() & (Opcodes.ACC_ABSTRACT | Opcodes.ACC_NATIVE)) == 0;
     }
 
+    /** Returns whether a method can be woven at all; if not, reports its policies as inapplicable. */
     private boolean isWeavable(MethodModel method, List<Applied> applied) {
         Optional<String> reason = Refusals.reason(type, method, index);
         if (reason.isEmpty()) {
             return true;
         }
-        refuse(method, applied, reason.get());
+        reportInapplicable(method, applied, reason.get());
         return false;
     }
 
@@ -582,7 +622,7 @@ public final class Selection {
         List<Applied> rest = new ArrayList<>();
         for (Applied each : applied) {
             if (each.guard().tier() == PolicyAnnotation.Tier.STATE) {
-                refuse(
+                reportInapplicable(
                         method,
                         List.of(each),
                         "a suspend function cannot keep its object locked while it is suspended;"
@@ -591,11 +631,11 @@ public final class Selection {
                 rest.add(each);
             }
         }
-        return effective(method, rest);
+        return withoutUnusedQualifiers(method, rest);
     }
 
     /** Reports policies that cannot apply: as an error if the method itself has them, otherwise as a warning. */
-    private void refuse(MethodModel method, List<Applied> applied, String reason) {
+    private void reportInapplicable(MethodModel method, List<Applied> applied, String reason) {
         for (Applied each : applied) {
             Problems found = new Problems();
             Subject subject = new Subject(type, method, null, each.values(), index);
@@ -609,6 +649,8 @@ public final class Selection {
             }
         }
     }
+
+    // ---- fields and marker annotations
 
     /** Checks an annotation that adds no guard, but affects what is saved. */
     private void checkMarker(
@@ -628,7 +670,7 @@ public final class Selection {
         for (PolicyAnnotation guard : PolicyAnnotation.values()) {
             Optional<AnnotationModel> own = field.annotation(guard.descriptor());
             if (own.isPresent() && guard.onField() && guard.tier() == PolicyAnnotation.Tier.ATTEMPTS) {
-                Applied applied = applied(guard, own.get(), Applied.Source.FIELD);
+                Applied applied = plainPolicy(guard, own.get(), Applied.Source.FIELD);
                 Problems found = new Problems();
                 Checks.check(new Subject(type, null, field, applied.values(), index), found);
                 problems.addAll(found.all());

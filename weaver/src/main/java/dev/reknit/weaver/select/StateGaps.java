@@ -23,34 +23,36 @@ import net.bytebuddy.jar.asm.Type;
 
 /**
  * Warns of the methods for which a state annotation cannot ensure that a call which returns has applied its changes
- * once, and that a call which fails has applied none.
+ * once, and that a call which fails has applied none. An instance checks one state annotation of one method, for
+ * deferred work, for results that count as failed, and for writes by the fallback or by the alternates of
+ * {@code @Redundant}.
  */
 final class StateGaps {
     private static final String ROLL_BACK_FAILED_RESULT = "rollBackFailedResult";
 
-    private final ClassPlan type;
-    private final MethodPlan plan;
-    private final Applied state;
-    private final Subject at;
+    private final ClassPlan classPlan;
+    private final MethodPlan methodPlan;
+    private final Applied statePolicy;
+    private final Subject subject;
     private final StateWrites writes;
     private final Problems problems = new Problems();
 
-    private StateGaps(ClassPlan type, MethodPlan plan, Applied state, ClassIndex index, StateWrites writes) {
-        this.type = type;
-        this.plan = plan;
-        this.state = state;
-        this.at = new Subject(type.type(), plan.method(), null, state.values(), index);
+    private StateGaps(ClassPlan classPlan, MethodPlan methodPlan, Applied statePolicy, ClassIndex index, StateWrites writes) {
+        this.classPlan = classPlan;
+        this.methodPlan = methodPlan;
+        this.statePolicy = statePolicy;
+        this.subject = new Subject(classPlan.type(), methodPlan.method(), null, statePolicy.values(), index);
         this.writes = writes;
     }
 
-    static List<Problem> warnings(ClassPlan type, ClassIndex index) {
+    static List<Problem> warnings(ClassPlan classPlan, ClassIndex index) {
         List<Problem> found = new ArrayList<>();
         StateWrites writes = null;
-        for (MethodPlan method : type.methods()) {
+        for (MethodPlan method : classPlan.methods()) {
             for (Applied each : method.applied()) {
                 if (each.guard().tier() == PolicyAnnotation.Tier.STATE) {
                     writes = writes == null ? new StateWrites(index) : writes;
-                    found.addAll(new StateGaps(type, method, each, index, writes).find());
+                    found.addAll(new StateGaps(classPlan, method, each, index, writes).find());
                 }
             }
         }
@@ -58,25 +60,25 @@ final class StateGaps {
     }
 
     private List<Problem> find() {
-        if (DeferredWork.isReturnedBy(plan.method(), at.index()) && changesState()) {
+        if (DeferredWork.isReturnedBy(methodPlan.method(), subject.index()) && changesState()) {
             problems.warning(
                     WeaveCode.METHOD_DEFERS_WORK,
-                    at,
+                    subject,
                     "covers only the call itself: it returns "
-                            + plan.method().result().getClassName()
+                            + methodPlan.method().result().getClassName()
                             + ", whose failure rolls nothing back, and whose later changes are not part of the call;"
                             + " make the changes in an annotated method that returns when they are done, and call"
                             + " that one when the value has arrived");
         }
         checkFailedResult();
-        if (state.guard() == PolicyAnnotation.CHECKPOINTED && (plan.isJournaled() || plan.isAtomic())) {
+        if (statePolicy.guard() == PolicyAnnotation.CHECKPOINTED && (methodPlan.isJournaled() || methodPlan.isAtomic())) {
             return problems.all(); // The other annotation reports the fallback and the alternates.
         }
-        Applied fallback = plan.applied(PolicyAnnotation.FALLBACK);
-        if (fallback != null && type.durable() != null && (plan.isJournaled() || plan.isAtomic())) {
+        Applied fallback = methodPlan.applied(PolicyAnnotation.FALLBACK);
+        if (fallback != null && classPlan.durable() != null && (methodPlan.isJournaled() || methodPlan.isAtomic())) {
             checkFallback(fallback.values().text("fallbackMethod"));
         }
-        Applied redundant = plan.applied(PolicyAnnotation.REDUNDANT);
+        Applied redundant = methodPlan.applied(PolicyAnnotation.REDUNDANT);
         for (String each :
                 redundant == null ? List.<String>of() : redundant.values().texts("alternates")) {
             checkAlternate(each);
@@ -89,31 +91,32 @@ final class StateGaps {
      * read-only. The annotation of a durable class also covers queries, so the code is searched for writes.
      */
     private boolean changesState() {
-        return state.source() == Applied.Source.CLASS
-                ? writes.areIn(type.type().name(), plan.method())
-                : state.guard() != PolicyAnnotation.CHECKPOINTED
-                        || !state.values().flag("readOnly");
+        return statePolicy.source() == Applied.Source.CLASS
+                ? writes.areIn(classPlan.type().name(), methodPlan.method())
+                : statePolicy.guard() != PolicyAnnotation.CHECKPOINTED
+                        || !statePolicy.values().flag("readOnly");
     }
 
+    /** Warns if {@code rollBackFailedResult} is missing where it matters, or is set where it has no effect. */
     private void checkFailedResult() {
-        if (!state.values().isWritten(ROLL_BACK_FAILED_RESULT)) {
-            if (plan.applied(PolicyAnnotation.FALLBACK) != null
-                    && plan.applied(PolicyAnnotation.RETRY) == null
-                    && plan.applied(PolicyAnnotation.REDUNDANT) == null
+        if (!statePolicy.values().isWritten(ROLL_BACK_FAILED_RESULT)) {
+            if (methodPlan.applied(PolicyAnnotation.FALLBACK) != null
+                    && methodPlan.applied(PolicyAnnotation.RETRY) == null
+                    && methodPlan.applied(PolicyAnnotation.REDUNDANT) == null
                     && mayFailResult()
                     && changesState()) {
                 problems.warning(
                         WeaveCode.FAILED_RESULT_COMMITTED,
-                        at,
+                        subject,
                         "keeps the changes of a result that @Classify counts as failed, although @Fallback replaces"
                                 + " that result; set " + ROLL_BACK_FAILED_RESULT
                                 + " = true, or false if the changes must stay");
             }
-        } else if (state.source() != Applied.Source.CLASS
-                && state.values().flag(ROLL_BACK_FAILED_RESULT)
-                && !plan.classifiesResults()) {
+        } else if (statePolicy.source() != Applied.Source.CLASS
+                && statePolicy.values().flag(ROLL_BACK_FAILED_RESULT)
+                && !methodPlan.classifiesResults()) {
             problems.warning(
-                    at,
+                    subject,
                     ROLL_BACK_FAILED_RESULT,
                     true,
                     "has no effect unless a policy has a result to @Classify; remove it");
@@ -122,70 +125,70 @@ final class StateGaps {
 
     /** Returns whether {@code @Classify} may count a result of the method as a failure. */
     private boolean mayFailResult() {
-        Applied applied = plan.applied(PolicyAnnotation.CLASSIFY);
+        Applied applied = methodPlan.applied(PolicyAnnotation.CLASSIFY);
         if (applied == null
-                || !plan.classifiesResults()
-                || !(Types.boxed(Signatures.result(plan.method())) instanceof TypeUse.Named result)) {
-            return applied != null && plan.classifiesResults(); // The result is an array or a type variable.
+                || !methodPlan.classifiesResults()
+                || !(Types.boxed(Signatures.result(methodPlan.method())) instanceof TypeUse.Named result)) {
+            return applied != null && methodPlan.classifiesResults(); // The result is an array or a type variable.
         }
         AnnotationValues classify = applied.values();
         for (String attribute : List.of("failIf", "retryIf")) {
-            for (Located each : at.hierarchy().methods(classify.text(attribute))) {
+            for (Located each : subject.hierarchy().methods(classify.text(attribute))) {
                 if (each.method().parameters().length == 1 && mayTest(each.method(), result.name())) {
                     return true;
                 }
             }
         }
-        return classify.types("value").stream().anyMatch(each -> inspects(each, result.name()));
+        return classify.types("value").stream().anyMatch(each -> classifierInspects(each, result.name()));
     }
 
     /** Returns whether a predicate may be passed a result of the given type, rather than only exceptions. */
     private boolean mayTest(MethodModel predicate, String result) {
         return !(Types.boxed(Signatures.parameters(predicate).get(0)) instanceof TypeUse.Named tested)
-                || (!at.types().is(tested.name(), "java/lang/Throwable")
-                        && (at.types().is(result, tested.name()) || at.types().is(tested.name(), result)));
+                || (!subject.types().is(tested.name(), "java/lang/Throwable")
+                        && (subject.types().is(result, tested.name()) || subject.types().is(tested.name(), result)));
     }
 
     /** Returns whether a classifier overrides {@code classifyResult} in a way that may apply to the result type. */
-    private boolean inspects(Type classifier, String result) {
-        List<Located> found = at.index()
+    private boolean classifierInspects(Type classifier, String result) {
+        List<Located> found = subject.index()
                 .find(classifier.getInternalName())
-                .map(each -> new Hierarchy(each, at.index()).methods("classifyResult"))
+                .map(each -> new Hierarchy(each, subject.index()).methods("classifyResult"))
                 .orElse(List.of());
         String owner = found.isEmpty() ? "dev/reknit/Classifier" : found.get(0).owner();
         return owner.equals("dev/reknit/runtime/classify/HttpFailures")
                 ? HttpMessages.typesWithStatus().stream()
-                        .anyMatch(each -> at.types().is(result, each.replace('.', '/')))
+                        .anyMatch(each -> subject.types().is(result, each.replace('.', '/')))
                 : !owner.equals("dev/reknit/Classifier");
     }
 
     /** A fallback is not journaled like an alternate, because it must still answer when the store has failed. */
     private void checkFallback(String name) {
-        for (Located each : at.hierarchy().methods(name)) {
+        for (Located each : subject.hierarchy().methods(name)) {
             if (writes.areIn(each.owner(), each.method())) {
                 problems.warning(
                         WeaveCode.WRITE_NOT_COVERED,
-                        at,
+                        subject,
                         "does not cover the fallback " + each.method().display()
                                 + ", whose changes a crash can lose after the call has returned; annotate it with @"
-                                + state.values().name() + ", or with @Checkpointed if that loss is acceptable");
+                                + statePolicy.values().name() + ", or with @Checkpointed if that loss is acceptable");
             }
         }
     }
 
     private void checkAlternate(String name) {
-        for (Located each : at.hierarchy().methods(name)) {
+        for (Located each : subject.hierarchy().methods(name)) {
             MethodModel alternate = each.method();
-            if (!Arrays.equals(alternate.parameters(), plan.method().parameters())) {
+            if (!Arrays.equals(alternate.parameters(), methodPlan.method().parameters())) {
                 continue;
             }
             String gap = describeGap(alternate);
             if (!gap.isEmpty() && writes.areIn(each.owner(), alternate)) {
-                problems.warning(WeaveCode.WRITE_NOT_COVERED, at, gap);
+                problems.warning(WeaveCode.WRITE_NOT_COVERED, subject, gap);
             } else if (commitsByItself(alternate) && rejectsResults()) {
                 problems.warning(
                         WeaveCode.FAILED_RESULT_COMMITTED,
-                        at,
+                        subject,
                         "does not roll back a rejected result of the alternate " + alternate.display()
                                 + ", which commits by its own annotation; put @Atomic on this method only, or set "
                                 + ROLL_BACK_FAILED_RESULT + " = false on the alternate if its changes must stay");
@@ -198,33 +201,34 @@ final class StateGaps {
      * result. No scope encloses an atomic alternate, or an annotated alternate of an atomic method.
      */
     private boolean commitsByItself(MethodModel alternate) {
-        return (plan.isAtomic()
+        return (methodPlan.isAtomic()
                         ? StateWrites.isAnnotated(alternate)
                         : alternate.annotation(AtomicCheck.ANNOTATION).isPresent())
                 && alternate.annotations().stream()
                         .noneMatch(each -> each.values().containsKey(ROLL_BACK_FAILED_RESULT));
     }
 
+    /** Returns whether a policy may treat a returned value as a failure. */
     private boolean rejectsResults() {
-        return isGiven(PolicyAnnotation.REDUNDANT, "accept")
-                || isGiven(PolicyAnnotation.RETRY, "on")
+        return hasTextValue(PolicyAnnotation.REDUNDANT, "accept")
+                || hasTextValue(PolicyAnnotation.RETRY, "on")
                 || mayFailResult();
     }
 
-    private boolean isGiven(PolicyAnnotation policy, String attribute) {
-        Applied applied = plan.applied(policy);
+    private boolean hasTextValue(PolicyAnnotation policy, String attribute) {
+        Applied applied = methodPlan.applied(policy);
         return applied != null && !applied.values().text(attribute).isEmpty();
     }
 
     /** Returns the warning for an alternate whose scope is missing or does not suffice; empty if it does. */
     private String describeGap(MethodModel alternate) {
         String name = alternate.display();
-        String annotation = state.values().name();
-        if (at.index().annotation(type.type(), "Ldev/reknit/Replicated;").isPresent()) {
+        String annotation = statePolicy.values().name();
+        if (subject.index().annotation(classPlan.type(), "Ldev/reknit/Replicated;").isPresent()) {
             return "does not cover the alternate " + name
                     + " of a replicated object; make its changes in a method with @" + annotation;
         }
-        for (MethodPlan each : type.methods()) {
+        for (MethodPlan each : classPlan.methods()) {
             if (each.method().equals(alternate) && !each.hasState()) {
                 if (each.leavesThread()) {
                     return "does not cover the alternate " + name

@@ -27,12 +27,16 @@ import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Warns where the annotations do not show whether a call is repeated. That is the case for a method or pool with {@code
- * HttpFailures} that has neither {@code @Idempotent} nor a request that the runtime can read, for an undeclared SQL or
- * gRPC call with a repeating policy, and for an undeclared method with a repeating policy that calls a method which may
- * forbid the repetition. A method is <i>undeclared</i> if neither {@code @Idempotent} nor a setting declares its
- * idempotency. This class also warns of an HTTP call with {@code @Resilient} that has neither a classifier nor {@code
- * @Idempotent}.
+ * Warns where the annotations do not show whether a call is repeated. A method is <i>undeclared</i> if neither
+ * {@code @Idempotent} nor a setting declares its idempotency. A <i>pool</i> is a field with a policy, whose interface
+ * methods are forwarded to its members. These undeclared methods get a warning:
+ *
+ * <ul>
+ *   <li>one with {@code HttpFailures} but without a request that the runtime can read, and a SQL or gRPC call with a
+ *       repeating policy ({@link #checkRequest}, and {@link #checkPool} for the methods of a pool);
+ *   <li>one with a repeating policy that calls a method which may forbid the repetition ({@link #checkCalls});
+ *   <li>an HTTP call with {@code @Resilient} but without a classifier ({@link #checkClassifier}).
+ * </ul>
  */
 final class UndeclaredIdempotency {
     private static final Type HTTP_FAILURES = Type.getObjectType("dev/reknit/runtime/classify/HttpFailures");
@@ -49,6 +53,7 @@ final class UndeclaredIdempotency {
     /** Whether the {@code @Resilient} of the class has been reported. One warning serves all its methods. */
     private boolean hasWarnedOfClass;
 
+    /** Finds the members that a method uses; created at the first search. */
     private @Nullable CodeUses code;
 
     /**
@@ -106,7 +111,7 @@ final class UndeclaredIdempotency {
             Applied retry = each.applied(PolicyAnnotation.RETRY);
             if (retry != null) {
                 check.checkClassifier(
-                        each.method(), retry.values(), retry.source() == Applied.Source.CLASS, check.of(each));
+                        each.method(), retry.values(), retry.source() == Applied.Source.CLASS, check.plannedQualifiers(each));
             }
         }
         if (plan.type().isInterface()) {
@@ -120,14 +125,14 @@ final class UndeclaredIdempotency {
 
     private void checkRequest(MethodPlan method) {
         Applied classify = method.applied(PolicyAnnotation.CLASSIFY);
-        if (classify != null && needsSearch(method.method(), of(method))) {
+        if (classify != null && hasUnreadableRequest(method.method(), plannedQualifiers(method))) {
             problems.warning(
                     WeaveCode.IDEMPOTENCY_UNDECLARED,
                     subject(method, classify.values()),
                     "has no request among its arguments or in its result, so a search of its code would decide whether"
                             + " a call is repeated; add @Idempotent if executing the request twice is safe, as for a GET,"
                             + " and otherwise @Idempotent(false)");
-        } else if (classify != null && repeating(method) != null && of(method).isAssumedIdempotent()) {
+        } else if (classify != null && repeatingPolicy(method) != null && plannedQualifiers(method).isAssumedIdempotent()) {
             problems.warning(
                     WeaveCode.IDEMPOTENCY_UNDECLARED,
                     subject(method, classify.values()),
@@ -145,12 +150,13 @@ final class UndeclaredIdempotency {
                         each,
                         new AnnotationValues(Retry.class, retry.annotation()),
                         retry.on() == null,
-                        of(type, each));
+                        declaredQualifiers(type, each));
             }
         }
     }
 
     private void checkClassifier(MethodModel method, AnnotationValues retry, boolean isOnClass, Qualifiers qualifiers) {
+        // A retry has presets if it stands for a part of @Resilient.
         if (retry.written().presets() != null
                 && !(isOnClass && hasWarnedOfClass)
                 && !qualifiers.isDeclared()
@@ -172,7 +178,7 @@ final class UndeclaredIdempotency {
         MethodModel method = owner == null
                 ? null
                 : owner.method(call.name(), call.descriptor()).orElse(null);
-        return owner != null && method != null && of(owner, method).hasClassifier();
+        return owner != null && method != null && declaredQualifiers(owner, method).hasClassifier();
     }
 
     private void checkPool(ClassPlan.FieldPlan pool) {
@@ -180,13 +186,13 @@ final class UndeclaredIdempotency {
         if (poolInterface == null) {
             return;
         }
-        List<String> undeclared = new ArrayList<>();
+        List<String> unreadable = new ArrayList<>();
         List<String> assumed = new ArrayList<>();
         for (MethodModel each : methods(poolInterface)) {
             if (each.annotation(PROBE).isEmpty()) {
-                Qualifiers qualifiers = of(pool.field(), poolInterface, each);
-                if (needsSearch(each, qualifiers)) {
-                    undeclared.add(each.display());
+                Qualifiers qualifiers = poolQualifiers(pool.field(), poolInterface, each);
+                if (hasUnreadableRequest(each, qualifiers)) {
+                    unreadable.add(each.display());
                 } else if (qualifiers.isAssumedIdempotent()) {
                     assumed.add(each.display());
                 }
@@ -200,11 +206,11 @@ final class UndeclaredIdempotency {
                             + " on another member even if only the reply is missing; add @Idempotent to the field or to each"
                             + " such method if executing the call twice is safe, and otherwise @Idempotent(false)");
         }
-        if (!undeclared.isEmpty()) {
+        if (!unreadable.isEmpty()) {
             problems.warning(
                     WeaveCode.IDEMPOTENCY_UNDECLARED,
                     new Subject(type, null, pool.field(), pool.applied().values(), index),
-                    "cannot read the request of " + String.join(", ", undeclared)
+                    "cannot read the request of " + String.join(", ", unreadable)
                             + ", so a search of the members' code would decide whether a call fails over; add @Idempotent to the"
                             + " field or to each such method if executing the request twice is safe, and otherwise"
                             + " @Idempotent(false)");
@@ -212,27 +218,29 @@ final class UndeclaredIdempotency {
     }
 
     /** Returns whether idempotency depends on an HTTP method that neither the annotations nor the signature reveal. */
-    private boolean needsSearch(MethodModel method, Qualifiers qualifiers) {
+    private boolean hasUnreadableRequest(MethodModel method, Qualifiers qualifiers) {
         return qualifiers.dependsOnRequest()
                 && Requests.ofAnnotations(method, index) == Idempotency.NO_REQUEST
                 && !Requests.areInSignature(method, index);
     }
 
     private void checkCalls(MethodPlan method) {
-        Applied repeating = repeating(method);
-        String inner = repeating == null || of(method).isDeclared() ? null : markingCallee(method.method());
-        if (repeating != null && inner != null) {
+        Applied repeating = repeatingPolicy(method);
+        String callee = repeating == null || plannedQualifiers(method).isDeclared() ? null : forbiddingCallee(method.method());
+        if (repeating != null && callee != null) {
             problems.warning(
                     WeaveCode.REPEAT_MAY_BE_WITHHELD,
                     subject(method, repeating.values()),
-                    "calls " + inner + ", which may not be idempotent; once such a call has started, this"
+                    "calls " + callee + ", which may not be idempotent; once such a call has started, this"
                             + " method is not repeated; add @Idempotent to either method if executing it twice is"
                             + " safe, or move that call out of this method");
         }
     }
 
+    // ---- callees that forbid repetition
+
     /** Returns the outermost policy that may execute the method more than once; null if there is none. */
-    private static @Nullable Applied repeating(MethodPlan method) {
+    private static @Nullable Applied repeatingPolicy(MethodPlan method) {
         for (Applied each : method.applied()) {
             boolean repeats = switch (each.guard()) {
                 case RETRY -> each.values().number("maxRetries") != 0;
@@ -247,12 +255,14 @@ final class UndeclaredIdempotency {
     }
 
     /**
-     * Returns a method that may mark its callers as not to be repeated, and that the given method calls directly or
+     * Returns a method that may forbid the repetition of its callers, and that the given method calls directly or
      * through the methods and lambdas of its class; null if there is none.
      */
-    private @Nullable String markingCallee(MethodModel caller) {
+    private @Nullable String forbiddingCallee(MethodModel caller) {
         CodeUses uses = code == null ? new CodeUses(index) : code;
         code = uses;
+        // Search this class breadth-first. Calls of other classes are examined afterwards, when all used fields are
+        // known.
         Use first = new Use(/* isField= */ false, type.name(), caller.name(), caller.descriptor());
         Set<Use> seen = new HashSet<>(Set.of(first));
         Set<String> fields = new HashSet<>();
@@ -268,8 +278,8 @@ final class UndeclaredIdempotency {
                     fields.add(each.owner() + "." + each.name());
                 } else if (isInThisClass
                         && type.method(each.name(), each.descriptor()).isPresent()) {
-                    MethodPlan guarded = guarded(each);
-                    if (guarded != null && marks(guarded.method(), of(guarded))) {
+                    MethodPlan guarded = guardedPlan(each);
+                    if (guarded != null && mayForbidRepeats(guarded.method(), plannedQualifiers(guarded))) {
                         return guarded.method().display();
                     }
                     pending.add(each);
@@ -279,15 +289,15 @@ final class UndeclaredIdempotency {
             }
         }
         for (Use each : externalCalls) {
-            String marking = marking(each, fields);
-            if (marking != null) {
-                return marking;
+            String callee = forbiddingExternalCallee(each, fields);
+            if (callee != null) {
+                return callee;
             }
         }
         return null;
     }
 
-    private @Nullable MethodPlan guarded(Use call) {
+    private @Nullable MethodPlan guardedPlan(Use call) {
         for (MethodPlan each : plan.methods()) {
             if (each.hasAttempts() && OwnCalls.key(each.method()).equals(call.member())) {
                 return each;
@@ -297,11 +307,12 @@ final class UndeclaredIdempotency {
     }
 
     /**
-     * Returns the name of a method of another class if a call of it may mark its callers; otherwise null.
+     * Returns the name of a method of another class if a call of it may forbid repetition; otherwise null.
      *
      * @param fields the fields that the calling code reads, each with its owner
      */
-    private @Nullable String marking(Use call, Set<String> fields) {
+    private @Nullable String forbiddingExternalCallee(Use call, Set<String> fields) {
+        // The receiver is unknown, so any pool of the called type that the code uses may be the receiver.
         List<FieldModel> pools = new ArrayList<>();
         for (ClassPlan.FieldPlan each : plan.fields()) {
             if (fields.contains(type.name() + "." + each.field().name())
@@ -319,19 +330,19 @@ final class UndeclaredIdempotency {
             MethodModel method =
                     declaring.method(call.name(), call.descriptor()).orElse(null);
             if (method != null) {
-                boolean marks =
-                        pools.isEmpty() && marks(method, of(declaring, method)) && mayBeGuarded(declaring, method);
+                boolean forbids =
+                        pools.isEmpty() && mayForbidRepeats(method, declaredQualifiers(declaring, method)) && mayBeGuarded(declaring, method);
                 for (FieldModel each : pools) {
-                    marks |= marks(method, of(each, owner, method));
+                    forbids |= mayForbidRepeats(method, poolQualifiers(each, owner, method));
                 }
-                return marks ? owner.simpleName() + "." + method.display() : null;
+                return forbids ? owner.simpleName() + "." + method.display() : null;
             }
         }
         return null;
     }
 
-    /** Returns whether a call of a method may mark the enclosing calls as not to be repeated. */
-    private boolean marks(MethodModel method, Qualifiers qualifiers) {
+    /** Returns whether a call of a method may forbid the repetition of the enclosing calls. */
+    private boolean mayForbidRepeats(MethodModel method, Qualifiers qualifiers) {
         return qualifiers.isDeclaredNotIdempotent()
                 || (qualifiers.dependsOnRequest() && Requests.ofAnnotations(method, index) != Idempotency.IDEMPOTENT);
     }
@@ -349,7 +360,9 @@ final class UndeclaredIdempotency {
                 || method.annotation(PolicyAnnotation.IDEMPOTENT.descriptor()).isPresent();
     }
 
-    private Qualifiers of(MethodPlan method) {
+    // ---- finding qualifiers
+
+    private Qualifiers plannedQualifiers(MethodPlan method) {
         Applied idempotent = method.applied(PolicyAnnotation.IDEMPOTENT);
         Applied classify = method.applied(PolicyAnnotation.CLASSIFY);
         return new Qualifiers(
@@ -358,23 +371,23 @@ final class UndeclaredIdempotency {
                 configured.declaresIdempotency(type, method.method().name()));
     }
 
-    private Qualifiers of(ClassModel owner, MethodModel method) {
+    private Qualifiers declaredQualifiers(ClassModel owner, MethodModel method) {
         return new Qualifiers(
                 annotation(find(owner, method, PolicyAnnotation.IDEMPOTENT)),
                 annotation(find(owner, method, PolicyAnnotation.CLASSIFY)),
                 configured.declaresIdempotency(owner, method.name()));
     }
 
-    private Qualifiers of(FieldModel pool, ClassModel poolInterface, MethodModel method) {
+    private Qualifiers poolQualifiers(FieldModel pool, ClassModel poolInterface, MethodModel method) {
         return new Qualifiers(
-                ofPool(pool, poolInterface, method, PolicyAnnotation.IDEMPOTENT),
-                ofPool(pool, poolInterface, method, PolicyAnnotation.CLASSIFY),
+                findPoolQualifier(pool, poolInterface, method, PolicyAnnotation.IDEMPOTENT),
+                findPoolQualifier(pool, poolInterface, method, PolicyAnnotation.CLASSIFY),
                 configured.declaresIdempotency(type, pool.name())
                         || configured.declaresIdempotency(poolInterface, method.name()));
     }
 
     /** Finds a qualifier on the interface's method, the field, the interface or the field's class, in that order. */
-    private @Nullable AnnotationModel ofPool(
+    private @Nullable AnnotationModel findPoolQualifier(
             FieldModel pool, ClassModel poolInterface, MethodModel method, PolicyAnnotation qualifier) {
         Declarations.Found found = find(poolInterface, method, qualifier);
         if (found != null && found.on() != null) {

@@ -27,11 +27,14 @@ final class Accesses {
     /** The field references of each class, until {@link #finish} resolves them. */
     private final Map<String, List<MemberReference>> named = new TreeMap<>();
 
-    private final Set<String> byHandles = new HashSet<>();
+    /** The field names for which {@link #isByHandles} holds. */
+    private final Set<String> namesUsedByHandles = new HashSet<>();
     /** For each class, another class that is already woven and calls its write barrier. */
-    private final Map<String, String> touched = new ConcurrentHashMap<>();
+    private final Map<String, String> wovenAccessors = new ConcurrentHashMap<>();
 
+    /** For each accessing class, its field references and their declarations. */
     private final Map<String, Map<MemberReference, MemberReference>> byAccessor = new ConcurrentHashMap<>();
+    /** For each declared field, the other classes that access it. */
     private final Map<MemberReference, Set<String>> byField = new ConcurrentHashMap<>();
     private volatile boolean isFinished;
 
@@ -41,13 +44,14 @@ final class Accesses {
 
     /** Adds a class of the build, whether or not it will be woven. */
     void add(String name, RawClassFile pool, byte[] classFile) {
-        named.computeIfAbsent(name, none -> new ArrayList<>()).addAll(named(pool));
+        named.computeIfAbsent(name, none -> new ArrayList<>()).addAll(nonPlatformFields(pool));
         if (FieldChoice.usesHandles(classFile)) {
-            byHandles.addAll(pool.strings());
+            namesUsedByHandles.addAll(pool.strings());
         }
         for (MemberReference each : pool.methods()) {
             if (each.name().equals(Names.TOUCH) && !each.owner().equals(name)) {
-                touched.put(each.descriptor().substring(2, each.descriptor().indexOf(';')), name);
+                // The barrier's first parameter is the class that declares the field.
+                wovenAccessors.put(each.descriptor().substring(2, each.descriptor().indexOf(';')), name);
             }
         }
     }
@@ -55,19 +59,19 @@ final class Accesses {
     /** Resolves the field references. Call this after all classes were added. */
     void finish() {
         named.forEach((name, references) -> {
-            byHandles.addAll(unresolvedNames(references));
+            namesUsedByHandles.addAll(unresolvedNames(references));
             Map<MemberReference, MemberReference> foreignFields = foreignFields(name, references);
             byte[] classFile = foreignFields.isEmpty() ? null : index.tryRead(name);
             if (classFile != null) {
-                add(name, new FieldUses(index, foreignFields).in(classFile));
+                addUses(name, new FieldUses(index, foreignFields).in(classFile));
             }
         });
         named.clear();
         isFinished = true;
     }
 
-    private void add(String name, FieldUses uses) {
-        byHandles.addAll(uses.byHandles());
+    private void addUses(String name, FieldUses uses) {
+        namesUsedByHandles.addAll(uses.byHandles());
         if (!uses.found().isEmpty()) {
             byAccessor.put(name, uses.found());
             uses.found()
@@ -79,7 +83,7 @@ final class Accesses {
 
     private Set<String> unresolvedNames(List<MemberReference> references) {
         return references.stream()
-                .filter(each -> declared(each) == null)
+                .filter(each -> resolve(each) == null)
                 .map(MemberReference::name)
                 .collect(Collectors.toSet());
     }
@@ -88,8 +92,8 @@ final class Accesses {
     private Map<MemberReference, MemberReference> foreignFields(String name, List<MemberReference> references) {
         Map<MemberReference, MemberReference> foreignFields = new HashMap<>();
         for (MemberReference each : references) {
-            MemberReference declared = declared(each);
-            if (declared != null && !declared.owner().equals(name) && isNear(declared)) {
+            MemberReference declared = resolve(each);
+            if (declared != null && !declared.owner().equals(name) && isPackageOrProtectedState(declared)) {
                 foreignFields.put(each, declared);
             }
         }
@@ -100,7 +104,7 @@ final class Accesses {
      * Resolves a reference to its declaration (The Java Virtual Machine Specification, section 5.4.3.2); null if it is
      * not found.
      */
-    private @Nullable MemberReference declared(MemberReference reference) {
+    private @Nullable MemberReference resolve(MemberReference reference) {
         Set<String> seen = new HashSet<>();
         String owner = reference.owner();
         while (owner != null && seen.add(owner)) {
@@ -116,7 +120,7 @@ final class Accesses {
         return null;
     }
 
-    private boolean isNear(MemberReference declared) {
+    private boolean isPackageOrProtectedState(MemberReference declared) {
         return index.find(declared.owner())
                 .map(type -> field(type, declared))
                 .filter(field -> FieldChoice.isNear(field) && State.has(field))
@@ -141,7 +145,7 @@ final class Accesses {
      * unresolved.
      */
     boolean isByHandles(String field) {
-        return byHandles.contains(field);
+        return namesUsedByHandles.contains(field);
     }
 
     /** Returns the classes, other than the declaring one, that write a field or read a mutable value from it. */
@@ -162,7 +166,7 @@ final class Accesses {
         if (pool == null) {
             return Map.of();
         }
-        List<MemberReference> references = named(pool);
+        List<MemberReference> references = nonPlatformFields(pool);
         // Drop references to the class's own fields, because resolving them would read its class file again.
         references.removeIf(each -> each.owner().equals(name) && field(type, each) != null);
         Map<MemberReference, MemberReference> foreignFields = foreignFields(name, references);
@@ -171,7 +175,7 @@ final class Accesses {
                 : new FieldUses(index, foreignFields).in(classFile).found();
     }
 
-    private static List<MemberReference> named(RawClassFile pool) {
+    private static List<MemberReference> nonPlatformFields(RawClassFile pool) {
         List<MemberReference> named = new ArrayList<>(pool.fields());
         named.removeIf(each -> RawClassFile.isPlatform(each.owner()));
         return named;
@@ -179,7 +183,7 @@ final class Accesses {
 
     /** Returns whether no access to another class's package-private or protected field was found. */
     boolean isEmpty() {
-        return byAccessor.isEmpty() && touched.isEmpty();
+        return byAccessor.isEmpty() && wovenAccessors.isEmpty();
     }
 
     /** Returns whether a class is known to access package-private or protected fields of other classes. */
@@ -193,7 +197,7 @@ final class Accesses {
      */
     @Nullable
     String wovenFor(String name) {
-        return touched.get(name);
+        return wovenAccessors.get(name);
     }
 
     /** Returns one line of text for each accessing class and field. */

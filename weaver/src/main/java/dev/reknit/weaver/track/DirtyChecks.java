@@ -33,7 +33,7 @@ final class DirtyChecks extends Operands {
     private final TrackedNest nest;
     private final ClassModel type;
     private final Code code;
-    private final boolean ofArrays;
+    private final boolean hasUnloggedArrayWrites;
     private final boolean writesArrays;
     private final Construction construction;
 
@@ -47,16 +47,16 @@ final class DirtyChecks extends Operands {
     /**
      * Creates the visitor.
      *
-     * @param ofArrays whether the code may change arrays, or let other code change them, without logging that
+     * @param hasUnloggedArrayWrites whether the code may change arrays, or let others do so, without logging that
      * @param writesArrays whether the code may change arrays at all
      */
-    DirtyChecks(MethodVisitor next, OpenFields open, Code code, boolean ofArrays, boolean writesArrays) {
+    DirtyChecks(MethodVisitor next, OpenFields open, Code code, boolean hasUnloggedArrayWrites, boolean writesArrays) {
         super(next, open.type().version(), code == Code.CONSTRUCTOR);
         this.open = open;
         this.nest = open.nest();
         this.type = open.type();
         this.code = code;
-        this.ofArrays = ofArrays;
+        this.hasUnloggedArrayWrites = hasUnloggedArrayWrites;
         this.writesArrays = writesArrays;
         this.construction = new Construction(code == Code.CONSTRUCTOR);
     }
@@ -66,9 +66,9 @@ final class DirtyChecks extends Operands {
         if (code != Code.IN_SCOPES && open.isUsedOfAnother(opcode, owner, name, descriptor)) {
             accessOpenField(opcode, owner, name, descriptor);
         } else if (opcode == Opcodes.PUTFIELD) {
-            put(owner, name, descriptor);
+            writeField(owner, name, descriptor);
         } else if (opcode == Opcodes.GETFIELD) {
-            handOut(owner, name, descriptor);
+            readField(owner, name, descriptor);
         } else {
             super.visitFieldInsn(opcode, owner, name, descriptor);
         }
@@ -94,10 +94,11 @@ final class DirtyChecks extends Operands {
     }
 
     /** Emits a field write, followed by the test of the mark if the undo log may miss the write. */
-    private void put(String owner, String name, String descriptor) {
+    private void writeField(String owner, String name, String descriptor) {
         TrackedClass declaring = nest.writing(owner, name, descriptor);
         int slots = Type.getType(descriptor).getSize();
         Kind object = operand(slots);
+        // No test is needed without a mark, before other code can have seen the object, or if the write is logged.
         if (declaring == null
                 || !declaring.marked()
                 || !isInitialized(object)
@@ -109,7 +110,7 @@ final class DirtyChecks extends Operands {
         putAndKeep(owner, name, descriptor);
         boolean inScopes = code == Code.CONSTRUCTOR || declaring.field(name, descriptor) == null;
         mv.visitInsn(inScopes && !isNew(object) ? Opcodes.ICONST_1 : Opcodes.ICONST_0);
-        call(declaring, owner, Names.WROTE, "Z");
+        callGenerated(declaring, owner, Names.WROTE, "Z");
     }
 
     /** Emits a field write that leaves the object on the stack. */
@@ -136,18 +137,19 @@ final class DirtyChecks extends Operands {
     }
 
     /** Emits a field read, and notifies the holder if the value may be an untracked part that the code can change. */
-    private void handOut(String owner, String name, String descriptor) {
+    private void readField(String owner, String name, String descriptor) {
         boolean isArray = descriptor.startsWith("[");
-        boolean always = isArray ? ofArrays : code == Code.OUTSIDE_OF_SCOPES;
-        boolean toOthers = code == Code.IN_SCOPES && (!isArray || writesArrays);
-        TrackedClass declaring = always || toOthers ? nest.holding(owner, name, descriptor) : null;
+        boolean notifiesAlways = isArray ? hasUnloggedArrayWrites : code == Code.OUTSIDE_OF_SCOPES;
+        boolean notifiesIfNoOwnScope = code == Code.IN_SCOPES && (!isArray || writesArrays);
+        TrackedClass declaring = notifiesAlways || notifiesIfNoOwnScope ? nest.holding(owner, name, descriptor) : null;
+        // met(): the class has the generated method (Names.MET) that notifies the holder.
         if (declaring == null || !declaring.met() || !declaring.parts().contains(name) || !isInitialized(operand(0))) {
             super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
             return;
         }
         getAndKeep(owner, name, descriptor);
-        if (always) {
-            call(declaring, owner, Names.MET, "Ljava/lang/Object;");
+        if (notifiesAlways) {
+            callGenerated(declaring, owner, Names.MET, "Ljava/lang/Object;");
         } else {
             String reading = "(" + Names.MARKED_DESCRIPTOR + "Ljava/lang/Object;)V";
             mv.visitMethodInsn(Opcodes.INVOKESTATIC, Names.KEEPER, "reading", reading, false);
@@ -158,7 +160,7 @@ final class DirtyChecks extends Operands {
      * Emits a call of a generated static method of the class that declares a field. A declaring class in another nest
      * may be inaccessible, so the method is called through the owner that the instruction names.
      */
-    private void call(TrackedClass declaring, String owner, String name, String parameters) {
+    private void callGenerated(TrackedClass declaring, String owner, String name, String parameters) {
         String accessibleOwner = nest.find(declaring.name()) == null ? owner : declaring.name();
         String descriptor = "(L" + declaring.name() + ";" + parameters + ")V";
         mv.visitMethodInsn(Opcodes.INVOKESTATIC, accessibleOwner, name, descriptor, false);
@@ -182,14 +184,15 @@ final class DirtyChecks extends Operands {
 
     @Override
     public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-        boolean constructs = name.equals("<init>") && construction.isOwn();
+        boolean initializesThis = name.equals("<init>") && construction.isOwn();
         super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
-        if (constructs && owner.equals("java/lang/Object")) {
+        if (initializesThis && owner.equals("java/lang/Object")) {
             hideSelf();
         }
         String self = type.name();
+        // After super(...), the topmost class with a mark sets the initial mark (Names.BORN).
         boolean isTopmost = nest.marks(self) && !nest.subclasses().contains(self);
-        if (constructs && isTopmost && !owner.equals(self)) {
+        if (initializesThis && isTopmost && !owner.equals(self)) {
             mv.visitVarInsn(Opcodes.ALOAD, 0);
             mv.visitMethodInsn(Opcodes.INVOKESTATIC, self, Names.BORN, "(L" + self + ";)V", false);
         }

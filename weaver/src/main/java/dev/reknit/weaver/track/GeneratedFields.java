@@ -23,20 +23,20 @@ import net.bytebuddy.utility.OpenedClassReader;
 /**
  * Finds the final fields that a constructor initializes from a clock or a random source. It follows such a value
  * through the statement that reads it, local variables, other fields, {@code this(…)} and the results of the
- * application's methods. Not thread-safe.
+ * application's methods. Such a value is called <i>generated</i>. Not thread-safe.
  */
 final class GeneratedFields {
     private final ClassModel type;
     private final ClassIndex index;
     private final CodeUses code;
     private final Predicate<String> isLibrary;
-    private final Set<String> fields = new TreeSet<>();
+    private final Set<String> generatedFields = new TreeSet<>();
 
     /**
      * The parameters to which another constructor passes a generated value. Each entry is the constructor's descriptor
      * followed by the number of the local variable.
      */
-    private final Set<String> parameters = new HashSet<>();
+    private final Set<String> generatedParameters = new HashSet<>();
 
     /** Whether each method returns a generated value; false while the method is being analysed. */
     private final Map<Use, Boolean> results = new HashMap<>();
@@ -66,15 +66,16 @@ final class GeneratedFields {
         // Repeats until nothing is added, because constructors pass values to each other.
         int before;
         do {
-            before = fields.size() + parameters.size();
+            before = generatedFields.size() + generatedParameters.size();
             CodeUses.read(
                     index,
                     type.name(),
                     each -> each.startsWith("<init>") ? new Flow(each.substring("<init>".length())) : null);
-        } while (before != fields.size() + parameters.size());
-        return fields;
+        } while (before != generatedFields.size() + generatedParameters.size());
+        return generatedFields;
     }
 
+    /** Returns whether a call or a field read yields a generated value. */
     private boolean isSource(Use call) {
         if (RawClassFile.isPlatform(call.owner())) {
             return LibraryInputs.ofPlatform(call).isPresent();
@@ -109,7 +110,7 @@ final class GeneratedFields {
         private final String constructor;
 
         /** The local variables that hold a generated value. */
-        private final Set<Integer> locals = new HashSet<>();
+        private final Set<Integer> generatedLocals = new HashSet<>();
 
         /**
          * The result types of the calls made since the first generated value was read. They are used to recognize which
@@ -125,10 +126,11 @@ final class GeneratedFields {
 
         /** Whether the last call may be a null check, whose result is dropped in the middle of a statement. */
         private boolean isNullCheck;
-        /** Whether the current statement has read a generated value, which is one from a clock or a random source. */
-        private boolean generated;
+        /** Whether the current statement has read a generated value. */
+        private boolean isStatementGenerated;
 
         private boolean returnsGenerated;
+        /** The number of objects created by {@code new} whose constructors are yet to be called. */
         private int unconstructed;
 
         Flow(String constructor) {
@@ -138,26 +140,27 @@ final class GeneratedFields {
 
         @Override
         public void visitVarInsn(int opcode, int local) {
+            // The lower opcodes load a variable; the others store one, which ends the statement.
             if (opcode < Opcodes.ISTORE) {
-                generated |= locals.contains(local) || parameters.contains(constructor + local);
+                isStatementGenerated |= generatedLocals.contains(local) || generatedParameters.contains(constructor + local);
                 if (opcode == Opcodes.ALOAD && declared.contains(local)) {
                     receivers.add(local);
                 }
             } else {
                 declared.add(local);
-                if (take()) {
-                    locals.add(local);
+                if (resetStatement()) {
+                    generatedLocals.add(local);
                 }
             }
         }
 
         @Override
         public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-            boolean own = owner.equals(type.name()) && !constructor.isEmpty();
+            boolean isOwnFieldInConstructor = owner.equals(type.name()) && !constructor.isEmpty();
             if (opcode == Opcodes.GETFIELD || opcode == Opcodes.GETSTATIC) {
-                generated |= own ? fields.contains(name) : isSource(new Use(true, owner, name, descriptor));
-            } else if (take() && own) {
-                fields.add(name);
+                isStatementGenerated |= isOwnFieldInConstructor ? generatedFields.contains(name) : isSource(new Use(true, owner, name, descriptor));
+            } else if (resetStatement() && isOwnFieldInConstructor) {
+                generatedFields.add(name);
             }
         }
 
@@ -169,18 +172,20 @@ final class GeneratedFields {
         @Override
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
             isNullCheck = name.equals("requireNonNull") || name.equals("getClass");
+            // Three cases: this(...) or super(...); a call that yields a value; and a void call, which ends a
+            // statement.
             if (name.equals("<init>") && unconstructed == 0) {
-                if (take() && owner.equals(type.name())) {
+                if (resetStatement() && owner.equals(type.name())) {
                     addParameters(descriptor);
                 }
             } else if (name.equals("<init>") || !descriptor.endsWith(")V")) {
                 unconstructed -= name.equals("<init>") ? 1 : 0;
-                generated |= isSource(new Use(false, owner, name, descriptor));
-                if (generated) {
+                isStatementGenerated |= isSource(new Use(false, owner, name, descriptor));
+                if (isStatementGenerated) {
                     produced.add(name.equals("<init>") ? Type.getObjectType(owner) : Type.getReturnType(descriptor));
                 }
             } else if (!owner.startsWith("kotlin/jvm/internal/")) { // Kotlin's null checks occur within expressions.
-                generated |= RawClassFile.isPlatform(owner) && isSource(new Use(false, owner, name, descriptor));
+                isStatementGenerated |= RawClassFile.isPlatform(owner) && isSource(new Use(false, owner, name, descriptor));
                 endStatement();
             }
         }
@@ -189,7 +194,7 @@ final class GeneratedFields {
             int local = 1;
             for (Type each : Type.getArgumentTypes(descriptor)) {
                 if (produced.contains(each)) {
-                    parameters.add(descriptor + local);
+                    generatedParameters.add(descriptor + local);
                 }
                 local += each.getSize();
             }
@@ -198,15 +203,16 @@ final class GeneratedFields {
         @Override
         public void visitInsn(int opcode) {
             if (opcode >= Opcodes.IRETURN && opcode <= Opcodes.ARETURN) {
-                returnsGenerated |= take();
+                returnsGenerated |= resetStatement();
             } else if (opcode == Opcodes.ATHROW) {
-                generated = false;
+                isStatementGenerated = false;
             } else if (opcode == Opcodes.POP || opcode == Opcodes.POP2
                     ? !isNullCheck
                     : opcode >= Opcodes.IASTORE
                             && opcode <= Opcodes.SASTORE
                             && opcode != Opcodes.AASTORE
                             && !receivers.isEmpty()) {
+                // A result is discarded, or a primitive is stored in an array that a local variable may hold.
                 endStatement();
             }
         }
@@ -215,17 +221,17 @@ final class GeneratedFields {
          * Ends a statement. A statement without a result may have stored the generated value in a builder or an array.
          */
         private void endStatement() {
-            if (generated) {
-                locals.addAll(receivers);
+            if (isStatementGenerated) {
+                generatedLocals.addAll(receivers);
             }
-            boolean unused = take();
+            boolean unused = resetStatement();
         }
 
         /** Resets the state of the current statement, and returns whether its value is generated. */
-        private boolean take() {
-            boolean was = generated;
+        private boolean resetStatement() {
+            boolean was = isStatementGenerated;
             receivers.clear();
-            generated = false;
+            isStatementGenerated = false;
             return was;
         }
     }

@@ -43,6 +43,7 @@ final class Helpers {
     /** The origins of the classes that have journaled methods. */
     private final Set<Origin> origins = new CopyOnWriteArraySet<>();
 
+    /** The applications of the classes that have journaled methods, which tell their packages from libraries. */
     private final Set<Application> applications = new CopyOnWriteArraySet<>();
 
     Helpers(ClassIndex index, TrackingDecisions.Scope scope, Decisions decisions) {
@@ -58,7 +59,7 @@ final class Helpers {
      * @return a warning for each helper that reads the time or random values, and cannot be rewritten
      */
     List<Problem> record(ClassModel durable, Supplier<String> state) {
-        List<Use> roots = journaled(durable);
+        List<Use> roots = journaledMethods(durable);
         if (roots.isEmpty()) {
             return List.of();
         }
@@ -71,8 +72,9 @@ final class Helpers {
         for (Use method : CallGraph.reach(index, code, durable, roots, stateClasses)) {
             List<Use> inputs =
                     code.of(method).stream().filter(RecordedCalls::replaces).toList();
-            String why = inputs.isEmpty() ? null : record(method.owner(), durable);
+            String why = inputs.isEmpty() ? null : schedule(method.owner(), durable);
             for (Use each : inputs) {
+                // isOfRegion: the call reads only the default locale or time zone, which gets no warning.
                 if (why != null && !RecordedCalls.isOfRegion(each)) {
                     problems.putIfAbsent(method.owner(), warning(durable, method, each, why));
                 }
@@ -113,7 +115,7 @@ final class Helpers {
         return false;
     }
 
-    /** In a jar that bundles libraries, only the classes that journaled methods reach are rewritten. */
+    /** Returns whether a class is rewritten even if no journaled method is known to reach it, given its origin. */
     private boolean isCovered(String name) {
         Origin origin = index.origin(name);
         return switch (origin.kind()) {
@@ -141,7 +143,7 @@ final class Helpers {
     }
 
     /** Returns the journaled methods, including the bodies that an earlier build has moved out of them. */
-    private List<Use> journaled(ClassModel durable) {
+    private List<Use> journaledMethods(ClassModel durable) {
         List<Use> roots = new ArrayList<>();
         for (ClassModel type : index.withSuperclasses(durable)) {
             for (MethodModel journaled : type.methods()) {
@@ -165,7 +167,7 @@ final class Helpers {
      * Schedules a helper class for rewriting. Returns null if the class is, or will be, rewritten; otherwise returns
      * the reason why not, with the remedy.
      */
-    private @Nullable String record(String helper, ClassModel durable) {
+    private @Nullable String schedule(String helper, ClassModel durable) {
         byte[] classFile = index.read(helper);
         if (classFile == null || isRewritten(classFile)) {
             return null;

@@ -15,6 +15,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Generates the members with which a tracked class saves its fields to the undo log, and restores them. */
 final class Members {
+    // An undo log entry has the logged non-final fields that one class declares. Its "level" is the number of that
+    // class's superclasses, and tells the classes of one object apart. The "stamp" field has the log's epoch at which
+    // the fields were last logged; while the two are equal, a write needs no new entry.
+    //
+    // Before a write, the barrier calls the generated "touch", which calls "save" if the stamp differs. A rollback
+    // calls "undo", which takes the values from the log in reverse order.
+
     private static final int HIDDEN_FIELD = Opcodes.ACC_PRIVATE | Opcodes.ACC_TRANSIENT | Opcodes.ACC_SYNTHETIC;
     private static final int CALLED_BY_LOG = Opcodes.ACC_PUBLIC | Opcodes.ACC_SYNTHETIC;
     private static final int CALLED_BY_NEST = Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
@@ -23,32 +30,34 @@ final class Members {
     private final ClassModel type;
     private final TrackedClass tracked;
     private final String owner;
-    private final String self;
+    private final String ownerDescriptor;
 
     Members(ClassVisitor into, ClassModel type, TrackedClass tracked) {
         this.into = into;
         this.type = type;
         this.tracked = tracked;
         this.owner = type.name();
-        this.self = "L" + owner + ";";
+        this.ownerDescriptor = "L" + owner + ";";
     }
 
     void write() {
-        field(HIDDEN_FIELD, Names.STAMP, "J", null);
-        field(HIDDEN_FIELD | Opcodes.ACC_VOLATILE, Names.LOCK, Names.INSTANCE_LOCK_DESCRIPTOR, null);
+        addField(HIDDEN_FIELD, Names.STAMP, "J", null);
+        addField(HIDDEN_FIELD | Opcodes.ACC_VOLATILE, Names.LOCK, Names.INSTANCE_LOCK_DESCRIPTOR, null);
         int constant = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_FINAL | Opcodes.ACC_SYNTHETIC;
-        field(constant, Marks.COPIED, "Ljava/lang/String;", names(tracked.copied()));
+        // These constants list the fields that are copied instead of logged, and the logged fields that are
+        // package-private or protected ("near").
+        addField(constant, Marks.COPIED, "Ljava/lang/String;", names(tracked.copied()));
         if (!tracked.near().isEmpty()) {
-            field(constant, Marks.NEAR, "Ljava/lang/String;", names(tracked.near()));
+            addField(constant, Marks.NEAR, "Ljava/lang/String;", names(tracked.near()));
         }
-        undo();
-        reach();
-        getLock();
-        setLock();
+        writeUndo();
+        writeReach();
+        writeLockGetter();
+        writeLockSetter();
         if (tracked.isSaved()) {
-            save();
-            touch();
-            touchWithoutLog();
+            writeSave();
+            writeTouch();
+            writeTouchWithoutLog();
         }
     }
 
@@ -60,21 +69,21 @@ final class Members {
         return names.toString();
     }
 
-    private void field(int access, String name, String descriptor, @Nullable Object value) {
+    private void addField(int access, String name, String descriptor, @Nullable Object value) {
         FieldVisitor field = into.visitField(access, name, descriptor, null, value);
         if (field != null) {
             field.visitEnd();
         }
     }
 
-    private MethodVisitor method(int access, String name, String descriptor) {
+    private MethodVisitor beginMethod(int access, String name, String descriptor) {
         MethodVisitor code = into.visitMethod(access, name, descriptor, null, null);
         code.visitCode();
         return code;
     }
 
-    private static void end(MethodVisitor code, int result, int maxStack, int maxLocals) {
-        code.visitInsn(result);
+    private static void endMethod(MethodVisitor code, int returnOpcode, int maxStack, int maxLocals) {
+        code.visitInsn(returnOpcode);
         code.visitMaxs(maxStack, maxLocals);
         code.visitEnd();
     }
@@ -83,9 +92,9 @@ final class Members {
      * Generates {@code if (level == LEVEL) { this.stamp = stamp; this.b = log.take...; this.a = log.take...; } else
      * super.undo(level, stamp, log);}.
      */
-    private void undo() {
+    private void writeUndo() {
         String descriptor = "(IJ" + Names.LOG_DESCRIPTOR + ")V";
-        MethodVisitor code = method(CALLED_BY_LOG, Names.UNDO, descriptor);
+        MethodVisitor code = beginMethod(CALLED_BY_LOG, Names.UNDO, descriptor);
         Label other = new Label();
         code.visitVarInsn(Opcodes.ILOAD, 1);
         code.visitLdcInsn(tracked.level());
@@ -96,7 +105,7 @@ final class Members {
         List<FieldModel> fields = tracked.logged();
         for (int i = fields.size() - 1; i >= 0; i--) {
             if (!fields.get(i).isFinal()) {
-                take(code, fields.get(i));
+                restoreField(code, fields.get(i));
             }
         }
         code.visitInsn(Opcodes.RETURN);
@@ -109,10 +118,10 @@ final class Members {
             code.visitVarInsn(Opcodes.ALOAD, 4);
             code.visitMethodInsn(Opcodes.INVOKESPECIAL, type.superName(), Names.UNDO, descriptor, false);
         }
-        end(code, Opcodes.RETURN, 5, 5);
+        endMethod(code, Opcodes.RETURN, 5, 5);
     }
 
-    private void take(MethodVisitor code, FieldModel field) {
+    private void restoreField(MethodVisitor code, FieldModel field) {
         Type of = Type.getType(field.descriptor());
         code.visitVarInsn(Opcodes.ALOAD, 0);
         code.visitVarInsn(Opcodes.ALOAD, 4);
@@ -123,10 +132,10 @@ final class Members {
             code.visitMethodInsn(Opcodes.INVOKEVIRTUAL, Names.LOG, "takeNumber", "()J", false);
             switch (of.getSort()) {
                 case Type.LONG -> {}
-                case Type.DOUBLE -> call(code, "java/lang/Double", "longBitsToDouble", "(J)D");
+                case Type.DOUBLE -> callStatic(code, "java/lang/Double", "longBitsToDouble", "(J)D");
                 case Type.FLOAT -> {
                     code.visitInsn(Opcodes.L2I);
-                    call(code, "java/lang/Float", "intBitsToFloat", "(I)F");
+                    callStatic(code, "java/lang/Float", "intBitsToFloat", "(I)F");
                 }
                 default -> code.visitInsn(Opcodes.L2I);
             }
@@ -134,20 +143,20 @@ final class Members {
         code.visitFieldInsn(Opcodes.PUTFIELD, owner, field.name(), field.descriptor());
     }
 
-    private static void call(MethodVisitor code, String in, String name, String descriptor) {
+    private static void callStatic(MethodVisitor code, String in, String name, String descriptor) {
         code.visitMethodInsn(Opcodes.INVOKESTATIC, in, name, descriptor, false);
     }
 
     /** Generates the method that passes the value of each field that may hold an untracked object to the undo log. */
-    private void reach() {
+    private void writeReach() {
         String descriptor = "(" + Names.LOG_DESCRIPTOR + ")V";
-        MethodVisitor code = method(CALLED_BY_LOG, Names.REACH, descriptor);
+        MethodVisitor code = beginMethod(CALLED_BY_LOG, Names.REACH, descriptor);
         for (FieldModel each : tracked.logged()) {
             if (tracked.uncertain().contains(each.name())) {
                 code.visitVarInsn(Opcodes.ALOAD, 0);
                 code.visitFieldInsn(Opcodes.GETFIELD, owner, each.name(), each.descriptor());
                 code.visitVarInsn(Opcodes.ALOAD, 1);
-                call(code, Names.LOG, "reach", "(Ljava/lang/Object;" + Names.LOG_DESCRIPTOR + ")V");
+                callStatic(code, Names.LOG, "reach", "(Ljava/lang/Object;" + Names.LOG_DESCRIPTOR + ")V");
             }
         }
         if (tracked.trackedSuperclass() != null) {
@@ -155,23 +164,23 @@ final class Members {
             code.visitVarInsn(Opcodes.ALOAD, 1);
             code.visitMethodInsn(Opcodes.INVOKESPECIAL, type.superName(), Names.REACH, descriptor, false);
         }
-        end(code, Opcodes.RETURN, 2, 2);
+        endMethod(code, Opcodes.RETURN, 2, 2);
     }
 
-    private void getLock() {
-        MethodVisitor code = method(CALLED_BY_LOG, Names.LOCK, "()" + Names.INSTANCE_LOCK_DESCRIPTOR);
+    private void writeLockGetter() {
+        MethodVisitor code = beginMethod(CALLED_BY_LOG, Names.LOCK, "()" + Names.INSTANCE_LOCK_DESCRIPTOR);
         code.visitVarInsn(Opcodes.ALOAD, 0);
         code.visitFieldInsn(Opcodes.GETFIELD, owner, Names.LOCK, Names.INSTANCE_LOCK_DESCRIPTOR);
-        end(code, Opcodes.ARETURN, 1, 1);
+        endMethod(code, Opcodes.ARETURN, 1, 1);
     }
 
     /**
      * Generates {@code this.lock = lock; if (lock == null) { this.stamp = 0; super.lock(null); }}. A null lock is
      * passed to reset a clone.
      */
-    private void setLock() {
+    private void writeLockSetter() {
         String descriptor = "(" + Names.INSTANCE_LOCK_DESCRIPTOR + ")V";
-        MethodVisitor code = method(CALLED_BY_LOG, Names.LOCK, descriptor);
+        MethodVisitor code = beginMethod(CALLED_BY_LOG, Names.LOCK, descriptor);
         code.visitVarInsn(Opcodes.ALOAD, 0);
         code.visitVarInsn(Opcodes.ALOAD, 1);
         code.visitFieldInsn(Opcodes.PUTFIELD, owner, Names.LOCK, Names.INSTANCE_LOCK_DESCRIPTOR);
@@ -188,16 +197,16 @@ final class Members {
         }
         code.visitLabel(done);
         code.visitFrame(Opcodes.F_SAME, 0, null, 0, null);
-        end(code, Opcodes.RETURN, 3, 2);
+        endMethod(code, Opcodes.RETURN, 3, 2);
     }
 
     /**
      * Generates the method that logs the fields in declaration order, unless the object is already saved. The stamp is
      * set only after the entry is complete.
      */
-    private void save() {
+    private void writeSave() {
         int access = Opcodes.ACC_PRIVATE | CALLED_BY_NEST;
-        MethodVisitor code = method(access, Names.SAVE, "(" + self + Names.LOG_DESCRIPTOR + ")V");
+        MethodVisitor code = beginMethod(access, Names.SAVE, "(" + ownerDescriptor + Names.LOG_DESCRIPTOR + ")V");
         int references = 0;
         int numbers = 0;
         for (FieldModel each : tracked.logged()) {
@@ -209,7 +218,7 @@ final class Members {
         }
         Label saved = new Label();
         code.visitVarInsn(Opcodes.ALOAD, 1);
-        getStamp(code);
+        loadStamp(code);
         code.visitMethodInsn(Opcodes.INVOKEVIRTUAL, Names.LOG, "isSaved", "(J)Z", false);
         code.visitJumpInsn(Opcodes.IFNE, saved);
         code.visitVarInsn(Opcodes.ALOAD, 1);
@@ -219,13 +228,13 @@ final class Members {
         code.visitMethodInsn(Opcodes.INVOKEVIRTUAL, Names.LOG, "begin", "(II)V", false);
         for (FieldModel each : tracked.logged()) {
             if (!each.isFinal()) {
-                put(code, each);
+                logField(code, each);
             }
         }
         code.visitVarInsn(Opcodes.ALOAD, 1);
         code.visitVarInsn(Opcodes.ALOAD, 0);
         code.visitLdcInsn(tracked.level());
-        getStamp(code);
+        loadStamp(code);
         code.visitMethodInsn(Opcodes.INVOKEVIRTUAL, Names.LOG, "end", "(" + Names.TRACKED_DESCRIPTOR + "IJ)V", false);
         code.visitLabel(saved);
         code.visitFrame(Opcodes.F_SAME, 0, null, 0, null);
@@ -233,24 +242,24 @@ final class Members {
         code.visitVarInsn(Opcodes.ALOAD, 1);
         code.visitMethodInsn(Opcodes.INVOKEVIRTUAL, Names.LOG, "epoch", "()J", false);
         code.visitFieldInsn(Opcodes.PUTFIELD, owner, Names.STAMP, "J");
-        end(code, Opcodes.RETURN, 5, 2);
+        endMethod(code, Opcodes.RETURN, 5, 2);
     }
 
-    private void getStamp(MethodVisitor code) {
+    private void loadStamp(MethodVisitor code) {
         code.visitVarInsn(Opcodes.ALOAD, 0);
         code.visitFieldInsn(Opcodes.GETFIELD, owner, Names.STAMP, "J");
     }
 
-    private void put(MethodVisitor code, FieldModel field) {
+    private void logField(MethodVisitor code, FieldModel field) {
         Type of = Type.getType(field.descriptor());
         code.visitVarInsn(Opcodes.ALOAD, 1);
         code.visitVarInsn(Opcodes.ALOAD, 0);
         code.visitFieldInsn(Opcodes.GETFIELD, owner, field.name(), field.descriptor());
         switch (of.getSort()) {
             case Type.ARRAY, Type.OBJECT, Type.LONG -> {}
-            case Type.DOUBLE -> call(code, "java/lang/Double", "doubleToRawLongBits", "(D)J");
+            case Type.DOUBLE -> callStatic(code, "java/lang/Double", "doubleToRawLongBits", "(D)J");
             case Type.FLOAT -> {
-                call(code, "java/lang/Float", "floatToRawIntBits", "(F)I");
+                callStatic(code, "java/lang/Float", "floatToRawIntBits", "(F)I");
                 code.visitInsn(Opcodes.I2L);
             }
             default -> code.visitInsn(Opcodes.I2L);
@@ -263,8 +272,8 @@ final class Members {
      * Generates {@code if (self != null && self.stamp != log.epoch()) save(self, log);}. If the object is null, the
      * subsequent field write throws.
      */
-    private void touch() {
-        MethodVisitor code = method(tracked.calledByWriters(), Names.TOUCH, "(" + self + Names.LOG_DESCRIPTOR + ")V");
+    private void writeTouch() {
+        MethodVisitor code = beginMethod(tracked.calledByWriters(), Names.TOUCH, "(" + ownerDescriptor + Names.LOG_DESCRIPTOR + ")V");
         Label done = new Label();
         code.visitVarInsn(Opcodes.ALOAD, 0);
         code.visitJumpInsn(Opcodes.IFNULL, done);
@@ -276,25 +285,25 @@ final class Members {
         code.visitJumpInsn(Opcodes.IFEQ, done);
         code.visitVarInsn(Opcodes.ALOAD, 0);
         code.visitVarInsn(Opcodes.ALOAD, 1);
-        call(code, owner, Names.SAVE, "(" + self + Names.LOG_DESCRIPTOR + ")V");
+        callStatic(code, owner, Names.SAVE, "(" + ownerDescriptor + Names.LOG_DESCRIPTOR + ")V");
         code.visitLabel(done);
         code.visitFrame(Opcodes.F_SAME, 0, null, 0, null);
-        end(code, Opcodes.RETURN, 4, 2);
+        endMethod(code, Opcodes.RETURN, 4, 2);
     }
 
     /** Generates {@code UndoLog log = UndoLog.current(); if (log != null) touch(self, log);}. */
-    private void touchWithoutLog() {
-        MethodVisitor code = method(tracked.calledByWriters(), Names.TOUCH, "(" + self + ")V");
+    private void writeTouchWithoutLog() {
+        MethodVisitor code = beginMethod(tracked.calledByWriters(), Names.TOUCH, "(" + ownerDescriptor + ")V");
         Label done = new Label();
-        call(code, Names.LOG, "current", "()" + Names.LOG_DESCRIPTOR);
+        callStatic(code, Names.LOG, "current", "()" + Names.LOG_DESCRIPTOR);
         code.visitVarInsn(Opcodes.ASTORE, 1);
         code.visitVarInsn(Opcodes.ALOAD, 1);
         code.visitJumpInsn(Opcodes.IFNULL, done);
         code.visitVarInsn(Opcodes.ALOAD, 0);
         code.visitVarInsn(Opcodes.ALOAD, 1);
-        call(code, owner, Names.TOUCH, "(" + self + Names.LOG_DESCRIPTOR + ")V");
+        callStatic(code, owner, Names.TOUCH, "(" + ownerDescriptor + Names.LOG_DESCRIPTOR + ")V");
         code.visitLabel(done);
         code.visitFrame(Opcodes.F_APPEND, 1, new Object[] {Names.LOG}, 0, null);
-        end(code, Opcodes.RETURN, 2, 2);
+        endMethod(code, Opcodes.RETURN, 2, 2);
     }
 }

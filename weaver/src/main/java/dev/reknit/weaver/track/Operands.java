@@ -36,8 +36,10 @@ abstract class Operands extends MethodVisitor {
     }
 
     private final boolean isConstructor;
+    /** Whether each jump target has a frame. If not, every label is treated as a jump target. */
     private final boolean framesShowTargets;
     private final Map<Integer, Kind> locals = new HashMap<>();
+    /** The top {@code size} slots of the operand stack. Any slots below them are unknown. */
     private Kind[] stack = new Kind[16];
     private int size;
     private boolean selfHidden;
@@ -88,6 +90,7 @@ abstract class Operands extends MethodVisitor {
         }
     }
 
+    /** Discards all knowledge, where the next instruction may be reached from elsewhere. */
     private void forget() {
         selfHidden = false;
         size = 0;
@@ -101,7 +104,7 @@ abstract class Operands extends MethodVisitor {
         stack[size++] = kind;
     }
 
-    private void push(int slots) {
+    private void pushOther(int slots) {
         for (int i = 0; i < slots; i++) {
             push(Kind.OTHER);
         }
@@ -152,7 +155,7 @@ abstract class Operands extends MethodVisitor {
             default -> {
                 escape(StackEffects.taken(opcode));
                 pop(StackEffects.taken(opcode));
-                push(StackEffects.left(opcode));
+                pushOther(StackEffects.left(opcode));
             }
         }
     }
@@ -172,8 +175,8 @@ abstract class Operands extends MethodVisitor {
     public void visitVarInsn(int opcode, int local) {
         super.visitVarInsn(opcode, local);
         switch (opcode) {
-            case Opcodes.ILOAD, Opcodes.FLOAD -> push(1);
-            case Opcodes.LLOAD, Opcodes.DLOAD -> push(2);
+            case Opcodes.ILOAD, Opcodes.FLOAD -> pushOther(1);
+            case Opcodes.LLOAD, Opcodes.DLOAD -> pushOther(2);
             case Opcodes.ALOAD ->
                 push(isConstructor && local == 0 ? Kind.SELF : locals.getOrDefault(local, Kind.OTHER));
             case Opcodes.ASTORE -> store(local, operand(0) == Kind.FRESH ? Kind.OWN : operand(0), 1);
@@ -203,7 +206,7 @@ abstract class Operands extends MethodVisitor {
             }
             case Opcodes.INSTANCEOF -> {
                 pop(1);
-                push(1);
+                pushOther(1);
             }
             default -> {}
         }
@@ -224,7 +227,7 @@ abstract class Operands extends MethodVisitor {
         boolean ofObject = opcode == Opcodes.PUTFIELD || opcode == Opcodes.GETFIELD;
         escape(writes ? slots : 0);
         pop((writes ? slots : 0) + (ofObject ? 1 : 0));
-        push(writes ? 0 : slots);
+        pushOther(writes ? 0 : slots);
     }
 
     @Override
@@ -250,7 +253,7 @@ abstract class Operands extends MethodVisitor {
         int taken = (sizes >> 2) - (onObject ? 0 : 1);
         escape(taken);
         pop(taken);
-        push(sizes & 3);
+        pushOther(sizes & 3);
     }
 
     @Override
@@ -276,7 +279,7 @@ abstract class Operands extends MethodVisitor {
         boolean twoSlots = value instanceof Long
                 || value instanceof Double
                 || (value instanceof ConstantDynamic computed && computed.getSize() == 2);
-        push(twoSlots ? 2 : 1);
+        pushOther(twoSlots ? 2 : 1);
     }
 
     @Override

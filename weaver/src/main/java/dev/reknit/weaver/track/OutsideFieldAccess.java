@@ -20,7 +20,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles package-private and protected fields that classes outside their nest access.
+ * Handles package-private and protected fields that classes outside their nest access. The package calls such
+ * fields <i>near</i>.
  *
  * <p><b>Idea.</b> Such a field is as safe as a private one if every class that accesses it has barriers for it. In a
  * build, all these classes are known before the first is woven. So the field is <i>closed</i> if each of them
@@ -41,6 +42,7 @@ final class OutsideFieldAccess {
     private final TrackingDecisions.Scope scope;
     private final Decisions decisions;
     private final Accesses accesses;
+    /** The cached results of the trials, by internal name. */
     private final Map<String, Boolean> weavable = new ConcurrentHashMap<>();
 
     OutsideFieldAccess(ClassIndex index, TrackingDecisions.Scope scope, Decisions decisions) {
@@ -96,7 +98,7 @@ final class OutsideFieldAccess {
         if (!scope.isClosed() || !accesses.isKnown() || accesses.isByHandles(field.name())) {
             return false;
         }
-        for (String each : accessors(type.name(), field, nestMembers)) {
+        for (String each : outsideAccessors(type.name(), field, nestMembers)) {
             if (decisions.isDone(each) || !isWeavable(each, plans)) {
                 return false;
             }
@@ -104,7 +106,7 @@ final class OutsideFieldAccess {
         return true;
     }
 
-    private Set<String> accessors(String type, FieldModel field, NestMembers nestMembers) {
+    private Set<String> outsideAccessors(String type, FieldModel field, NestMembers nestMembers) {
         Set<String> all = new TreeSet<>(accesses.of(new MemberReference(type, field.name(), field.descriptor())));
         all.removeAll(nestMembers.members().keySet());
         return all;
@@ -114,7 +116,7 @@ final class OutsideFieldAccess {
     Set<String> accessors(TrackedNest nest, NestMembers nestMembers) {
         Set<String> all = new TreeSet<>();
         for (TrackedClass type : nest.members().values()) {
-            type.near().forEach(field -> all.addAll(accessors(type.name(), field, nestMembers)));
+            type.near().forEach(field -> all.addAll(outsideAccessors(type.name(), field, nestMembers)));
         }
         return all;
     }
@@ -122,13 +124,13 @@ final class OutsideFieldAccess {
     private boolean isWeavable(String name, TrackingDecisions.Plans plans) {
         Boolean known = weavable.get(name);
         if (known == null) {
-            known = tryOut(name, plans);
+            known = passesTrialAlone(name, plans);
             weavable.put(name, known);
         }
         return known;
     }
 
-    private boolean tryOut(String name, TrackingDecisions.Plans plans) {
+    private boolean passesTrialAlone(String name, TrackingDecisions.Plans plans) {
         try {
             byte[] classFile = index.read(name);
             if (classFile == null) {
@@ -138,7 +140,7 @@ final class OutsideFieldAccess {
             if (!canBe(type, classFile, scope, plans)) {
                 return false;
             }
-            plans.tryOut(type, classFile, alone(maxBarriers(type, classFile)));
+            plans.tryOut(type, classFile, nestWithoutMembers(maxBarriers(type, classFile)));
             return true;
         } catch (RuntimeException | LinkageError cannot) {
             return false;
@@ -156,7 +158,7 @@ final class OutsideFieldAccess {
     }
 
     /** Returns a nest without members, for a class that needs barriers only for the fields of other classes. */
-    private TrackedNest alone(Map<MemberReference, TrackedClass> foreignFields) {
+    private TrackedNest nestWithoutMembers(Map<MemberReference, TrackedClass> foreignFields) {
         return new TrackedNest(Map.of(), Map.of(), Set.of(), scope.java(), foreignFields);
     }
 
@@ -194,13 +196,14 @@ final class OutsideFieldAccess {
             TrackingDecisions.Plans plans,
             Function<ClassModel, @Nullable TrackedNest> decide) {
         Map<MemberReference, TrackedClass> foreignFields =
-                foreignFields(type, classFile, other -> tracked(other, decide));
+                foreignFields(type, classFile, other -> trackedClassOf(other, decide));
         foreignFields.values().removeIf(each -> own != null && own.find(each.name()) != null);
         if (foreignFields.isEmpty() || own != null) {
             return own == null ? null : own.near(foreignFields);
         }
+        // The class's own nest is untracked, but it needs barriers for other nests.
         if (isWeavable(type.name(), plans)) {
-            return alone(foreignFields);
+            return nestWithoutMembers(foreignFields);
         }
         String written = foreignFields.values().iterator().next().name().replace('/', '.');
         decisions.fail(
@@ -211,16 +214,16 @@ final class OutsideFieldAccess {
         return null;
     }
 
-    private @Nullable TrackedClass tracked(ClassModel other, Function<ClassModel, @Nullable TrackedNest> decide) {
+    private @Nullable TrackedClass trackedClassOf(ClassModel other, Function<ClassModel, @Nullable TrackedNest> decide) {
         if (other.isWoven()) {
-            return woven(other);
+            return describeWoven(other);
         }
         TrackedNest nest = decide.apply(other);
         return nest == null ? null : nest.find(other.name());
     }
 
     /** Reconstructs the description of an already woven class from its constants. */
-    private @Nullable TrackedClass woven(ClassModel type) {
+    private @Nullable TrackedClass describeWoven(ClassModel type) {
         Object near = type.field(Marks.NEAR).map(FieldModel::constant).orElse(null);
         if (!(near instanceof String names)) {
             return null;

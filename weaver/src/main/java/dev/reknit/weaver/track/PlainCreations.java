@@ -19,13 +19,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the collections that are created for fields outside the state, as in {@code @Ephemeral List<String> log = new
- * ArrayList<>()}. Such a collection stays a plain JDK collection, so a rollback does not undo its changes.
+ * ArrayList<>()}. Such a collection stays a plain JDK collection, so a rollback does not undo its changes. The same
+ * scan finds the calls of {@code newKeySet} that {@link KeySets} must rewrite.
+ *
+ * <p>{@link #in} scans a class, and identifies each {@code new} by its sequence number in the method. When the method
+ * is rewritten, the visitor from {@link #around} counts in the same way.
  */
 final class PlainCreations extends ClassVisitor {
     private final ClassModel type;
     private final TrackedNest nest;
     /** The numbers of the creations that stay plain, by method name and descriptor. */
-    private final Map<String, BitSet> found = new HashMap<>();
+    private final Map<String, BitSet> plainCreations = new HashMap<>();
 
     /**
      * The calls of {@code newKeySet} whose result is stored in a state field or returned from a lambda, keyed by
@@ -54,18 +58,19 @@ final class PlainCreations extends ClassVisitor {
      * @param next the visitor that follows {@code replacing}
      */
     MethodVisitor around(MethodVisitor replacing, MethodVisitor next, String method, String descriptor) {
-        BitSet plain = found.get(method + descriptor);
+        BitSet plain = plainCreations.get(method + descriptor);
         BitSet tracked = keySets.get(method + descriptor);
         MethodVisitor code = plain == null ? replacing : new Bypass(replacing, next, plain);
         return tracked == null ? code : new KeySets(code, tracked);
     }
 
+    /** Returns whether a field of this class or of a tracked nestmate is known not to be state. */
     boolean isNoState(String owner, String field) {
         if (owner.equals(type.name())) {
             return type.field(field).filter(each -> !State.has(each)).isPresent();
         }
-        TrackedClass mate = nest.find(owner);
-        return mate != null && !has(mate.logged(), field) && !has(mate.copied(), field);
+        TrackedClass nestmate = nest.find(owner);
+        return nestmate != null && !has(nestmate.logged(), field) && !has(nestmate.copied(), field);
     }
 
     private static boolean has(Iterable<FieldModel> fields, String name) {
@@ -85,7 +90,7 @@ final class PlainCreations extends ClassVisitor {
 
     /** Numbers the creations of a method in the order of their {@code new} instructions. */
     private static class Numbered extends MethodVisitor {
-        private final Deque<Integer> open = new ArrayDeque<>();
+        private final Deque<Integer> unconstructed = new ArrayDeque<>();
         private int number;
 
         Numbered(@Nullable MethodVisitor next) {
@@ -93,7 +98,7 @@ final class PlainCreations extends ClassVisitor {
         }
 
         int created() {
-            open.push(number);
+            unconstructed.push(number);
             return number++;
         }
 
@@ -101,7 +106,7 @@ final class PlainCreations extends ClassVisitor {
          * Returns the number of the creation that a constructor call completes; negative for the method's own object.
          */
         int constructed() {
-            return open.isEmpty() ? -1 : open.pop();
+            return unconstructed.isEmpty() ? -1 : unconstructed.pop();
         }
     }
 
@@ -109,7 +114,7 @@ final class PlainCreations extends ClassVisitor {
     private final class Finder extends Numbered {
         private final String key;
         /** The number of the creation that the previous instruction has completed; negative if there is none. */
-        private int last = -1;
+        private int justConstructed = -1;
         /** The number of the latest {@code newKeySet} call in the method. */
         private int keySet = -1;
 
@@ -130,13 +135,13 @@ final class PlainCreations extends ClassVisitor {
 
         @Override
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-            last = name.equals("<init>") ? constructed() : -1;
+            justConstructed = name.equals("<init>") ? constructed() : -1;
             isAfterKeySet = KeySets.isSite(owner, name);
             keySet += isAfterKeySet ? 1 : 0;
         }
 
         private void forgetLastCall() {
-            last = -1;
+            justConstructed = -1;
             isAfterKeySet = false;
         }
 
@@ -155,8 +160,8 @@ final class PlainCreations extends ClassVisitor {
 
         @Override
         public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-            if (last >= 0 && opcode == Opcodes.PUTFIELD && isNoState(owner, name)) {
-                found.computeIfAbsent(key, unknown -> new BitSet()).set(last);
+            if (justConstructed >= 0 && opcode == Opcodes.PUTFIELD && isNoState(owner, name)) {
+                plainCreations.computeIfAbsent(key, unknown -> new BitSet()).set(justConstructed);
             }
             if (isAfterKeySet && opcode == Opcodes.PUTFIELD && KeySets.fits(descriptor) && !isNoState(owner, name)) {
                 trackKeySet();

@@ -22,6 +22,7 @@ final class RecordedCalls extends MethodVisitor {
     private static final int STACK = 2;
 
     private static final String CLOCK = "java/time/Clock";
+    /** The classes whose replaced methods read the default locale or time zone. */
     private static final Set<String> REGION =
             Set.of("java/lang/String", "java/time/ZoneId", "java/util/TimeZone", "java/util/Locale");
     /** The static methods to replace, by owner, name and descriptor, with the names of their replacements. */
@@ -39,18 +40,18 @@ final class RecordedCalls extends MethodVisitor {
             "java/util/Date", new Creation("currentTimeMillis", "newDate"));
 
     static {
-        replace("java/lang/System", "currentTimeMillis", "currentTimeMillis", "()J");
-        replace("java/lang/System", "nanoTime", "nanoTime", "()J");
-        replace("java/lang/Math", "random", "random", "()D");
-        replace("java/lang/StrictMath", "random", "random", "()D");
-        replace("java/util/UUID", "randomUUID", "randomUUID", "()Ljava/util/UUID;");
-        replace("java/util/Collections", "shuffle", "shuffle", "(Ljava/util/List;)V");
-        replace("java/time/ZoneId", "systemDefault", "zoneId", "()Ljava/time/ZoneId;");
-        replace("java/util/TimeZone", "getDefault", "timeZone", "()Ljava/util/TimeZone;");
-        replace("java/util/Locale", "getDefault", "locale", "()Ljava/util/Locale;");
-        replace("java/util/Locale", "getDefault", "locale", "(Ljava/util/Locale$Category;)Ljava/util/Locale;");
-        replace("java/lang/String", "format", "format", "(Ljava/lang/String;[Ljava/lang/Object;)Ljava/lang/String;");
-        replace("java/time/Instant", "now", "instantNow", "()Ljava/time/Instant;");
+        addStaticReplacement("java/lang/System", "currentTimeMillis", "currentTimeMillis", "()J");
+        addStaticReplacement("java/lang/System", "nanoTime", "nanoTime", "()J");
+        addStaticReplacement("java/lang/Math", "random", "random", "()D");
+        addStaticReplacement("java/lang/StrictMath", "random", "random", "()D");
+        addStaticReplacement("java/util/UUID", "randomUUID", "randomUUID", "()Ljava/util/UUID;");
+        addStaticReplacement("java/util/Collections", "shuffle", "shuffle", "(Ljava/util/List;)V");
+        addStaticReplacement("java/time/ZoneId", "systemDefault", "zoneId", "()Ljava/time/ZoneId;");
+        addStaticReplacement("java/util/TimeZone", "getDefault", "timeZone", "()Ljava/util/TimeZone;");
+        addStaticReplacement("java/util/Locale", "getDefault", "locale", "()Ljava/util/Locale;");
+        addStaticReplacement("java/util/Locale", "getDefault", "locale", "(Ljava/util/Locale$Category;)Ljava/util/Locale;");
+        addStaticReplacement("java/lang/String", "format", "format", "(Ljava/lang/String;[Ljava/lang/Object;)Ljava/lang/String;");
+        addStaticReplacement("java/time/Instant", "now", "instantNow", "()Ljava/time/Instant;");
         for (String each : List.of(
                 "LocalDate",
                 "LocalTime",
@@ -63,12 +64,12 @@ final class RecordedCalls extends MethodVisitor {
                 "MonthDay")) {
             String type = "java/time/" + each;
             String to = Character.toLowerCase(each.charAt(0)) + each.substring(1) + "Now";
-            replace(type, "now", to, "()L" + type + ";");
-            replace(type, "now", to, "(Ljava/time/ZoneId;)L" + type + ";");
+            addStaticReplacement(type, "now", to, "()L" + type + ";");
+            addStaticReplacement(type, "now", to, "(Ljava/time/ZoneId;)L" + type + ";");
         }
         for (String each :
                 List.of("", "Ljava/util/TimeZone;", "Ljava/util/Locale;", "Ljava/util/TimeZone;Ljava/util/Locale;")) {
-            replace("java/util/Calendar", "getInstance", "calendar", "(" + each + ")Ljava/util/Calendar;");
+            addStaticReplacement("java/util/Calendar", "getInstance", "calendar", "(" + each + ")Ljava/util/Calendar;");
         }
     }
 
@@ -84,8 +85,8 @@ final class RecordedCalls extends MethodVisitor {
         super(OpenedClassReader.ASM_API, next);
     }
 
-    private static void replace(String owner, String name, String by, String descriptor) {
-        STATIC.put(owner + "." + name + descriptor, by);
+    private static void addStaticReplacement(String owner, String name, String replacementName, String descriptor) {
+        STATIC.put(owner + "." + name + descriptor, replacementName);
     }
 
     /** Returns whether this visitor rewrites a call. */
@@ -97,8 +98,8 @@ final class RecordedCalls extends MethodVisitor {
                 && (replacement(call.owner(), call.name(), call.descriptor()) != null
                         || creation(call.owner(), call.name(), call.descriptor()) != null
                         || VIRTUAL.containsKey(call.owner() + "." + call.member())
-                        || askedClock(Opcodes.INVOKESTATIC, call.owner(), call.name(), call.descriptor()) != null
-                        || askedClock(Opcodes.INVOKEVIRTUAL, call.owner(), call.name(), call.descriptor()) != null);
+                        || clockReadBy(Opcodes.INVOKESTATIC, call.owner(), call.name(), call.descriptor()) != null
+                        || clockReadBy(Opcodes.INVOKEVIRTUAL, call.owner(), call.name(), call.descriptor()) != null);
     }
 
     /** Returns whether a rewritten call only reads the default time zone or locale, which seldom change. */
@@ -116,18 +117,19 @@ final class RecordedCalls extends MethodVisitor {
 
     @Override
     public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-        String clock = askedClock(opcode, owner, name, descriptor);
+        // A call that reads a clock stays as it is, but the clock is first passed through the runtime.
+        String clock = clockReadBy(opcode, owner, name, descriptor);
         if (clock != null) {
             super.visitMethodInsn(
                     Opcodes.INVOKESTATIC, Names.RECORDED, "clock", "(L" + clock + ";)L" + clock + ";", false);
         }
-        String by = opcode == Opcodes.INVOKESTATIC ? replacement(owner, name, descriptor) : null;
+        String replacementName = opcode == Opcodes.INVOKESTATIC ? replacement(owner, name, descriptor) : null;
         Creation creation = creation(owner, name, descriptor);
         String virtual = opcode == Opcodes.INVOKEVIRTUAL ? VIRTUAL.get(owner + "." + name + descriptor) : null;
         if (virtual != null) {
-            super.visitMethodInsn(Opcodes.INVOKESTATIC, Names.RECORDED, virtual, withObject(owner, descriptor), false);
-        } else if (by != null) {
-            super.visitMethodInsn(opcode, Names.RECORDED, by, descriptor, false);
+            super.visitMethodInsn(Opcodes.INVOKESTATIC, Names.RECORDED, virtual, withReceiverParameter(owner, descriptor), false);
+        } else if (replacementName != null) {
+            super.visitMethodInsn(opcode, Names.RECORDED, replacementName, descriptor, false);
         } else if (creation != null) {
             super.visitMethodInsn(Opcodes.INVOKESTATIC, Names.RECORDED, creation.argument(), "()J", false);
             super.visitMethodInsn(opcode, owner, name, "(J)V", false);
@@ -137,7 +139,7 @@ final class RecordedCalls extends MethodVisitor {
     }
 
     /** Returns the type of the clock on top of the stack if the call reads the time from it; otherwise null. */
-    private static @Nullable String askedClock(int opcode, String owner, String name, String descriptor) {
+    private static @Nullable String clockReadBy(int opcode, String owner, String name, String descriptor) {
         if (opcode == Opcodes.INVOKESTATIC) {
             return name.equals("now") && owner.startsWith("java/time/") && descriptor.startsWith("(L" + CLOCK + ";)")
                     ? CLOCK
@@ -149,7 +151,7 @@ final class RecordedCalls extends MethodVisitor {
                 : null;
     }
 
-    private static String withObject(String owner, String descriptor) {
+    private static String withReceiverParameter(String owner, String descriptor) {
         return "(L" + owner + ";" + descriptor.substring(1);
     }
 
@@ -165,7 +167,7 @@ final class RecordedCalls extends MethodVisitor {
     }
 
     private static Handle replaced(Handle handle) {
-        String by = handle.getTag() == Opcodes.H_INVOKESTATIC
+        String replacementName = handle.getTag() == Opcodes.H_INVOKESTATIC
                 ? replacement(handle.getOwner(), handle.getName(), handle.getDesc())
                 : null;
         String virtual = handle.getTag() == Opcodes.H_INVOKEVIRTUAL
@@ -176,14 +178,14 @@ final class RecordedCalls extends MethodVisitor {
                     Opcodes.H_INVOKESTATIC,
                     Names.RECORDED,
                     virtual,
-                    withObject(handle.getOwner(), handle.getDesc()),
+                    withReceiverParameter(handle.getOwner(), handle.getDesc()),
                     false);
         }
         Creation creation = handle.getTag() == Opcodes.H_NEWINVOKESPECIAL
                 ? creation(handle.getOwner(), handle.getName(), handle.getDesc())
                 : null;
-        if (by != null) {
-            return new Handle(Opcodes.H_INVOKESTATIC, Names.RECORDED, by, handle.getDesc(), false);
+        if (replacementName != null) {
+            return new Handle(Opcodes.H_INVOKESTATIC, Names.RECORDED, replacementName, handle.getDesc(), false);
         }
         return creation == null
                 ? SecureRandoms.replaced(handle)

@@ -26,6 +26,11 @@ import net.bytebuddy.jar.asm.Type;
 
 /** Generates the members that implement {@link dev.reknit.runtime.encoding.Saveable}. */
 final class SavedMembers {
+    // Final and other fields are written separately, because only a constructor can assign the final ones. Recovery
+    // reads the final fields by the generated constructor, or by "refill" if the object exists already, and the other
+    // fields by "load". If the superclass is saveable too (chained), each method first calls that of the superclass.
+    // saved.classes() is non-null only for a durable class, as opposed to a part of its state.
+
     private static final int CALLED_BY_RUNTIME = Opcodes.ACC_PUBLIC | Opcodes.ACC_SYNTHETIC;
     private static final int CALLED_BY_SUBCLASSES = Opcodes.ACC_PROTECTED | Opcodes.ACC_SYNTHETIC;
     private static final int CONSTANT =
@@ -55,35 +60,36 @@ final class SavedMembers {
      * @param creations makes code create tracked collections
      */
     void write(Set<String> named, UnaryOperator<MethodVisitor> creations) {
-        shape();
+        writeShape();
         Set<String> generated = GeneratedFields.of(type, saved, index);
         if (!generated.isEmpty()) {
-            constant(Marks.PREFIX + "generated", "Ljava/lang/String;", String.join(",", generated));
+            addConstant(Marks.PREFIX + "generated", "Ljava/lang/String;", String.join(",", generated));
         }
-        initializers(named, creations);
+        writeInitializers(named, creations);
         if (saved.reflects()) {
-            constant(Names.REFLECTS, "Z", 1);
+            addConstant(Names.REFLECTS, "Z", 1);
         }
         if (saved.library()) {
-            constant(Marks.LIBRARY, "Z", 1);
+            addConstant(Marks.LIBRARY, "Z", 1);
         }
         if (saved.assumed() != null) {
-            constant(PackageRule.MARK, "Ljava/lang/String;", saved.assumed());
+            addConstant(PackageRule.MARK, "Ljava/lang/String;", saved.assumed());
         }
+        // Objects are created from stored data, rather than by the class's own constructors.
         if (saved.made()) {
-            constructor();
+            writeConstructor();
         }
-        save(Names.SAVE_FINAL, /* finals= */ true);
-        save(Names.SAVE, /* finals= */ false);
-        load();
-        refill();
+        writeSave(Names.SAVE_FINAL, /* finals= */ true);
+        writeSave(Names.SAVE, /* finals= */ false);
+        writeLoad();
+        writeRefill();
     }
 
     /**
      * Generates the constant that {@code Shape} parses: one line for the class and one per field, each with its former
      * names.
      */
-    private void shape() {
+    private void writeShape() {
         StringBuilder lines = new StringBuilder(type.binaryName());
         appendFormerNames(lines, type.annotations());
         for (FieldModel each : saved.fields()) {
@@ -95,10 +101,10 @@ final class SavedMembers {
             appendFormerNames(lines, each.annotations());
         }
         Limits.checkText(lines);
-        constant(Marks.STATE, "Ljava/lang/String;", lines.toString());
+        addConstant(Marks.STATE, "Ljava/lang/String;", lines.toString());
     }
 
-    private void constant(String name, String descriptor, Object value) {
+    private void addConstant(String name, String descriptor, Object value) {
         FieldVisitor field = into.visitField(CONSTANT, name, descriptor, null, value);
         if (field != null) {
             field.visitEnd();
@@ -114,17 +120,17 @@ final class SavedMembers {
         }
     }
 
-    private MethodVisitor method(int access, String name, String descriptor) {
+    private MethodVisitor beginMethod(int access, String name, String descriptor) {
         MethodVisitor code = new Limits(into.visitMethod(access, name, descriptor, null, null));
         code.visitCode();
         return code;
     }
 
-    private static void end(MethodVisitor code) {
-        end(code, STACK);
+    private static void endMethod(MethodVisitor code) {
+        endMethod(code, STACK);
     }
 
-    private static void end(MethodVisitor code, int stack) {
+    private static void endMethod(MethodVisitor code, int stack) {
         code.visitInsn(Opcodes.RETURN);
         code.visitMaxs(stack, 2);
         code.visitEnd();
@@ -137,49 +143,49 @@ final class SavedMembers {
     }
 
     /** Generates the constructor for recovery, which reads the final fields and initializes the transient ones. */
-    private void constructor() {
-        MethodVisitor code = method(CALLED_BY_SUBCLASSES, "<init>", TAKES_READER);
+    private void writeConstructor() {
+        MethodVisitor code = beginMethod(CALLED_BY_SUBCLASSES, "<init>", TAKES_READER);
         if (saved.chained()) {
             callSuper(code, "<init>", TAKES_READER);
         } else {
             code.visitVarInsn(Opcodes.ALOAD, 0);
             code.visitMethodInsn(Opcodes.INVOKESPECIAL, type.superName(), "<init>", "()V", false);
         }
-        take(code, /* finals= */ true);
+        readFields(code, /* finals= */ true);
         int stack = STACK;
         for (Initializer each : TransientInitializers.of(type, index).values()) {
             each.write(code);
             stack = Math.max(stack, each.stack());
         }
-        end(code, stack);
+        endMethod(code, stack);
     }
 
     /**
      * Generates methods that evaluate field initializers. Recovery calls them for fields that a stored object
      * lacks, and for comparators.
      */
-    private void initializers(Set<String> named, UnaryOperator<MethodVisitor> creations) {
+    private void writeInitializers(Set<String> named, UnaryOperator<MethodVisitor> creations) {
         Map<String, Initializer> defaults = new HashMap<>();
         Map<String, Initializer> initializers = TransientInitializers.ofSaved(type, index, defaults);
         listInitialized(initializers);
         for (FieldModel each : saved.fields()) {
             Initializer initializer = initializers.get(each.name());
             if (initializer != null && (named.contains(each.name()) || (each.isFinal() && saved.classes() == null))) {
-                initializer("initial$", each, initializer, creations);
+                writeInitializer("initial$", each, initializer, creations);
             }
             // The runtime takes an "initial" method for the value that every constructor leaves in the field.
-            Initializer first = each.isFinal() || saved.classes() != null ? null : defaults.get(each.name());
-            if (first != null && (initializer == null || !UnwovenClasses.isReset(first))) {
-                initializer("default$", each, first, creations);
+            Initializer defaultValue = each.isFinal() || saved.classes() != null ? null : defaults.get(each.name());
+            if (defaultValue != null && (initializer == null || !UnwovenClasses.isReset(defaultValue))) {
+                writeInitializer("default$", each, defaultValue, creations);
             }
         }
     }
 
-    private void initializer(
-            String kind, FieldModel field, Initializer initializer, UnaryOperator<MethodVisitor> creations) {
+    private void writeInitializer(
+            String prefix, FieldModel field, Initializer initializer, UnaryOperator<MethodVisitor> creations) {
         int access = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
         MethodVisitor code =
-                creations.apply(method(access, Marks.PREFIX + kind + field.name(), "()" + field.descriptor()));
+                creations.apply(beginMethod(access, Marks.PREFIX + prefix + field.name(), "()" + field.descriptor()));
         initializer.writeValue(code);
         code.visitInsn(Type.getType(field.descriptor()).getOpcode(Opcodes.IRETURN));
         code.visitMaxs(initializer.stack(), 0);
@@ -192,6 +198,7 @@ final class SavedMembers {
         for (MethodModel method : type.methods()) {
             for (MethodModel.FieldWrite each : method.writes()) {
                 Initializer known = initializers.get(each.field());
+                // isGiven: the value is the constructor's argument.
                 if (method.name().equals("<init>")
                         && !each.isStatic()
                         && !each.isGiven()
@@ -201,35 +208,35 @@ final class SavedMembers {
             }
         }
         if (!names.isEmpty() && saved.classes() == null) {
-            constant(Marks.PREFIX + "initialized", "Ljava/lang/String;", String.join(",", names));
+            addConstant(Marks.PREFIX + "initialized", "Ljava/lang/String;", String.join(",", names));
         }
     }
 
-    private void save(String name, boolean finals) {
-        MethodVisitor code = method(CALLED_BY_RUNTIME, name, TAKES_WRITER);
+    private void writeSave(String name, boolean finals) {
+        MethodVisitor code = beginMethod(CALLED_BY_RUNTIME, name, TAKES_WRITER);
         if (saved.chained()) {
             callSuper(code, name, TAKES_WRITER);
         }
         for (FieldModel each : saved.fields()) {
             if (each.isFinal() == finals) {
                 code.visitVarInsn(Opcodes.ALOAD, 1);
-                get(code, each);
+                loadField(code, each);
                 Encoded.of(each.descriptor()).put(code);
             }
         }
-        end(code);
+        endMethod(code);
     }
 
-    private void load() {
-        MethodVisitor code = method(CALLED_BY_RUNTIME, Names.LOAD, TAKES_READER);
+    private void writeLoad() {
+        MethodVisitor code = beginMethod(CALLED_BY_RUNTIME, Names.LOAD, TAKES_READER);
         if (saved.chained()) {
             callSuper(code, Names.LOAD, TAKES_READER);
         }
-        take(code, /* finals= */ false);
-        end(code);
+        readFields(code, /* finals= */ false);
+        endMethod(code);
     }
 
-    private void take(MethodVisitor code, boolean finals) {
+    private void readFields(MethodVisitor code, boolean finals) {
         for (FieldModel each : saved.fields()) {
             if (each.isFinal() == finals) {
                 code.visitVarInsn(Opcodes.ALOAD, 0);
@@ -244,24 +251,24 @@ final class SavedMembers {
      * Generates the method that reads the final fields of an existing object. It refills the objects that they refer
      * to, and skips primitive values.
      */
-    private void refill() {
-        MethodVisitor code = method(CALLED_BY_RUNTIME, Names.REFILL, TAKES_READER);
+    private void writeRefill() {
+        MethodVisitor code = beginMethod(CALLED_BY_RUNTIME, Names.REFILL, TAKES_READER);
         if (saved.chained()) {
             callSuper(code, Names.REFILL, TAKES_READER);
         }
         for (FieldModel each : saved.fields()) {
             if (each.isFinal()) {
-                refill(code, each);
+                refillField(code, each);
             }
         }
-        end(code);
+        endMethod(code);
     }
 
-    private void refill(MethodVisitor code, FieldModel field) {
+    private void refillField(MethodVisitor code, FieldModel field) {
         Type of = Type.getType(field.descriptor());
         code.visitVarInsn(Opcodes.ALOAD, 1);
         if (of.getSort() >= Type.ARRAY) {
-            get(code, field);
+            loadField(code, field);
             code.visitMethodInsn(Opcodes.INVOKEVIRTUAL, Names.READER, "refill", "(Ljava/lang/Object;)V", false);
         } else {
             Encoded.of(field.descriptor()).take(code);
@@ -269,7 +276,7 @@ final class SavedMembers {
         }
     }
 
-    private void get(MethodVisitor code, FieldModel field) {
+    private void loadField(MethodVisitor code, FieldModel field) {
         code.visitVarInsn(Opcodes.ALOAD, 0);
         code.visitFieldInsn(Opcodes.GETFIELD, type.name(), field.name(), field.descriptor());
     }

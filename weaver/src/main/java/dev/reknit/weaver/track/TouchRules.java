@@ -21,6 +21,16 @@ import org.jspecify.annotations.Nullable;
  * barrier before the call.
  */
 final class TouchRules {
+    // To "touch" an object is to report it to the runtime before code without barriers may change it. The method "of"
+    // chooses by the class that a call names:
+    // - A harmless class or a comparing method: no barriers.
+    // - The JDK: by the method and the argument types (chooseForJdk).
+    // - A collection library: each argument may be written.
+    // - Any other class, unless the callee is known to have barriers: mostly left to the runtime
+    //   (chooseForApplication).
+    //
+    // It then drops the barriers of immutable operands, and marks the calls that start or await other threads.
+
     private static final String ATOMIC = "Ldev/reknit/Atomic;";
 
     /** Prefixes of classes that change none of their arguments: loggers, checks, language runtimes, and Reknit. */
@@ -36,9 +46,11 @@ final class TouchRules {
     /** The methods of the {@code HARMLESS} classes that nevertheless write to an argument. */
     private static final List<String> NOT_HARMLESS = words("appendReplacement appendTail formatTo");
 
+    /** Descriptor prefixes of the types that write to an underlying object; see {@link #isCursor}. */
     private static final List<String> CURSORS =
             words("Ljava/util/Iterator; Ljava/util/ListIterator; Ljava/util/PrimitiveIterator Ljava/util/Formatter;");
 
+    /** Like {@code HARMLESS}, but whole names rather than prefixes. */
     private static final List<String> HARMLESS_CLASSES =
             words("dev/reknit/runtime/durable/Outbox dev/reknit/runtime/durable/Checkpoints");
 
@@ -68,6 +80,7 @@ final class TouchRules {
     private static final List<String> COLLECTIONS =
             words("Collection List Set Map Queue Deque Vector Stack Hashtable Properties Entry KeySetView");
 
+    /** Methods of collections that return a view which writes to the collection. */
     private static final List<String> VIEWS = words("""
             keySet values entrySet subList navigableKeySet descendingKeySet descendingMap descendingSet headMap tailMap
             subMap headSet tailSet subSet reversed sequencedKeySet sequencedValues sequencedEntrySet
@@ -85,6 +98,7 @@ final class TouchRules {
             java/util/concurrent/CompletableFuture
             """);
 
+    /** The function types that get {@link Barrier#CALLBACK}. */
     private static final List<String> CALLBACKS = words("""
             java/util/function/Consumer java/util/function/BiConsumer java/util/function/Function
             java/util/function/BiFunction java/util/function/UnaryOperator java/util/function/BinaryOperator
@@ -113,7 +127,9 @@ final class TouchRules {
     /** The barrier of an operand. */
     enum Barrier {
         NONE,
+        /** The call may write to the operand. */
         WRITING,
+        /** Code of the operand, or of the class for a static call, is run, and may lack barriers. */
         CALLING,
         /**
          * The argument is passed to code that may or may not have barriers; the class of the called object determines
@@ -122,6 +138,7 @@ final class TouchRules {
         PASSING,
         /** The argument is passed to code without barriers. */
         ESCAPING,
+        /** The argument is a function to which the JDK passes the elements of a container or stream. */
         CALLBACK,
         /** A supplier of the collection that a collector fills. */
         SUPPLYING,
@@ -183,21 +200,21 @@ final class TouchRules {
         Barrier[] barriers = new Barrier[arguments.length + 1];
         Arrays.fill(barriers, Barrier.NONE);
         if (owner.startsWith("java/") || owner.equals("sun/misc/Unsafe")) {
-            ofJdk(opcode, owner, name, arguments, barriers);
+            chooseForJdk(opcode, owner, name, arguments, barriers);
         } else if (InjectedFields.startsWithAny(owner, COLLECTION_LIBRARIES)) {
             Arrays.fill(barriers, Barrier.WRITING);
             barriers[0] = Barrier.CALLING;
         } else if (!escapes.isLogged(opcode, owner, name, descriptor)) {
-            ofApplication(owner, name, descriptor, barriers);
+            chooseForApplication(owner, name, descriptor, barriers);
         }
         // A constructor has no receiver yet. A static call needs a barrier only if its class has static state.
         if (name.equals("<init>")
                 || (opcode == Opcodes.INVOKESTATIC && !(barriers[0] == Barrier.CALLING && hasStaticState(owner)))) {
             barriers[0] = Barrier.NONE;
         }
-        Barrier ofThreads = ofThreads(owner, name);
-        if (ofThreads != Barrier.NONE) {
-            barriers[0] = ofThreads;
+        Barrier threadBarrier = threadBarrier(owner, name);
+        if (threadBarrier != Barrier.NONE) {
+            barriers[0] = threadBarrier;
         }
         boolean any = barriers[0] != Barrier.NONE;
         for (int i = 0; i < arguments.length; i++) {
@@ -210,7 +227,7 @@ final class TouchRules {
     }
 
     /** Returns the barrier of a call that starts or awaits work on another thread; {@code NONE} for any other call. */
-    private static Barrier ofThreads(String owner, String name) {
+    private static Barrier threadBarrier(String owner, String name) {
         boolean isTask = owner.equals("java/lang/Thread")
                 || owner.endsWith("Future")
                 || InjectedFields.startsWithAny(owner, TASKS)
@@ -265,9 +282,10 @@ final class TouchRules {
         return enabled && InjectedFields.startsWithAny(descriptor, CURSORS);
     }
 
-    private static void ofJdk(int opcode, String owner, String name, Type[] arguments, Barrier[] barriers) {
+    private static void chooseForJdk(int opcode, String owner, String name, Type[] arguments, Barrier[] barriers) {
         boolean isContainer = isCollection(owner) || isMutable(owner);
         if (isFieldAccess(owner)) {
+            // Reflection or a handle writes to the object that is its first argument.
             if (arguments.length > 0 && (!name.startsWith("get") || name.startsWith("getAnd"))) {
                 barriers[1] = Barrier.WRITING;
             }
@@ -275,8 +293,10 @@ final class TouchRules {
                 || name.equals("bindTo")
                 || owner.endsWith("ThreadLocal")
                 || owner.startsWith("java/lang/ScopedValue")) {
+            // The arguments go to unknown code, or are stored where any code can get them.
             Arrays.fill(barriers, 1, barriers.length, Barrier.ESCAPING);
         } else if (opcode == Opcodes.INVOKEINTERFACE && !isContainer && !InjectedFields.startsWithAny(owner, PIPES)) {
+            // Any class may implement the JDK's interface.
             Arrays.fill(barriers, Barrier.PASSING);
             barriers[0] = Barrier.CALLING;
         } else {
@@ -288,14 +308,14 @@ final class TouchRules {
                 if ((i == 0 && fills) || (isMutable(argument) && !argument.equals("java/util/Date"))) {
                     barriers[i + 1] = Barrier.WRITING;
                 } else if (isContainer || InjectedFields.startsWithAny(owner, PIPES)) {
-                    barriers[i + 1] = ofFunction(owner, argument);
+                    barriers[i + 1] = functionBarrier(owner, argument);
                 }
             }
         }
     }
 
     /** Returns the barrier for an argument of a JDK method if the argument is a function that the JDK calls. */
-    private static Barrier ofFunction(String owner, String argument) {
+    private static Barrier functionBarrier(String owner, String argument) {
         if (CALLBACKS.contains(argument)) {
             return Barrier.CALLBACK;
         }
@@ -307,8 +327,9 @@ final class TouchRules {
                 : Barrier.NONE;
     }
 
-    private void ofApplication(String owner, String name, String descriptor, Barrier[] barriers) {
+    private void chooseForApplication(String owner, String name, String descriptor, Barrier[] barriers) {
         ClassModel callee = owner.equals(type.name()) ? type : index.find(owner).orElse(null);
+        // The constructor and the accessors of a record are taken to change nothing.
         if (callee != null
                 && "java/lang/Record".equals(callee.superName())
                 && (name.equals("<init>")

@@ -36,6 +36,15 @@ import org.jspecify.annotations.Nullable;
  * added to a loaded class.
  */
 public final class TrackingDecisions {
+    // Terms:
+    // - An owner is a class with checkpointed state, and the types in that state are "owned".
+    // - A class has "passed" (letPass) if it was finally left untracked.
+    // - A helper is a class that is rewritten only to read the time and random values through the journal (Helpers).
+    //
+    // Usual order of calls: a build starts with survey. Then each class goes to mayConcern, followed by letPass, by
+    // woven if it is already woven, or by nest, which makes the decision. The other public methods serve the later
+    // passes and the report.
+
     /** The class that all code with barriers refers to. */
     private static final String LOG = "dev/reknit/runtime/state/UndoLog";
 
@@ -44,11 +53,15 @@ public final class TrackingDecisions {
 
     private final ClassIndex index;
     private final Scope scope;
+    /** The types known so far to occur in checkpointed state. Grows with each tracked nest. */
     private final OwnedTypes types;
 
     private final Decisions decisions = new Decisions();
+    /** Describes the decisions for the weave report. */
     private final Accounts accounts;
+    /** The package patterns of which {@link #assumed} has already warned. */
     private final Set<String> reportedPatterns = ConcurrentHashMap.newKeySet();
+    /** The additional decisions for durable state: saved types, helpers and workflow classes. */
     private final Saving saving;
     private final OutsideFieldAccess outsideAccess;
 
@@ -197,24 +210,28 @@ public final class TrackingDecisions {
         return new Survey(types, saving, outsideAccess, plans, index, mayBeCheckpointed);
     }
 
+    // ---- deciding on a nest
+
     /**
      * Returns the tracked nest of a class, or null if it is not tracked. The caller must weave the class with that
      * nest, or else {@linkplain #letPass leave it unwoven}.
      */
     public @Nullable TrackedNest nest(ClassModel type, byte[] classFile, Plans plans) {
+        // First register the class as a possible helper, and the types that its workflows record.
         boolean unused = saving.helpers().offer(classFile);
         saving.addRecorded(type, types);
         TrackedNest nest = decisions.given(type.name());
-        boolean given = nest != null;
-        // Repeats if the decisions have changed meanwhile, so that the class needs further barriers.
-        while (!given) {
-            int bonds = decisions.bonds(type.name());
-            TrackedNest own = nest(type, classFile, plans, new HashSet<>());
-            nest = own == null && decisions.hasPassed(type.name())
+        boolean isFinal = nest != null;
+        // Decide on the class's own nest, add the other nests whose fields it accesses (around), and record the result
+        // (give). Recording fails, and the loop repeats, if yet another nest has meanwhile required barriers here.
+        while (!isFinal) {
+            int foreignNestCount = decisions.bonds(type.name());
+            TrackedNest ownNest = decideNest(type, classFile, plans, new HashSet<>());
+            nest = ownNest == null && decisions.hasPassed(type.name())
                     ? null
                     : outsideAccess.around(
-                            type, classFile, own, plans, each -> nest(each.name(), plans, new HashSet<>()));
-            given = nest == null || decisions.give(type.name(), nest, own != null, bonds);
+                            type, classFile, ownNest, plans, each -> decideNestByName(each.name(), plans, new HashSet<>()));
+            isFinal = nest == null || decisions.give(type.name(), nest, ownNest != null, foreignNestCount);
         }
         return nest;
     }
@@ -223,19 +240,20 @@ public final class TrackingDecisions {
      * Returns the tracked nest of a class, without the other nests whose fields it accesses; null if the nest is not
      * tracked. {@code underway} has the hosts of the nests that this request has begun to decide, which ends cycles.
      */
-    private @Nullable TrackedNest nest(ClassModel type, byte[] classFile, Plans plans, Set<String> underway) {
+    private @Nullable TrackedNest decideNest(ClassModel type, byte[] classFile, Plans plans, Set<String> underway) {
         TrackedNest known = decisions.nest(type.name());
         if (known != null || decisions.hasPassed(type.name())) {
             return known;
         }
+        // Collect the members, and reject a nest of which only a part was compiled again.
         NestMembers wholeNest = NestMembers.of(type, classFile, index);
         if (wholeNest == null || !underway.add(wholeNest.host())) {
             return null;
         }
         NestMembers nestMembers = wholeNest.without(each -> isDetached(each, wholeNest));
-        String torn = partlyRecompiled(nestMembers);
-        if (torn != null) {
-            decisions.fail(List.of(type.name()), Severity.ERROR, torn);
+        String recompileError = partlyRecompiled(nestMembers);
+        if (recompileError != null) {
+            decisions.fail(List.of(type.name()), Severity.ERROR, recompileError);
             return null;
         }
         // Register the workflow types of every nest member here, because the agent may decide on a nest, for a nestmate
@@ -243,18 +261,21 @@ public final class TrackingDecisions {
         for (Member each : nestMembers.members().values()) {
             saving.addRecorded(each.type(), types);
         }
+        // The roots are the reasons to track the nest: its checkpointed or owned classes, and their superclasses.
         Roots roots = Roots.of(nestMembers, plans, types, saving.types());
         if (roots.isEmpty() || !areAllEligible(nestMembers, plans)) {
             return null;
         }
-        // Chooses again if an outside class that the choice relies on can no longer get barriers.
+        // Choose what to log, and commit (bind) the outside classes that access those fields to getting barriers.
+        // Choose again if one of them has meanwhile been woven or has passed.
         TrackedNest nest;
         do {
-            nest = choose(nestMembers, roots, plans, underway);
+            nest = chooseMembersAndFields(nestMembers, roots, plans, underway);
         } while (!decisions.bind(outsideAccess.accessors(nest, nestMembers)));
         if ((nest.members().isEmpty() && nest.saved().isEmpty()) || !passesTrial(nestMembers, nest, plans)) {
             return null;
         }
+        // Publish the decision. If no other thread was first, the types in this nest's state become owned in turn.
         TrackedNest agreed = decisions.agree(nestMembers, nest);
         if (agreed == nest) {
             for (StateTypes each : roots.ownedBy(index)) {
@@ -267,13 +288,14 @@ public final class TrackingDecisions {
         return agreed;
     }
 
-    private TrackedNest choose(NestMembers nestMembers, Roots roots, Plans plans, Set<String> underway) {
+    /** Chooses the tracked classes of a nest and their logged fields and, for durable state, its saved classes. */
+    private TrackedNest chooseMembersAndFields(NestMembers nestMembers, Roots roots, Plans plans, Set<String> underway) {
         Superclasses.Known tracked = (name, subclass) -> isTracked(name, subclass, roots.durable(), plans, underway);
         Superclasses superclasses = new Superclasses(index, tracked);
-        boolean handles =
+        boolean usesHandles =
                 nestMembers.members().values().stream().anyMatch(each -> FieldChoice.usesHandles(each.classFile()));
         FieldChoice fields = new FieldChoice(
-                index, handles, (type, field) -> outsideAccess.isClosed(type, field, nestMembers, plans));
+                index, usesHandles, (type, field) -> outsideAccess.isClosed(type, field, nestMembers, plans));
         TrackedNest nest = new NestChoice(nestMembers, fields, superclasses, types::isInherited, scope.java()).choose();
         TrackedNest chosen = roots.durable() ? saving.choose(nest, nestMembers, tracked, plans) : nest;
         return chosen.subclasses(new MarkSubclasses(chosen, nestMembers, index, tracked, decisions).find());
@@ -327,6 +349,8 @@ public final class TrackingDecisions {
         return true;
     }
 
+    // ---- queries for the later passes and the report
+
     /**
      * Returns the problems with earlier woven classes that a durable class's state may contain.
      *
@@ -375,7 +399,7 @@ public final class TrackingDecisions {
         return new LaterClass(index, scope, decisions).mayBeMade(name, known);
     }
 
-    /** Returns a warning for the first class that the package rule has woven, for each pattern; otherwise null. */
+    /** Returns a warning if a class is woven as state only because of its package, once for each pattern; else null. */
     public @Nullable Problem assumed(ClassModel type) {
         String pattern = type.isInterface() ? null : types.libraries().assumedPattern(type);
         return pattern == null || !reportedPatterns.add(pattern)
@@ -419,6 +443,8 @@ public final class TrackingDecisions {
         return new StateAccount(index, name -> false, true).ofCopied(type, "tracking is switched off");
     }
 
+    // ---- deciding on related classes
+
     /**
      * Returns whether a superclass is tracked, or null if that cannot be known. The decision is recorded, and is
      * binding when the superclass is woven later.
@@ -437,24 +463,26 @@ public final class TrackingDecisions {
             if (!scope.isOwn(name, subclass)) {
                 return null;
             }
+            // Undecided so far: register the superclass as part of the state, and decide on it now.
             StateTypes inherited = StateTypes.ofNames(Set.of(), Set.of(name));
             types.add(inherited);
             if (durable) {
                 saving.types().add(inherited);
             }
-            known = nest(name, plans, underway);
+            known = decideNestByName(name, plans, underway);
             if (known == null && letPass(name)) {
                 return false;
             }
+            // Read the decision again, since another thread may have made it.
             known = decisions.nest(name);
         }
         return known != null && known.find(name) != null;
     }
 
-    private @Nullable TrackedNest nest(String name, Plans plans, Set<String> underway) {
+    private @Nullable TrackedNest decideNestByName(String name, Plans plans, Set<String> underway) {
         try {
             byte[] classFile = index.read(name);
-            return classFile == null ? null : nest(ClassModelReader.whole(classFile), classFile, plans, underway);
+            return classFile == null ? null : decideNest(ClassModelReader.whole(classFile), classFile, plans, underway);
         } catch (RuntimeException | LinkageError unreadable) {
             return null;
         }

@@ -43,18 +43,21 @@ public final class TrackingRewriter extends ClassVisitor {
     private final ClassReader classFile;
     private final ClassModel type;
     private final TrackedNest nest;
+    /** The logged fields of this class; null if it has barriers only for the fields of other classes. */
     private final @Nullable TrackedClass tracked;
+    /** Null unless objects of this class are written to a store. */
     private final @Nullable SavedClass saved;
     private final ClassIndex index;
     private final Escapes escapes;
-    private final OpenFields open;
+    private final OpenFields unloggedFields;
     private final ReferenceBridges bridges;
+    /** The result of a dry run, which tells which methods need barriers. */
     private final Scan scan;
-    private final PlainCreations plain;
+    private final PlainCreations plainCreations;
     private final CollectorSites collectors;
     private final @Nullable Long serialVersion;
     /** The fields whose comparators or clocks a constructor names; filled while the constructors are visited. */
-    private final Set<String> named = new HashSet<>();
+    private final Set<String> namedFields = new HashSet<>();
 
     /**
      * Creates the visitor. It must precede the one that moves guarded methods.
@@ -83,11 +86,11 @@ public final class TrackingRewriter extends ClassVisitor {
         this.saved = nest.saved().get(type.name());
         this.index = index;
         this.escapes = new Escapes(type, nest, index);
-        this.open = new OpenFields(type, nest, index);
+        this.unloggedFields = new OpenFields(type, nest, index);
         this.bridges = new ReferenceBridges(type, escapes.touches());
-        this.scan = new Scan(type, nest, escapes, open, checkpointed);
-        this.plain = PlainCreations.in(classFile, type, nest);
-        this.collectors = new CollectorSites(plain);
+        this.scan = new Scan(type, nest, escapes, unloggedFields, checkpointed);
+        this.plainCreations = PlainCreations.in(classFile, type, nest);
+        this.collectors = new CollectorSites(plainCreations);
         this.serialVersion = tracked == null && saved == null ? null : SerialVersion.toState(type, index);
         Limits.checkMembers(2 * (type.fields().size() + type.methods().size()));
         classFile.accept(scan, 0);
@@ -128,19 +131,19 @@ public final class TrackingRewriter extends ClassVisitor {
         List<String> allInterfaces = new ArrayList<>(interfaces == null ? List.of() : List.of(interfaces));
         StringBuilder generic = new StringBuilder(signature == null ? "" : signature);
         if (tracked != null) {
-            add(Names.TRACKED_FACE, allInterfaces, generic);
+            addInterface(Names.TRACKED_FACE, allInterfaces, generic);
         }
         if (saved != null) {
-            add(Names.SAVEABLE_FACE, allInterfaces, generic);
+            addInterface(Names.SAVEABLE_FACE, allInterfaces, generic);
         }
         if (nest.marks(name)) {
-            add(Names.MARKED_FACE, allInterfaces, generic);
+            addInterface(Names.MARKED_FACE, allInterfaces, generic);
         }
         String all = signature == null ? null : generic.toString();
         super.visit(version, access, name, all, superName, allInterfaces.toArray(String[]::new));
     }
 
-    private static void add(String interfaceName, List<String> allInterfaces, StringBuilder generic) {
+    private static void addInterface(String interfaceName, List<String> allInterfaces, StringBuilder generic) {
         allInterfaces.add(interfaceName);
         generic.append('L').append(interfaceName).append(';');
     }
@@ -150,27 +153,27 @@ public final class TrackingRewriter extends ClassVisitor {
             int access, String name, String descriptor, @Nullable String signature, String @Nullable [] exceptions) {
         boolean isConstructor = name.equals("<init>");
         // The chain of visitors is built from its end: the instructions pass the last one created first.
-        MethodVisitor written = collectors.around(
+        MethodVisitor output = collectors.around(
                 new Limits(super.visitMethod(access, name, descriptor, signature, exceptions)),
                 name + descriptor,
                 false);
-        MethodVisitor next = recorded(
-                name.equals("<clinit>") ? new InitializerApart(written, type.version()) : written, name, descriptor);
+        MethodVisitor next = withRecordedInputs(
+                name.equals("<clinit>") ? new InitializerApart(output, type.version()) : output, name, descriptor);
         Scan.Found found = scan.find(name, descriptor);
         MethodVisitor code = dirtyChecks(
-                plain.around(creations(next, isConstructor), next, name, descriptor),
+                plainCreations.around(creations(next, isConstructor), next, name, descriptor),
                 isConstructor ? DirtyChecks.Code.CONSTRUCTOR : DirtyChecks.Code.OUTSIDE_OF_SCOPES,
                 found);
         if (isConstructor) {
-            MethodVisitor guarded = found == null
+            MethodVisitor withBarriers = found == null
                     ? code
                     : new Barriers(
                             code,
                             nest,
                             escapes,
-                            open,
+                            unloggedFields,
                             body(access, name, descriptor, /* log= */ -1, found.locals(), /* checkpointed= */ false));
-            return saved == null ? guarded : new ConstructorFields(guarded, saved, named);
+            return saved == null ? withBarriers : new ConstructorFields(withBarriers, saved, namedFields);
         }
         if (found == null) {
             return code;
@@ -183,7 +186,7 @@ public final class TrackingRewriter extends ClassVisitor {
     }
 
     /** In a nest with durable state, routes time and randomness through the journal, and reports iteration orders. */
-    private MethodVisitor recorded(MethodVisitor next, String name, String descriptor) {
+    private MethodVisitor withRecordedInputs(MethodVisitor next, String name, String descriptor) {
         MethodVisitor bridged = bridges.around(next, name, descriptor);
         return nest.saved().isEmpty()
                 ? bridged
@@ -197,7 +200,7 @@ public final class TrackingRewriter extends ClassVisitor {
     private DirtyChecks dirtyChecks(MethodVisitor next, DirtyChecks.Code code, Scan.@Nullable Found found) {
         boolean writes = found != null && found.writesArrays();
         boolean unlogged = code == DirtyChecks.Code.IN_SCOPES ? found != null && found.letsArraysOut() : writes;
-        return new DirtyChecks(next, open, code, unlogged, writes);
+        return new DirtyChecks(next, unloggedFields, code, unlogged, writes);
     }
 
     private Barriers.Body body(int access, String name, String descriptor, int log, int locals, boolean checkpointed) {
@@ -206,10 +209,11 @@ public final class TrackingRewriter extends ClassVisitor {
 
     @Override
     public void visitEnd() {
+        // visitMethod has written the original bodies. A further pass over the class file adds those with barriers.
         classFile.accept(new ScopedBodies(), ClassReader.EXPAND_FRAMES);
         bridges.write(cv);
         if (escapes.touches().isEnabled() && !type.isInterface()) {
-            constant(Opcodes.ACC_SYNTHETIC, Marks.TOUCHES, "Z", 1);
+            addConstant(Opcodes.ACC_SYNTHETIC, Marks.TOUCHES, "Z", 1);
         }
         if (tracked != null) {
             new Members(cv, type, tracked).write();
@@ -219,15 +223,15 @@ public final class TrackingRewriter extends ClassVisitor {
                     .write(tracked, nest.subclasses().contains(type.name()));
         }
         if (saved != null) {
-            new SavedMembers(cv, type, saved, index).write(named, code -> creations(code, false));
+            new SavedMembers(cv, type, saved, index).write(namedFields, code -> creations(code, false));
         }
         if (serialVersion != null) {
-            constant(0, "serialVersionUID", "J", serialVersion);
+            addConstant(0, "serialVersionUID", "J", serialVersion);
         }
         super.visitEnd();
     }
 
-    private void constant(int access, String name, String descriptor, Object value) {
+    private void addConstant(int access, String name, String descriptor, Object value) {
         int flags = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_FINAL | access;
         FieldVisitor field = super.visitField(flags, name, descriptor, null, value);
         if (field != null) {
@@ -281,6 +285,7 @@ public final class TrackingRewriter extends ClassVisitor {
                 return null;
             }
             int retainedFlags = access & (Opcodes.ACC_STATIC | Opcodes.ACC_STRICT);
+            // The local variable of the undo log, which is the first parameter.
             int log = (access & Opcodes.ACC_STATIC) != 0 ? 0 : 1;
             String scoped = Names.scoped(name);
             Limits.checkName(scoped);
@@ -291,13 +296,13 @@ public final class TrackingRewriter extends ClassVisitor {
                     null,
                     null);
             MethodVisitor limited =
-                    recorded(collectors.around(new Limits(next), name + descriptor, true), name, descriptor);
+                    withRecordedInputs(collectors.around(new Limits(next), name + descriptor, true), name, descriptor);
             MethodVisitor code = dirtyChecks(
-                    plain.around(creations(limited, false), limited, name, descriptor),
+                    plainCreations.around(creations(limited, false), limited, name, descriptor),
                     DirtyChecks.Code.IN_SCOPES,
                     found);
             Barriers.Body body = body(access, name, descriptor, log, found.locals() + 1, found.checkpointed());
-            return new ScopedBody(new Barriers(code, nest, escapes, open, body), log);
+            return new ScopedBody(new Barriers(code, nest, escapes, unloggedFields, body), log);
         }
     }
 }

@@ -34,9 +34,10 @@ public final class WorkflowRewriter extends ClassVisitor {
     private final Set<String> knownSteps;
 
     /** The number of local variables of each method, by name and descriptor. */
-    private final Map<String, Integer> locals = new HashMap<>();
+    private final Map<String, Integer> localCounts = new HashMap<>();
 
-    private final Map<String, Boolean> steps = new HashMap<>();
+    /** The cached results of {@link #isStep}. */
+    private final Map<String, Boolean> isStepByMethod = new HashMap<>();
 
     /** The descriptors of the {@code copyOf} methods that a constructor calls. */
     private final Set<String> copies = new TreeSet<>();
@@ -63,7 +64,7 @@ public final class WorkflowRewriter extends ClassVisitor {
             ClassReader reader = OpenedClassReader.of(classFile);
             ClassWriter writer = new ClassWriter(reader, 0);
             WorkflowRewriter rewriter = new WorkflowRewriter(writer, type, index, knownSteps);
-            reader.accept(rewriter.new Locals(), ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
+            reader.accept(rewriter.new LocalCounter(), ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
             reader.accept(rewriter, 0);
             return rewriter.changed ? writer.toByteArray() : null;
         } catch (RuntimeException | Error failure) {
@@ -89,7 +90,7 @@ public final class WorkflowRewriter extends ClassVisitor {
     }
 
     private boolean isStep(String owner, String method, String descriptor) {
-        return steps.computeIfAbsent(
+        return isStepByMethod.computeIfAbsent(
                 owner + "." + method + descriptor,
                 any -> RecordedMethods.mayReachStep(owner, method, descriptor, index, knownSteps));
     }
@@ -100,9 +101,9 @@ public final class WorkflowRewriter extends ClassVisitor {
         MethodVisitor next = super.visitMethod(access, name, descriptor, signature, exceptions);
         return (access & Opcodes.ACC_BRIDGE) != 0
                 ? next
-                : new Calls(
+                : new CallRewriter(
                         next,
-                        locals.getOrDefault(name + descriptor, 0),
+                        localCounts.getOrDefault(name + descriptor, 0),
                         name.equals("<init>") && RECORD.equals(type.superName()));
     }
 
@@ -124,8 +125,9 @@ public final class WorkflowRewriter extends ClassVisitor {
         super.visitEnd();
     }
 
-    private final class Locals extends ClassVisitor {
-        Locals() {
+    /** Finds the number of local variables of each method in advance, because ASM reports it only after the code. */
+    private final class LocalCounter extends ClassVisitor {
+        LocalCounter() {
             super(OpenedClassReader.ASM_API);
         }
 
@@ -135,19 +137,20 @@ public final class WorkflowRewriter extends ClassVisitor {
             return new MethodVisitor(OpenedClassReader.ASM_API) {
                 @Override
                 public void visitMaxs(int maxStack, int maxLocals) {
-                    locals.put(name + descriptor, maxLocals);
+                    localCounts.put(name + descriptor, maxLocals);
                 }
             };
         }
     }
 
-    private final class Calls extends MethodVisitor {
+    private final class CallRewriter extends MethodVisitor {
         private final int firstFreeLocal;
+        /** Whether this is a record's constructor, whose {@code copyOf} calls go to an {@link OrderedCopy}. */
         private final boolean ordersCopies;
         private int usedLocals;
         private int extraStack;
 
-        Calls(@Nullable MethodVisitor next, int firstFreeLocal, boolean ordersCopies) {
+        CallRewriter(@Nullable MethodVisitor next, int firstFreeLocal, boolean ordersCopies) {
             super(OpenedClassReader.ASM_API, next);
             this.firstFreeLocal = firstFreeLocal;
             this.ordersCopies = ordersCopies;

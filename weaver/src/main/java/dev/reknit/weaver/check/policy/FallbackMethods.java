@@ -26,40 +26,40 @@ final class FallbackMethods {
     static final String ATTRIBUTE = "fallbackMethod";
     private static final Type THROWABLE = Type.getObjectType("java/lang/Throwable");
 
-    private final Subject at;
+    private final Subject subject;
     private final Problems problems;
     private final FailureLists failures;
     private final Types types;
     private final Hierarchy hierarchy;
     private final String name;
 
-    FallbackMethods(Subject at, Problems problems, FailureLists failures) {
-        this.at = at;
+    FallbackMethods(Subject subject, Problems problems, FailureLists failures) {
+        this.subject = subject;
         this.problems = problems;
         this.failures = failures;
-        this.types = at.types();
-        this.hierarchy = at.hierarchy();
-        this.name = at.annotation().text(ATTRIBUTE);
+        this.types = subject.types();
+        this.hierarchy = subject.hierarchy();
+        this.name = subject.annotation().text(ATTRIBUTE);
     }
 
     void check() {
-        MethodModel method = at.guarded();
+        MethodModel method = subject.guarded();
         List<Located> named = hierarchy.methods(name);
         List<MethodModel> fitting = fitting(named, method);
         if (!fitting.isEmpty()) {
             for (MethodModel each : fitting) {
-                check(each);
+                checkCandidate(each);
             }
             warnOfNamesakes(fitting);
             checkCycle();
         } else if (!named.isEmpty()) {
             error(
-                    allowed(),
+                    allowedSignatures(),
                     "has the wrong signature: found "
                             + Display.signatures(
                                     named.stream().map(Located::method).toList()));
         } else if (hierarchy.isComplete()) {
-            error(allowed(), hierarchy.unknownMethod(name, method.name()));
+            error(allowedSignatures(), hierarchy.unknownMethod(name, method.name()));
         }
     }
 
@@ -69,7 +69,7 @@ final class FallbackMethods {
     private List<MethodModel> fitting(List<Located> named, MethodModel method) {
         List<MethodModel> fitting = new ArrayList<>();
         for (Located each : named) {
-            if (takes(each.method(), method)) {
+            if (takesParametersOf(each.method(), method)) {
                 fitting.add(each.method());
             }
         }
@@ -93,13 +93,13 @@ final class FallbackMethods {
     }
 
     /** Returns the failure type that a matching fallback takes; null if it has no failure parameter. */
-    private @Nullable Type failure(MethodModel fallback) {
+    private @Nullable Type failureParameter(MethodModel fallback) {
         Type[] taken = parameters(fallback);
-        return Arrays.equals(taken, parameters(at.guarded())) ? null : taken[taken.length - 1];
+        return Arrays.equals(taken, parameters(subject.guarded())) ? null : taken[taken.length - 1];
     }
 
     /** Whether a fallback takes the method's parameters, optionally followed by the failure. */
-    private boolean takes(MethodModel fallback, MethodModel method) {
+    private boolean takesParametersOf(MethodModel fallback, MethodModel method) {
         Type[] wanted = parameters(method);
         Type[] taken = parameters(fallback);
         boolean withFailure = taken.length == wanted.length + 1 && isFailure(taken[wanted.length]);
@@ -113,32 +113,32 @@ final class FallbackMethods {
      */
     private Type[] parameters(MethodModel method) {
         Type[] all = method.parameters();
-        return at.guarded().isSuspend() && method.isSuspend() ? Arrays.copyOf(all, all.length - 1) : all;
+        return subject.guarded().isSuspend() && method.isSuspend() ? Arrays.copyOf(all, all.length - 1) : all;
     }
 
-    private void check(MethodModel fallback) {
-        MethodModel method = at.guarded();
+    private void checkCandidate(MethodModel fallback) {
+        MethodModel method = subject.guarded();
         if (fallback.name().equals(method.name()) && fallback.descriptor().equals(method.descriptor())) {
             error(
-                    allowed(),
+                    allowedSignatures(),
                     "is the guarded method itself"
-                            + (at.isOwn()
+                            + (subject.isOwn()
                                     ? "; name another"
                                     : "; make it private, so that the annotation of the class does not"
                                             + " apply to it"));
             return;
         }
-        StandIn.check(at, problems, ATTRIBUTE, fallback);
-        FallbackAdvice.warn(at, problems, fallback);
-        Transactions.warnOfClassTransaction(at, problems, fallback);
-        Type failure = failure(fallback);
+        StandIn.check(subject, problems, ATTRIBUTE, fallback);
+        FallbackAdvice.warn(subject, problems, fallback);
+        Transactions.warnOfClassTransaction(subject, problems, fallback);
+        Type failure = failureParameter(fallback);
         if (failure != null) {
             if (!failures.mayApplyTo(failure.getInternalName())) {
                 error(
                         null,
                         fallback.display() + " takes a failure for which the fallback is not used: applyOn = "
-                                + Display.value(at.annotation().types("applyOn")) + ", skipOn = "
-                                + Display.value(at.annotation().types("skipOn"))
+                                + Display.value(subject.annotation().types("applyOn")) + ", skipOn = "
+                                + Display.value(subject.annotation().types("skipOn"))
                                 + "; change these or the parameter");
             }
         }
@@ -149,16 +149,15 @@ final class FallbackMethods {
      * every failure.
      */
     private void warnOfNamesakes(List<MethodModel> fallbacks) {
-
         List<Type> taken = new ArrayList<>();
         for (MethodModel each : fallbacks) {
-            taken.add(Objects.requireNonNullElse(failure(each), THROWABLE));
+            taken.add(Objects.requireNonNullElse(failureParameter(each), THROWABLE));
         }
-        Namesakes.warnOfParameters(failures, at, problems, ATTRIBUTE, taken);
+        Namesakes.warnOfParameters(failures, subject, problems, ATTRIBUTE, taken);
     }
 
-    private String allowed() {
-        MethodModel method = at.guarded();
+    private String allowedSignatures() {
+        MethodModel method = subject.guarded();
         Type[] parameters = parameters(method);
         Type[] withFailure = Arrays.copyOf(parameters, parameters.length + 1);
         withFailure[parameters.length] = THROWABLE;
@@ -173,24 +172,24 @@ final class FallbackMethods {
     /** Rejects a cycle of fallbacks, which would recurse without end if all of them failed. */
     private void checkCycle() {
         Map<String, MethodModel> path = new LinkedHashMap<>();
-        List<String> cycle = cycle(at.guarded(), path);
+        List<String> cycle = findCycle(subject.guarded(), path);
         if (cycle != null) {
             error(null, "forms a cycle: " + String.join(" > ", cycle) + "; remove @Fallback from one of them");
         }
     }
 
     /** Searches depth-first for a chain of fallbacks that leads back to the guarded method; null if there is none. */
-    private @Nullable List<String> cycle(MethodModel from, Map<String, MethodModel> path) {
+    private @Nullable List<String> findCycle(MethodModel from, Map<String, MethodModel> path) {
         path.put(key(from), from);
         for (MethodModel next : fallbacks(from)) {
-            boolean closesCycle = key(next).equals(key(at.guarded()));
+            boolean closesCycle = key(next).equals(key(subject.guarded()));
             if (closesCycle && path.size() > 1) {
                 List<String> cycle = new ArrayList<>();
                 path.values().forEach(each -> cycle.add(each.display()));
                 cycle.add(next.display());
                 return cycle;
             }
-            List<String> found = path.containsKey(key(next)) ? null : cycle(next, path);
+            List<String> found = path.containsKey(key(next)) ? null : findCycle(next, path);
             if (found != null) {
                 return found;
             }
@@ -200,15 +199,15 @@ final class FallbackMethods {
     }
 
     private List<MethodModel> fallbacks(MethodModel method) {
-        AnnotationModel fallback = fallback(method).orElse(null);
+        AnnotationModel fallback = fallbackAnnotation(method).orElse(null);
         return fallback != null && fallback.values().get(ATTRIBUTE) instanceof String named
                 ? fitting(hierarchy.methods(named), method)
                 : List.of();
     }
 
-    private Optional<AnnotationModel> fallback(MethodModel method) {
-        return new Declarations(at.type(), at.index())
-                .find(method, at.annotation().written().descriptor())
+    private Optional<AnnotationModel> fallbackAnnotation(MethodModel method) {
+        return new Declarations(subject.type(), subject.index())
+                .find(method, subject.annotation().written().descriptor())
                 .map(Declarations.Found::annotation);
     }
 
@@ -217,6 +216,6 @@ final class FallbackMethods {
     }
 
     private void error(@Nullable String allowed, String message) {
-        problems.error(at, ATTRIBUTE, name, allowed, message);
+        problems.error(subject, ATTRIBUTE, name, allowed, message);
     }
 }

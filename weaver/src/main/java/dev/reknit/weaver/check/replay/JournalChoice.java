@@ -64,7 +64,7 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
         JournalChoice choice = choose(durable, journaled);
         List<String> rejected = durable.type().isWoven() ? List.of() : checkFields(durable, choice, problems);
         rejected.forEach(each -> problems.error(durable, each));
-        if (!choice.logsEffects() && declared(durable) == JournalMode.EFFECTS) {
+        if (!choice.logsEffects() && declaredMode(durable) == JournalMode.EFFECTS) {
             problems.error(
                     durable,
                     "journal",
@@ -92,20 +92,25 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
         return UncapturableFields.of(durable);
     }
 
-    private static JournalMode declared(Subject durable) {
+    private static JournalMode declaredMode(Subject durable) {
         return JournalMode.valueOf(durable.annotation().constant("journal"));
     }
 
+    /**
+     * Chooses effects, unless there is a reason to log calls. The first reason found counts: an annotation, the
+     * superclass, state that was woven without the necessary barriers, or state that only replay can restore. A class
+     * that is already woven keeps its mode.
+     */
     private static JournalChoice choose(Subject durable, List<MethodModel> journaled) {
         ClassModel type = durable.type();
-        if (type.field(Marks.EFFECTS).isPresent()) {
+        if (type.field(Marks.EFFECTS).isPresent()) { // The class is already woven to log effects.
             return EFFECTS;
         }
-        String stated = stated(durable);
+        String stated = statedReason(durable);
         if (stated != null) {
-            return new JournalChoice(stated, false);
+            return new JournalChoice(stated, /* inferred= */ false);
         }
-        JournalChoice inherited = inherited(durable);
+        JournalChoice inherited = inheritedChoice(durable);
         if (!inherited.logsEffects()) {
             return inherited;
         }
@@ -117,16 +122,16 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
                         !type.isWoven());
             }
         }
-        String replayReason = declared(durable) == JournalMode.AUTO ? replayReason(durable, journaled, state) : null;
+        String replayReason = declaredMode(durable) == JournalMode.AUTO ? replayReason(durable, journaled, state) : null;
         if (replayReason != null) {
-            return new JournalChoice(replayReason, true, !type.isWoven(), List.of());
+            return new JournalChoice(replayReason, /* inferred= */ true, /* fallback= */ !type.isWoven(), List.of());
         }
         return type.isWoven() ? new JournalChoice("it was woven to log calls", false) : EFFECTS;
     }
 
     /** Returns the reason for logging calls that an annotation states, or null if none does. */
-    private static @Nullable String stated(Subject durable) {
-        if (declared(durable) == JournalMode.CALLS) {
+    private static @Nullable String statedReason(Subject durable) {
+        if (declaredMode(durable) == JournalMode.CALLS) {
             return "journal = CALLS is set";
         }
         if (durable.index()
@@ -137,12 +142,12 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
         if (durable.index().annotation(durable.type(), Marks.REDUNDANT).isPresent()) {
             return "the class is @Redundant";
         }
-        return declared(durable) == JournalMode.AUTO && durable.annotation().isWritten("onDivergence")
+        return declaredMode(durable) == JournalMode.AUTO && durable.annotation().isWritten("onDivergence")
                 ? "onDivergence is set"
                 : null;
     }
 
-    private static JournalChoice inherited(Subject durable) {
+    private static JournalChoice inheritedChoice(Subject durable) {
         ClassIndex index = durable.index();
         List<ClassModel> classes = index.withSuperclasses(durable.type());
         // Damaged class files can extend each other in a cycle.
@@ -175,9 +180,9 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
         }
 
         for (ClassModel each : state) {
-            boolean isConstructed = durable.types().is(durable.type().name(), each.name());
-            boolean byForm = !isConstructed && SerialForms.isOfLibrary(each, durable.type(), durable.index());
-            Set<String> fields = byForm ? Set.of() : UnsaveableState.fieldsOf(each, isConstructed, durable.index());
+            boolean isDurableOrSuperclass = durable.types().is(durable.type().name(), each.name());
+            boolean hasSerializedForm = !isDurableOrSuperclass && SerialForms.isOfLibrary(each, durable.type(), durable.index());
+            Set<String> fields = hasSerializedForm ? Set.of() : UnsaveableState.fieldsOf(each, isDurableOrSuperclass, durable.index());
             // A codec may be able to save the field, or the class that declares it.
             if (!fields.isEmpty()
                     && durable.index().services(StateCodec.class.getName()).isEmpty()) {

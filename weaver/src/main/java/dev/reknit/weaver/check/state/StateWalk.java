@@ -41,6 +41,13 @@ import org.jspecify.annotations.Nullable;
  * bounded. An actual value may be less capturable than its field's type; that is detected at run time.
  */
 public final class StateWalk {
+    // State is "captured" when it is copied for a rollback, "saved" when it is written to a store, and "recorded" when
+    // a workflow stores it as a value. A "use" is a class with its type arguments. A "hidden" step is inside a
+    // library's internals, and is never reported.
+    //
+    // Order of calls: captured or saved creates a search; object and arguments add roots; obstacles runs it; then the
+    // getters return the types that it has met. The static method recorded does all of this for one value.
+
     private static final int MAX_USES = 10_000;
 
     private final Types types;
@@ -51,10 +58,12 @@ public final class StateWalk {
 
     private final Queue<Step> pending = new ArrayDeque<>();
     private final Set<TypeUse> seen = new HashSet<>();
-    /** The uses that were inspected as internals of a library. They are inspected again if they also occur openly. */
+    /** The uses that were inspected in hidden steps. They are inspected again if another step reaches them. */
     private final Set<TypeUse> seenHidden = new HashSet<>();
 
+    /** The declared type and remedy of each obstacle. The remedy names the field, so each is reported once. */
     private final Set<String> reported = new HashSet<>();
+    // The results; see their getters.
     private final List<Obstacle> obstacles = new ArrayList<>();
     private final Set<String> declared = new LinkedHashSet<>();
     private final Set<String> inherited = new LinkedHashSet<>();
@@ -87,9 +96,10 @@ public final class StateWalk {
     /**
      * A type that is still to be inspected.
      *
+     * @param path the fields and elements that lead from a root to the type, as shown in messages
      * @param type the declared type, or one of its supertypes
      * @param declared the type as declared
-     * @param remedy the fix to suggest if the type cannot be captured
+     * @param remedy the fix to suggest if the type cannot be captured; begins with "; "
      * @param above whether {@code type} is a supertype of the declared type
      * @param hidden whether the type is internal to a library, and so might not be part of the state; such a type is
      *     never reported as an obstacle
@@ -99,6 +109,7 @@ public final class StateWalk {
             this(path, type, declared, remedy, false, false);
         }
 
+        /** Returns the step for an element or a type argument of this type. */
         Step inside(String path, TypeUse type) {
             return new Step(path, type, type.display(), remedy, false, hidden);
         }
@@ -142,7 +153,7 @@ public final class StateWalk {
         String name = simpleName(type);
         TypeUse.Named use = new TypeUse.Named(type.name(), List.of());
         String remedy = "; move the state into a class of its own";
-        supertypesAndFields(new Step(name, use, type.binaryName(), remedy), use, type);
+        enqueueSupertypesAndFields(new Step(name, use, type.binaryName(), remedy), use, type);
     }
 
     /**
@@ -161,6 +172,8 @@ public final class StateWalk {
             pending.add(new Step("argument " + (i + 1), type, type.display(), remedy));
         }
     }
+
+    // ---- results
 
     /**
      * Returns the application's classes and interfaces that are declared types of fields, elements and arguments. Valid
@@ -202,11 +215,11 @@ public final class StateWalk {
         return step == null
                 ? type.simpleName() + "." + field + " " + problem + "; " + remedy
                 : step.path() + " is a " + step.declared() + ", whose field " + field + " " + problem
-                        + keepingData(step, Remedies.UNCAPTURABLE);
+                        + remediesKeepingData(step, Remedies.UNCAPTURABLE);
     }
 
     /** Returns a remedy that keeps the data, followed by the step's own, which would drop it. */
-    private static String keepingData(Step step, String remedy) {
+    private static String remediesKeepingData(Step step, String remedy) {
         return "; " + remedy + ", " + step.remedy().substring("; ".length());
     }
 
@@ -215,6 +228,8 @@ public final class StateWalk {
             exposed.add(type.name());
         }
     }
+
+    // ---- the search
 
     /** Runs the search, and returns the obstacles. */
     List<Obstacle> obstacles() {
@@ -228,10 +243,11 @@ public final class StateWalk {
         if (step.type() instanceof TypeUse.Array array) {
             pending.add(step.inside(step.path() + "[]", array.element()));
         } else if (step.type() instanceof TypeUse.Named use) {
+            // First the rules for stored state: a codec, a type that is not data, and a type that may be a lambda.
             if (recorded && hasCodec(use.name())) {
                 return;
             }
-            String whyNotSaved = recorded ? notRecorded(step, use.name()) : saved ? notSaved(use.name()) : null;
+            String whyNotSaved = recorded ? whyNotRecorded(step, use.name()) : saved ? whyNotSaved(use.name()) : null;
             if (whyNotSaved != null) {
                 refuse(step, whyNotSaved);
                 return;
@@ -242,6 +258,8 @@ public final class StateWalk {
                 }
                 return;
             }
+            // Then the rules for capture. A JDK type that passes them may still lack a serializer, which is noted
+            // apart.
             Verdict verdict = verdict(use.name());
             if (saved
                     && !recorded
@@ -253,13 +271,13 @@ public final class StateWalk {
                 unsupported.put(
                         step.path(),
                         step.path() + " is a " + step.declared() + ", which has no serializer, so it cannot be saved"
-                                + keepingData(step, remedyForUnsupported(use.name())));
+                                + remediesKeepingData(step, remedyForUnsupported(use.name())));
             }
             switch (verdict.kind()) {
-                case SHARED -> {}
+                case SHARED -> {} // Kept by reference, so its contents do not matter.
                 case REFUSED -> refuse(step, verdict.reason());
-                case CAPTURED -> elements(step, use);
-                case UNKNOWN -> searchIn(step, use);
+                case CAPTURED -> enqueueTypeArguments(step, use);
+                case UNKNOWN -> inspectClassWithoutRule(step, use);
             }
         }
     }
@@ -269,6 +287,7 @@ public final class StateWalk {
         return JdkTypes.isUncapturable(name) ? Remedies.UNCAPTURABLE : Remedies.UNSUPPORTED;
     }
 
+    /** Returns whether a registered codec's class file mentions the class, which is taken to mean that it saves it. */
     private boolean hasCodec(String name) {
         return types.index().services(StateCodec.class.getName()).stream().anyMatch(codec -> {
             byte[] classFile = types.index().read(codec.name());
@@ -277,7 +296,8 @@ public final class StateWalk {
     }
 
     /** Returns why a workflow cannot record values of a class, as a relative clause; null if no reason is known. */
-    private @Nullable String notRecorded(Step step, String name) {
+    private @Nullable String whyNotRecorded(Step step, String name) {
+        // While no class has been inspected, the step is the recorded value itself or an element of it.
         if (!step.above() && Lambdas.isTask(name) && seen.isEmpty()) {
             return "which is code";
         }
@@ -285,9 +305,9 @@ public final class StateWalk {
             return !step.above()
                             && JdkTypes.isUnsupported(name)
                             && verdict(name).kind() != Kind.REFUSED
-                            && notSaved(name) == null
+                            && whyNotSaved(name) == null
                     ? "which has no StateCodec"
-                    : notSaved(name);
+                    : whyNotSaved(name);
         }
         for (AnnotationModel each :
                 types.index().find(name).map(ClassModel::annotations).orElse(List.of())) {
@@ -298,11 +318,11 @@ public final class StateWalk {
                 return "which is a durable object";
             }
         }
-        return notSaved(name);
+        return whyNotSaved(name);
     }
 
     /** Returns why objects of a class cannot be saved, as a relative clause; null if no reason is known. */
-    private @Nullable String notSaved(String name) {
+    private @Nullable String whyNotSaved(String name) {
         if (name.startsWith("com/google/common/cache/") || name.startsWith("com/github/benmanes/caffeine/cache/")) {
             return name.endsWith("Cache") ? "which is a cache" : null;
         }
@@ -337,10 +357,11 @@ public final class StateWalk {
         return types.index().find(name).stream().flatMap(each -> new Hierarchy(each, types.index()).names());
     }
 
-    private void searchIn(Step step, TypeUse.Named use) {
+    /** Searches a type on which {@link CapturableTypes} has no verdict, through its type arguments and fields. */
+    private void inspectClassWithoutRule(Step step, TypeUse.Named use) {
         if (isPlatform(use.name())) {
             if (types.is(use.name(), "java/lang/Iterable") || types.is(use.name(), "java/util/Map")) {
-                elements(step, use);
+                enqueueTypeArguments(step, use);
             }
             return;
         }
@@ -348,10 +369,10 @@ public final class StateWalk {
         if (type != null && !step.above() && isNotWovenWithApplication(type)) {
             // The fields of a library's container class may not reveal the type of its elements.
             boolean isContainer = types.is(use.name(), "java/lang/Iterable") || types.is(use.name(), "java/util/Map");
-            elements(step.hiddenIf(!isContainer), use);
+            enqueueTypeArguments(step.hiddenIf(!isContainer), use);
         }
         if (type != null && (type.access() & (Opcodes.ACC_INTERFACE | Opcodes.ACC_ENUM)) == 0) {
-            supertypesAndFields(step, use, type);
+            enqueueSupertypesAndFields(step, use, type);
         } else if (type != null && type.isInterface() && !step.above()) {
             declared.add(use.name());
             expose(step, type);
@@ -397,7 +418,7 @@ public final class StateWalk {
         }
     }
 
-    private void elements(Step step, TypeUse.Named use) {
+    private void enqueueTypeArguments(Step step, TypeUse.Named use) {
         boolean keyed = types.is(use.name(), "java/util/Map") && use.arguments().size() == 2;
         for (int i = 0; i < use.arguments().size(); i++) {
             String path = step.path() + (keyed && i == 0 ? ".key()" : "[]");
@@ -406,21 +427,22 @@ public final class StateWalk {
     }
 
     /** Adds the supertypes and the state fields of a class to the search, unless this use was already inspected. */
-    private void supertypesAndFields(Step step, TypeUse.Named use, ClassModel type) {
+    private void enqueueSupertypesAndFields(Step step, TypeUse.Named use, ClassModel type) {
         if (seen.size() + seenHidden.size() >= MAX_USES
                 || seen.contains(use)
                 || !(step.hidden() ? seenHidden : seen).add(use)) {
             return;
         }
+        // The supertypes. If one of them is kept by reference, so is this class, and its fields do not matter.
         Signatures.Declaration declaration = Signatures.of(type);
         Map<String, TypeUse> variables = declaration.arguments(use);
-        for (TypeUse.Named above : declaration.supertypes()) {
-            Verdict verdict = CapturableTypes.verdict(Display.dotted(above.name()));
+        for (TypeUse.Named supertype : declaration.supertypes()) {
+            Verdict verdict = CapturableTypes.verdict(Display.dotted(supertype.name()));
             if (verdict.kind() == Kind.SHARED) {
                 return;
             }
-            pending.add(step.as(above.bind(variables))
-                    .hiddenIf(!isPlatform(above.name()) && isSavedByForm(type) && !extendsPlatformState(above.name())));
+            pending.add(step.as(supertype.bind(variables))
+                    .hiddenIf(!isPlatform(supertype.name()) && isSavedByForm(type) && !inheritsPlatformState(supertype.name())));
         }
         if (saved && extendsPlatformState(type)) {
             String base = Display.dotted(String.valueOf(type.superName()));
@@ -429,8 +451,9 @@ public final class StateWalk {
                     "which extends " + base + " and inherits its state",
                     recorded
                             ? step.remedy()
-                            : keepingData(step, Remedies.forSubclassOf(base) + "; if it holds no data"));
+                            : remediesKeepingData(step, Remedies.forSubclassOf(base) + "; if it holds no data"));
         }
+        // Add the class to the results.
         (step.above() ? inherited : declared).add(use.name());
         expose(step, type);
         boolean byForm = isSavedByForm(type);
@@ -438,6 +461,7 @@ public final class StateWalk {
         if (isLibrary) {
             libraries.putIfAbsent(use.name(), step);
         }
+        // The fields. Those of a library's class keep the remedy for the application's field that leads to them.
         for (FieldModel field : type.fields()) {
             if (State.has(field)) {
                 TypeUse of = Signatures.of(field).bind(variables);
@@ -458,7 +482,8 @@ public final class StateWalk {
         }
     }
 
-    private boolean extendsPlatformState(String name) {
+    /** Returns whether a class or one of its superclasses extends a platform class that has state. */
+    private boolean inheritsPlatformState(String name) {
         return types.index().find(name).stream()
                 .flatMap(each -> types.index().withSuperclasses(each).stream())
                 .anyMatch(each -> extendsPlatformState(each));

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A field that the class compares with null stays null, and a boolean field that the class assigns stays false,
  * because code relies on these defaults to detect that it has to rebuild something.
+ *
+ * <p>The {@code ofSaved} methods apply the same search to saved fields. Their initializers may call any code, but must
+ * use neither the object nor a constructor argument.
  */
 public final class TransientInitializers {
     /** Classes that read no clock, start no thread and open nothing. */
@@ -48,6 +51,7 @@ public final class TransientInitializers {
     /** The initializers by field, for each constructor that does not call {@code this(…)}. */
     private final List<Map<String, Initializer>> constructors = new ArrayList<>();
 
+    /** The fields whose initializers must not run again, because code uses the field in another way too. */
     private final Set<String> excluded = new HashSet<>();
 
     /** The fields that at least one constructor assigns only once. */
@@ -90,7 +94,7 @@ public final class TransientInitializers {
         TransientInitializers search = new TransientInitializers(type, index, /* ofSaved= */ true);
         Map<String, Initializer> found = search.find();
         search.excluded.removeAll(search.assignedOnce);
-        defaults.putAll(search.common());
+        defaults.putAll(search.commonInitializers());
         return found;
     }
 
@@ -102,14 +106,14 @@ public final class TransientInitializers {
         CodeUses.read(
                 index,
                 type.name(),
-                each -> each.startsWith("<init>") ? new Constructor() : ofSaved ? null : new Method());
-        return common();
+                each -> each.startsWith("<init>") ? new ConstructorScan() : ofSaved ? null : new DefaultValueUses());
+        return commonInitializers();
     }
 
     /**
      * Returns the initializers on which all constructors agree, and which read only fields that have an earlier one.
      */
-    private Map<String, Initializer> common() {
+    private Map<String, Initializer> commonInitializers() {
         Map<String, Initializer> found = new LinkedHashMap<>();
         if (!constructors.isEmpty()) {
             constructors.get(0).forEach((field, initializer) -> {
@@ -134,16 +138,17 @@ public final class TransientInitializers {
     }
 
     /** Excludes the fields whose default value has a meaning. */
-    private final class Method extends MethodVisitor {
-        private @Nullable String loaded;
+    private final class DefaultValueUses extends MethodVisitor {
+        /** The field of this class that was read, if no other field access, call or jump has followed; else null. */
+        private @Nullable String lastReadField;
 
-        Method() {
+        DefaultValueUses() {
             super(OpenedClassReader.ASM_API);
         }
 
         @Override
         public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-            loaded = opcode == Opcodes.GETFIELD && owner.equals(type.name()) ? name : null;
+            lastReadField = opcode == Opcodes.GETFIELD && owner.equals(type.name()) ? name : null;
             if (opcode == Opcodes.PUTFIELD && owner.equals(type.name()) && descriptor.equals("Z")) {
                 excluded.add(name);
             }
@@ -151,28 +156,33 @@ public final class TransientInitializers {
 
         @Override
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-            tested(owner.equals("java/util/Objects") || name.equals("ofNullable"));
+            excludeIfNullTest(owner.equals("java/util/Objects") || name.equals("ofNullable"));
         }
 
         @Override
         public void visitJumpInsn(int opcode, Label label) {
-            tested(opcode == Opcodes.IFNULL || opcode == Opcodes.IFNONNULL);
+            excludeIfNullTest(opcode == Opcodes.IFNULL || opcode == Opcodes.IFNONNULL);
         }
 
-        private void tested(boolean againstNull) {
+        private void excludeIfNullTest(boolean againstNull) {
             // Only a non-final field is excluded, because code cannot rebuild a final field after finding it null.
             if (againstNull
-                    && loaded != null
-                    && type.field(loaded).filter(FieldModel::isFinal).isEmpty()) {
-                excluded.add(loaded);
+                    && lastReadField != null
+                    && type.field(lastReadField).filter(FieldModel::isFinal).isEmpty()) {
+                excluded.add(lastReadField);
             }
-            loaded = null;
+            lastReadField = null;
         }
     }
 
-    /** Collects the instructions after each {@code aload_0}, until one of them is not allowed in an initializer. */
-    private final class Constructor extends MethodVisitor {
+    /**
+     * Finds the initializers in one constructor. An {@code aload_0} begins a <i>candidate</i>, which collects the
+     * following instructions in {@code code}. A {@code putfield} that consumes that {@code this} completes the
+     * candidate. A label, a branch, or an instruction that is not allowed in an initializer abandons it.
+     */
+    private final class ConstructorScan extends MethodVisitor {
         private final Map<String, Initializer> assigned = new LinkedHashMap<>();
+        /** The fields that this constructor accesses outside an initializer; for saved fields, only writes count. */
         private final Set<String> overwritten = new HashSet<>();
         private final List<Instruction> code = new ArrayList<>();
         private final Set<Label> jumpTargets = new HashSet<>();
@@ -184,33 +194,36 @@ public final class TransientInitializers {
         private int depth = -1;
 
         /** Whether the last instruction loaded {@code this} inside a candidate initializer. */
-        private boolean hasThis;
+        private boolean isThisOnTop;
 
+        /** Whether a {@code return} has been seen, which makes all later code conditional. */
         private boolean mayHaveReturned;
+        /** Whether this constructor calls {@code this(…)}, and so runs no initializers itself. */
         private boolean delegates;
         /** The number of objects created by {@code new} whose constructors are yet to be called. */
         private int unconstructed;
 
-        Constructor() {
+        ConstructorScan() {
             super(OpenedClassReader.ASM_API);
         }
 
         /**
-         * Appends an instruction that pops {@code taken} and pushes {@code left} slots to the candidate initializer.
+         * Appends an instruction that pops {@code popped} and pushes {@code pushed} slots to the candidate.
          */
-        private void add(int opcode, Object operand, int taken, int left) {
+        private void append(int opcode, Object operand, int popped, int pushed) {
             code.add(new Instruction(opcode, operand));
-            if (depth < taken || hasThis) {
-                reject();
+            // An initializer may use "this" only to read a field, which visitFieldInsn handles.
+            if (depth < popped || isThisOnTop) {
+                abandonCandidate();
             } else {
-                depth += left - taken;
+                depth += pushed - popped;
             }
         }
 
         /**
          * Abandons the candidate initializer. The fields that it reads are used in another way, and so are excluded.
          */
-        private void reject() {
+        private void abandonCandidate() {
             excluded.addAll(fieldsRead(new Initializer(code)));
             reset();
         }
@@ -218,18 +231,18 @@ public final class TransientInitializers {
         private void reset() {
             code.clear();
             depth = -1;
-            hasThis = false;
+            isThisOnTop = false;
         }
 
         @Override
         public void visitVarInsn(int opcode, int local) {
             if (opcode != Opcodes.ALOAD || local != 0) {
-                reject();
+                abandonCandidate();
             } else if (depth < 0) {
                 depth = 0;
             } else {
-                add(opcode, local, 0, 1);
-                hasThis = depth > 0;
+                append(opcode, local, 0, 1);
+                isThisOnTop = depth > 0;
             }
         }
 
@@ -239,11 +252,11 @@ public final class TransientInitializers {
             int size = Type.getType(descriptor).getSize();
             boolean own = owner.equals(type.name());
             if (opcode == Opcodes.GETSTATIC && (isAllowed(owner) || isEnumConstant(field))) {
-                add(opcode, field, 0, size);
-            } else if (own && opcode == Opcodes.GETFIELD && hasThis && !ofSaved) {
-                hasThis = false;
-                add(opcode, field, 1, size);
-            } else if (own && opcode == Opcodes.PUTFIELD && depth == size && isFirstAndCertain(name)) {
+                append(opcode, field, 0, size);
+            } else if (own && opcode == Opcodes.GETFIELD && isThisOnTop && !ofSaved) {
+                isThisOnTop = false;
+                append(opcode, field, 1, size);
+            } else if (own && opcode == Opcodes.PUTFIELD && depth == size && isFirstUnconditionalWrite(name)) {
                 code.add(new Instruction(opcode, field));
                 assigned.put(name, new Initializer(List.copyOf(code)));
                 reset();
@@ -252,12 +265,13 @@ public final class TransientInitializers {
                     overwritten.add(name);
                     excluded.add(name);
                 }
-                reject();
+                abandonCandidate();
             }
         }
 
-        private boolean isFirstAndCertain(String field) {
-            return !hasThis
+        private boolean isFirstUnconditionalWrite(String field) {
+            // If a jump target is still ahead, a branch may skip this write.
+            return !isThisOnTop
                     && !delegates
                     && !mayHaveReturned
                     && visitedLabels.containsAll(jumpTargets)
@@ -281,10 +295,10 @@ public final class TransientInitializers {
             if (isAllowed(owner)) {
                 // The sizes are packed: the argument slots plus 1 for a receiver, then two bits for the result.
                 int sizes = Type.getArgumentsAndReturnSizes(descriptor);
-                int taken = (sizes >> 2) - (opcode == Opcodes.INVOKESTATIC ? 1 : 0);
-                add(opcode, new Member(owner, name, descriptor, isInterface), taken, sizes & 3);
+                int popped = (sizes >> 2) - (opcode == Opcodes.INVOKESTATIC ? 1 : 0);
+                append(opcode, new Member(owner, name, descriptor, isInterface), popped, sizes & 3);
             } else {
-                reject();
+                abandonCandidate();
             }
         }
 
@@ -292,51 +306,51 @@ public final class TransientInitializers {
         public void visitInsn(int opcode) {
             mayHaveReturned |= opcode == Opcodes.RETURN;
             if (opcode == Opcodes.DUP) {
-                add(opcode, 0, 1, 2);
+                append(opcode, 0, 1, 2);
             } else if (opcode <= Opcodes.SASTORE || (ofSaved && opcode >= Opcodes.IADD && opcode <= Opcodes.I2S)) {
                 // Constants, array elements and arithmetic.
-                add(opcode, 0, StackEffects.taken(opcode), StackEffects.left(opcode));
+                append(opcode, 0, StackEffects.taken(opcode), StackEffects.left(opcode));
             } else {
-                reject();
+                abandonCandidate();
             }
         }
 
         @Override
         public void visitIntInsn(int opcode, int operand) {
-            add(opcode, operand, opcode == Opcodes.NEWARRAY ? 1 : 0, 1);
+            append(opcode, operand, opcode == Opcodes.NEWARRAY ? 1 : 0, 1);
         }
 
         @Override
         public void visitLdcInsn(Object value) {
-            add(Opcodes.LDC, value, 0, value instanceof Long || value instanceof Double ? 2 : 1);
+            append(Opcodes.LDC, value, 0, value instanceof Long || value instanceof Double ? 2 : 1);
         }
 
         @Override
         public void visitTypeInsn(int opcode, String name) {
             unconstructed += opcode == Opcodes.NEW ? 1 : 0;
             if (opcode == Opcodes.INSTANCEOF) {
-                reject();
+                abandonCandidate();
             } else {
-                add(opcode, name, opcode == Opcodes.NEW ? 0 : 1, 1);
+                append(opcode, name, opcode == Opcodes.NEW ? 0 : 1, 1);
             }
         }
 
         @Override
         public void visitMultiANewArrayInsn(String descriptor, int dimensions) {
-            reject();
+            abandonCandidate();
         }
 
         @Override
         public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
             if (ofSaved) {
                 int sizes = Type.getArgumentsAndReturnSizes(descriptor);
-                add(
+                append(
                         Opcodes.INVOKEDYNAMIC,
                         new Initializer.CallSite(name, descriptor, bootstrap, List.of(arguments)),
                         (sizes >> 2) - 1,
                         sizes & 3);
             } else {
-                reject();
+                abandonCandidate();
             }
         }
 
@@ -358,13 +372,13 @@ public final class TransientInitializers {
         private void branch(Label target, Label... others) {
             jumpTargets.add(target);
             jumpTargets.addAll(List.of(others));
-            reject();
+            abandonCandidate();
         }
 
         @Override
         public void visitLabel(Label label) {
             visitedLabels.add(label);
-            reject();
+            abandonCandidate();
         }
 
         @Override

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the steps and undo methods of a class, and checks their overrides. An override of a step is also a step, since
  * each replay would otherwise run it again. An override of a workflow must be annotated itself, because its annotations
- * determine the stored name and key. Not thread-safe.
+ * determine the stored name and key. Workflows, steps and undo methods are together called <i>recorded</i> methods.
+ * Not thread-safe.
  */
 public final class RecordedMethods {
     /** Stands for the annotation of an undo method, which has none. Compared by identity. */
@@ -37,12 +38,13 @@ public final class RecordedMethods {
     private final ClassModel type;
     private final ClassIndex index;
     private final Declarations declarations;
+    /** The methods of this class that have {@code @Workflow} or {@code @Step}. */
     private final List<MethodModel> declared;
 
     /** The recorded methods of the supertypes, nearest supertype first. */
     private final List<Inherited> inherited = new ArrayList<>();
 
-    /** A workflow, step or undo method of a supertype. */
+    /** A recorded method of a supertype. {@code step} is null for a workflow that is not also a step. */
     private record Inherited(
             ClassModel owner, MethodModel method, @Nullable AnnotationModel step) {
         String display() {
@@ -88,6 +90,7 @@ public final class RecordedMethods {
                                         && (new RecordedMethods(each, index).step(method) != null
                                                 || (method.has(Opcodes.ACC_ABSTRACT)
                                                         && knownSteps.contains(name + descriptor)))))
+                        // The first declaration in the hierarchy decides.
                         .findFirst()
                         .orElse(false);
     }
@@ -129,7 +132,7 @@ public final class RecordedMethods {
     public void checkOverride(MethodModel method, Problems problems) {
         List<Inherited> overridden = overridden(method);
         for (Inherited each : overridden) {
-            String loss = loss(each, method, each == overridden.get(0));
+            String loss = lostGuarantee(each, method, each == overridden.get(0));
             if (loss != null) {
                 problems.error(subject(method, each), "overrides " + each.display() + ", but " + loss);
                 return;
@@ -138,7 +141,7 @@ public final class RecordedMethods {
     }
 
     /** Describes the guarantee that an override loses, with the remedy; null if it loses none. */
-    private @Nullable String loss(Inherited ancestor, MethodModel method, boolean nearest) {
+    private @Nullable String lostGuarantee(Inherited ancestor, MethodModel method, boolean nearest) {
         if (isWorkflow(ancestor.method) && !isWorkflow(method)) {
             return "would not be resumed; annotate it with @Workflow, too";
         }

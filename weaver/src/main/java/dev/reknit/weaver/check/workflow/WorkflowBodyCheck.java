@@ -28,8 +28,10 @@ final class WorkflowBodyCheck {
 
     private static final Set<String> WAITS = Set.of("sleep", "receive", "awaitFirst");
     private static final String CHILD_RUN = "dev/reknit/workflow/ChildRun";
+    /** The methods of {@code Workflows} that a workflow body must not call. */
     private static final Set<String> REJECTED = Set.of("start", "send", "stepKey");
 
+    /** The names of the methods that modify one of the JDK's collections, builders or atomics. */
     private static final Pattern MUTATORS =
             Pattern.compile("(add|put|remove|retain|replace|offer|poll|compute|set|getAnd|increment|decrement).*"
                     + "|clear|push|pop|merge|sort|append|insert|.*And[GS]et");
@@ -62,6 +64,7 @@ final class WorkflowBodyCheck {
                         "calls Workflows." + each.use.name()
                                 + " in its body, which blocks the run; move that into a step");
             }
+            // Outside.place is empty unless the call has a known side effect.
             if (!each.use.isField()
                     && !Outside.place(each.use.owner(), each.use.name()).isEmpty()) {
                 problems.warning(
@@ -72,6 +75,7 @@ final class WorkflowBodyCheck {
         }
     }
 
+    /** Warns if a step has an undo method, but the workflow does not list the exceptions that fail a run. */
     private void checkFailOn() {
         if (subject.annotation().isWritten("failOn")) {
             return;
@@ -92,9 +96,9 @@ final class WorkflowBodyCheck {
         for (Access each :
                 calls.reach(body.stream().filter(call -> call.isUnderHandler).toList())) {
             String name = each.use.name();
-            boolean ofChild = each.use.owner().equals(CHILD_RUN) && name.equals("await");
-            boolean waits = ofChild || (each.use.owner().equals(WorkflowCalls.WORKFLOWS) && WAITS.contains(name));
-            String owner = ofChild ? "ChildRun." : "Workflows.";
+            boolean awaitsChild = each.use.owner().equals(CHILD_RUN) && name.equals("await");
+            boolean waits = awaitsChild || (each.use.owner().equals(WorkflowCalls.WORKFLOWS) && WAITS.contains(name));
+            String owner = awaitsChild ? "ChildRun." : "Workflows.";
             if (waits
                     || calls.step(each).filter(WorkflowBodyCheck::hasLongDelay).isPresent()) {
                 problems.warning(
@@ -111,9 +115,9 @@ final class WorkflowBodyCheck {
      * handler, but it now runs only for the failures which that release has recorded.
      */
     private void checkHandlers() {
-        List<String> substitute = List.of("dev/reknit/workflow/StepFailedException");
+        List<String> onlyStepFailed = List.of("dev/reknit/workflow/StepFailedException");
         for (Access each : calls.reach(
-                body.stream().filter(call -> call.caught.equals(substitute)).toList())) {
+                body.stream().filter(call -> call.caught.equals(onlyStepFailed)).toList())) {
             calls.step(each)
                     .ifPresent(step -> problems.warning(
                             WeaveCode.ATTRIBUTE_INEFFECTIVE,
@@ -148,6 +152,7 @@ final class WorkflowBodyCheck {
 
     /** Warns of a field that the body reads and a step changes, because a replay skips the step. */
     private void checkFields() {
+        // A field that the body only assigns, or modifies without using the result, does not count as read.
         Set<Access> reads = new HashSet<>(body);
         for (Access each : body) {
             if (!each.resultUsed) {
