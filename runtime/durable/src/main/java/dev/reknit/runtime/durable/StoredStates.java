@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * Reads the acknowledged states of a store's objects as of a time or position, without the application's classes.
  * Changes nothing in the store. Not thread-safe.
  *
+ * <p>The {@link Timeline} gives each object a {@link Recipe}, which lists the files and records of its state, and loads
+ * them as a {@link PastState}.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class StoredStates {
@@ -65,7 +68,7 @@ public final class StoredStates {
      * @param position {@link Long#MAX_VALUE} to go by the time
      */
     public StoredStates(Store store, Instant time, long position) {
-        this(store, time, position, null);
+        this(store, time, position, /* only= */ null);
     }
 
     /**
@@ -74,8 +77,8 @@ public final class StoredStates {
     public StoredStates(Store store, Instant time, long position, @Nullable Identity only) {
         this.time = time;
         this.timeline = new Timeline(List.of(store), new StoreBackups.Moment(time, position), Set.of(), 0, only);
-        // A damaged log may end before the newest file. Long.MAX_VALUE is excluded, because that position stands for
-        // undecided commits.
+        // If the moment reaches the end of the log, do not stop there: a damaged log may end before the newest file.
+        // Long.MAX_VALUE is excluded, because that position stands for undecided commits.
         this.last = timeline.last() < store.durable() ? timeline.last() : Math.min(position, Long.MAX_VALUE - 1);
     }
 
@@ -86,7 +89,7 @@ public final class StoredStates {
      * @throws dev.reknit.runtime.store.StoreException if a file that a state needs is damaged
      */
     public void read(List<Identity> identities, Consumer<StoredState> to) {
-        load(identities, (identity, recipe, past) -> to.accept(decode(identity, recipe, past)));
+        loadInBatches(identities, (identity, recipe, past) -> to.accept(decode(identity, recipe, past)));
     }
 
     /**
@@ -96,7 +99,7 @@ public final class StoredStates {
      */
     @Internal
     public void check(List<Identity> identities, BiConsumer<Identity, String> unreadable) {
-        load(identities, (identity, recipe, past) -> {
+        loadInBatches(identities, (identity, recipe, past) -> {
             CheckpointHeader header = past.header();
             if (!recipe.isKnown()) {
                 unreadable.accept(identity, "Its state needs a checkpoint that is missing");
@@ -112,11 +115,11 @@ public final class StoredStates {
         });
     }
 
-    private interface Loaded {
+    private interface StateConsumer {
         void accept(Identity identity, Recipe recipe, PastState past);
     }
 
-    private void load(List<Identity> identities, Loaded to) {
+    private void loadInBatches(List<Identity> identities, StateConsumer to) {
         Map<Identity, Recipe> batch = new LinkedHashMap<>();
         long bytes = 0;
         for (Identity each : identities) {
@@ -124,13 +127,13 @@ public final class StoredStates {
             batch.put(each, recipe);
             bytes += recipe.bytes();
             if (bytes > Timeline.BATCH_BYTES) {
-                load(batch, to);
+                loadBatch(batch, to);
                 batch.clear();
                 bytes = 0;
             }
         }
         if (!batch.isEmpty()) {
-            load(batch, to);
+            loadBatch(batch, to);
         }
     }
 
@@ -166,7 +169,7 @@ public final class StoredStates {
         return timeline.of(identity, last, file -> !file.created().isAfter(time));
     }
 
-    private void load(Map<Identity, Recipe> batch, Loaded to) {
+    private void loadBatch(Map<Identity, Recipe> batch, StateConsumer to) {
         Map<ObjectHistory, PastState> loaded = new HashMap<>();
         timeline.load(List.copyOf(batch.values())).forEach(each -> loaded.put(each.object(), each));
         batch.forEach(
@@ -189,7 +192,7 @@ public final class StoredStates {
                 file == null ? 0 : file.number(),
                 recipe.logged().size(),
                 pendingCommands(past) + past.clusterCalls(),
-                true);
+                /* isRetained= */ true);
     }
 
     private static void readValues(PastState past, EncodedRecords.Taker to) {

@@ -27,6 +27,7 @@ public final class CallChanges implements ChangedObjects {
     private final PendingChanges pending;
     private final WatchList watchList;
 
+    /** The source of the entries that are being read; {@code ORDINARY} between reads. */
     private Source source = Source.ORDINARY;
 
     /** Whether the entries that are being read contain a change. */
@@ -74,6 +75,8 @@ public final class CallChanges implements ChangedObjects {
         this.pending = pending;
         this.watchList = watchList;
     }
+
+    // ---- reading the undo log
 
     /** Reads the entries of an outermost call on the object, and returns whether the call has changed anything. */
     public boolean readOutermost(Source origin, UndoLog log, int from) {
@@ -132,10 +135,13 @@ public final class CallChanges implements ChangedObjects {
         return metForeign;
     }
 
+    /** Counts all parts as changed, because an entry has no known object, or reading the entries has failed. */
     private void changedAnything() {
         pending.changedAnything();
         foundChange = true;
     }
+
+    // ---- entries of the undo log
 
     @Override
     public void changed(Object object) {
@@ -144,7 +150,7 @@ public final class CallChanges implements ChangedObjects {
         } else if (isOurs(object)) {
             pending.changed().changed(object);
             foundChange = true;
-            refreshWatched(object);
+            refreshIfWatchedArgument(object);
             if (isComparedByCalls(object)) {
                 table.isChanged(object, /* otherwise= */ true); // The next comparison starts from these contents.
             }
@@ -165,7 +171,7 @@ public final class CallChanges implements ChangedObjects {
             table.keeper().notifyOthers(array);
             pending.changed().changedElement(array, index);
             foundChange = true;
-            refreshWatched(array);
+            refreshIfWatchedArgument(array);
         }
     }
 
@@ -180,6 +186,7 @@ public final class CallChanges implements ChangedObjects {
     @Override
     public void copied(Several all) {
         all.forEach(this::copied);
+        // These objects are the arguments of a journaled call, which the caller may change later.
         if (all instanceof JournaledCall) {
             all.forEach(watchList::addArgument);
         }
@@ -192,12 +199,12 @@ public final class CallChanges implements ChangedObjects {
      */
     @Override
     public void copied(Object object) {
-        refreshWatched(object);
+        refreshIfWatchedArgument(object);
         noteIfForeign(object);
         if (!table.watch(object) && table.isNew(object)) {
             watchList.addCandidate(object);
         }
-        if (table.isChanged(object, source.hasRun())) {
+        if (table.isChanged(object, /* otherwise= */ source.hasRun())) {
             source.changedCopy(object);
             changed(object);
         } else if (source.hasRun() && table.isNew(object)) {
@@ -230,7 +237,10 @@ public final class CallChanges implements ChangedObjects {
                 : StateParts.isAnyOwned() && !table.isKnown(object);
     }
 
-    private void refreshWatched(Object object) {
+    /**
+     * Renews the watch list's fingerprint of an argument, so that this change does not look like one outside of calls.
+     */
+    private void refreshIfWatchedArgument(Object object) {
         if (source.hasRun()) {
             watchList.changedByCall(object);
         }

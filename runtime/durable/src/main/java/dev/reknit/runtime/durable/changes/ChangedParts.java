@@ -17,6 +17,14 @@ import org.jspecify.annotations.Nullable;
  * The set of a durable object's {@linkplain dev.reknit.runtime.durable parts} that have changed, with the changed keys
  * of maps and sets and the changed indexes of arrays. If the changes are unknown, the set stands for all parts. Guarded
  * by the object's lock.
+ *
+ * <p>The field {@link #objects} selects one of three forms:
+ *
+ * <ul>
+ *   <li>{@link #NO_MAP}: {@link #few} has all changes. {@link #nothing} starts here, and {@link #clear} returns here.
+ *   <li>A map, after {@link #switchToMap}: the map and {@link #unhashed} together have all changes.
+ *   <li>Null: all parts, as from {@link #everything}, or after an unknown change or too many changes.
+ * </ul>
  */
 public final class ChangedParts implements ChangedObjects {
     /** The maximum size of the set. A larger set would take too much memory, so all parts count as changed instead. */
@@ -161,7 +169,7 @@ public final class ChangedParts implements ChangedObjects {
         if (keys == ALL_KEYS) {
             return;
         }
-        if (size >= MAX_SIZE || isCheaperToCompare(collection, keys)) {
+        if (size >= MAX_SIZE || hasTooManyIndexes(collection, keys)) {
             changed(collection);
             return;
         }
@@ -179,7 +187,8 @@ public final class ChangedParts implements ChangedObjects {
         changed(array, index);
     }
 
-    private static boolean isCheaperToCompare(Object collection, @Nullable Set<?> indexes) {
+    /** Returns whether so many elements of an array have changed that it should count as changed as a whole. */
+    private static boolean hasTooManyIndexes(Object collection, @Nullable Set<?> indexes) {
         return indexes != null
                 && collection.getClass().isArray()
                 && indexes.size() > Math.min(MAX_SIZE / 16, Array.getLength(collection) / 32);
@@ -234,6 +243,7 @@ public final class ChangedParts implements ChangedObjects {
         }
     }
 
+    /** Moves the {@link #unhashed} parts into the map. */
     private void hashRemaining() {
         for (int i = 0; objects != null && i < unhashed.size(); i++) {
             objects.put(unhashed.get(i), ALL_KEYS);
@@ -246,6 +256,7 @@ public final class ChangedParts implements ChangedObjects {
      * iteration order.
      */
     public void writeTo(GraphEncoding encoding, boolean keepsOrder) {
+        // The small form is written directly, unless the order has to be kept, which only the code below does.
         if (objects == NO_MAP && (few == null || !keepsOrder)) {
             if (few != null) {
                 few.writeTo(encoding);

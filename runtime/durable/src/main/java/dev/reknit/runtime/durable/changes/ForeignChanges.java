@@ -40,9 +40,14 @@ public final class ForeignChanges {
     private final UnsavedState state;
     private final PendingChanges pending;
     private final PendingVerifications verifications;
+
+    /** Writes the contents of records into the live parts. */
     private final GraphPatch patch;
+
+    /** The thread that is applying a record, whose writes are not tracked; null if there is none. */
     private @Nullable Thread applying;
 
+    /** Set by {@link #observe}, and cleared by {@link #forgetParts}. */
     private @Nullable Consumer<Object> observer;
 
     /** The journal position from which all states mean the same part by the same number. */
@@ -51,9 +56,10 @@ public final class ForeignChanges {
     /** The highest number of a part in any record or file, including those that may never be committed. */
     private long highestWritten;
 
-    /** The highest number and the position of the last state that is known to be committed. */
+    /** The highest part number of the last state that is known to be committed. */
     private long highestCommitted;
 
+    /** The journal position of that state. */
     private long committedPosition;
 
     ForeignChanges(UnsavedState state, PendingVerifications verifications, Set<Class<?>> independent) {
@@ -64,6 +70,8 @@ public final class ForeignChanges {
         this.patch = new GraphPatch(
                 state.table(), object.types(), Objects.requireNonNull(object.object()), object.lock(), independent);
     }
+
+    // ---- applying records in place
 
     /** Returns whether the object is exactly as it was saved, and its classes allow records to be applied in place. */
     public boolean canApply() {
@@ -107,6 +115,7 @@ public final class ForeignChanges {
      * @throws StateReadException if it cannot be applied in place; the object must then be recovered
      */
     public void apply(long position, CommitRecord.Section section, ReturnedCollections returned) {
+        // Spilled changes, a whole state, and a record after a gap all need a recovery.
         if (!section.isInline()
                 || section.base() == 0
                 || section.base() > pending.baseline().position()) {
@@ -127,7 +136,7 @@ public final class ForeignChanges {
 
     /** Notes a part that a record has changed, so that the change is not mistaken for an unsaved one. */
     private void patched(Object part) {
-        written(part);
+        noteWritten(part);
         state.watchList().changedByCall(part);
     }
 
@@ -142,6 +151,8 @@ public final class ForeignChanges {
             applying = null;
         }
     }
+
+    // ---- part numbers across recoveries
 
     /**
      * Continues the numbering of the state that is being recovered.
@@ -198,6 +209,8 @@ public final class ForeignChanges {
         return observer;
     }
 
+    // ---- callbacks of UnsavedState
+
     /** Called by any thread. */
     boolean isAppliedByThisThread() {
         return applying == Thread.currentThread();
@@ -208,7 +221,8 @@ public final class ForeignChanges {
         encoding.reserveNumbers(uniqueSince);
     }
 
-    private void written(Object part) {
+    /** Notes that a record or file has a part, whichever process wrote it. */
+    private void noteWritten(Object part) {
         highestWritten = Math.max(highestWritten, state.table().number(part));
         if (observer != null) {
             observer.accept(part);
@@ -216,7 +230,7 @@ public final class ForeignChanges {
     }
 
     void appended(EncodedCheckpoint record) {
-        record.encoding().written().forEach(this::written);
+        record.encoding().written().forEach(this::noteWritten);
         if (record.base() == 0) { // The record has the whole state.
             forgetParts();
         } else {
@@ -225,7 +239,7 @@ public final class ForeignChanges {
     }
 
     void fileEncoded(GraphEncoding encoding) {
-        encoding.written().forEach(this::written);
+        encoding.written().forEach(this::noteWritten);
         reserveNumbers(encoding);
     }
 

@@ -32,6 +32,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>If changes are not known, a set stands for all parts, and the whole state is written.
  * </ul>
  *
+ * <p>Two flags can be read without the lock. {@link #lastFile} says whether a checkpoint file is needed.
+ * {@link #unlogged} says whether a crash would lose a change: {@link #markUnlogged} sets it, and a record
+ * ({@link #committed}) or a durable file ({@link #takeForFile}, then {@link #fileAdopted}) clears it.
+ *
  * <p>Guarded by the object's lock, unless stated otherwise.
  */
 public final class PendingChanges {
@@ -62,7 +66,7 @@ public final class PendingChanges {
     private final OutsideWrites outsideWrites = new OutsideWrites();
     private final ReplicaDrift drift = new ReplicaDrift();
 
-    /** These callbacks are stored in fields, so that a commit does not allocate them. */
+    /** The method {@link #found(Object)}. This callback and the next two are fields, to avoid allocations. */
     final Consumer<Object> found = this::found;
 
     final Consumer<Object> foundOutside = this::foundOutside;
@@ -74,7 +78,10 @@ public final class PendingChanges {
      */
     private ChangedParts changed = ChangedParts.everything();
 
+    /** The changes that are in the journal, but not yet in a checkpoint file. */
     private ChangedParts logged = ChangedParts.nothing();
+
+    /** The changes that are only in the checkpoint file that is being written. */
     private ChangedParts underWay = ChangedParts.nothing();
 
     private volatile Unlogged unlogged = Unlogged.NONE;
@@ -92,6 +99,7 @@ public final class PendingChanges {
      * contain the part.
      */
     public void found(Object part) {
+        // A part without a mark has no write barrier that could have notified them.
         if (!(part instanceof Marked) && !changed.has(part)) {
             keeper.notifyOthers(part);
         }
@@ -308,6 +316,7 @@ public final class PendingChanges {
         underWay = changed;
         logged = ChangedParts.nothing();
         changed = ChangedParts.nothing();
+        // The changes that were only in memory are in this file now.
         unlogged = unlogged == Unlogged.IN_MEMORY ? Unlogged.IN_PENDING_FILE : Unlogged.NONE;
         lastFile = LastFile.CURRENT;
         baseline.fileEncoded();

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * object of the same class has found a write. Otherwise a thread of the store audits the state later, in steps, and an
  * event reports that the audit was deferred.
  *
+ * <p>{@link #beforeFile} and {@link #beforeRecord} choose a limit for {@link #auditNowOrLater}. A background audit goes
+ * from {@link #schedule} through {@link #submitStep} to {@link #step}, which submits the next step.
+ *
  * <p>Guarded by the object's lock, unless stated otherwise.
  */
 final class ReflectedWrites {
@@ -39,7 +42,7 @@ final class ReflectedWrites {
     private static final long UNLIMITED = Long.MAX_VALUE;
 
     /** The limit of one step of a background audit, on both its work and the bytes that it verifies first. */
-    private static final long STEP = 1 << 17;
+    private static final long STEP_LIMIT = 1 << 17;
 
     private static final long FIRST_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long MAX_DELAY_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -51,7 +54,7 @@ final class ReflectedWrites {
     private final StateBinding binding;
 
     /** The amount of work that the last audit took; a lower bound if that audit was abandoned. */
-    private long work;
+    private long lastAuditWork;
 
     /** The number of journaled calls at the last audit that was made in one step. */
     private long callsAtLastAudit = -1;
@@ -66,7 +69,8 @@ final class ReflectedWrites {
     @GuardedBy("this")
     private @Nullable Cancellable timer;
 
-    private boolean reportedUncompared;
+    /** Whether {@link #reportDeferred} has run for this object. */
+    private boolean reportedDeferred;
 
     ReflectedWrites(
             ObjectTable table,
@@ -110,7 +114,7 @@ final class ReflectedWrites {
 
     /** Returns whether every record and file gets an audit. */
     boolean isSuspect() {
-        return binding.object().type().reflects() || writtenClass() != null;
+        return binding.object().type().reflects() || reflectivelyWrittenClass() != null;
     }
 
     /** Returns false with {@code reknit/verify=strict}, where an audit would hide a missing write barrier. */
@@ -119,30 +123,35 @@ final class ReflectedWrites {
     }
 
     /** Returns the class of the first reflective write that was found in any object of this durable class. */
-    private @Nullable String writtenClass() {
+    private @Nullable String reflectivelyWrittenClass() {
         ObjectContext object = binding.object();
         return object.store().reflected().get(object.type().type());
     }
 
+    /**
+     * Audits the state now if that takes at most {@code maxWork}. Otherwise a saved state gets a background audit. No
+     * audit is needed if the whole state is about to be written.
+     */
     private void auditNowOrLater(long maxWork, Consumer<Object> found) {
         Object self = binding.object().object();
         if (self == null || pending.isAllChanged()) {
             return;
         }
-        if (work > maxWork || !audit(self, maxWork, found)) {
+        if (lastAuditWork > maxWork || !tryAuditNow(self, maxWork, found)) {
             if (pending.baseline().isSaved()) {
-                reportUncompared();
+                reportDeferred();
                 schedule();
             }
-        } else if (work > (writtenClass() == null ? MAX_FILE_WORK : MAX_RECORD_WORK) && isSuspect()) {
+        } else if (lastAuditWork > (reflectivelyWrittenClass() == null ? MAX_FILE_WORK : MAX_RECORD_WORK) && isSuspect()) {
             reportCost();
         }
     }
 
-    private boolean audit(Object self, long maxWork, Consumer<Object> found) {
+    /** Runs an audit in one step, and returns false if it was abandoned at {@code maxWork}. */
+    private boolean tryAuditNow(Object self, long maxWork, Consumer<Object> found) {
         Audit audit = new Audit(table, self);
         boolean done = advance(audit, UNLIMITED, maxWork, found);
-        work = done ? audit.work() : maxWork + 1;
+        lastAuditWork = done ? audit.work() : maxWork + 1;
         callsAtLastAudit = done ? binding.mode().count() : callsAtLastAudit;
         return done;
     }
@@ -165,6 +174,7 @@ final class ReflectedWrites {
         });
     }
 
+    /** Adds a part that an audit has found. A saved part other than a tracked collection makes the class suspect. */
     private void foundReflected(Object part) {
         ObjectContext object = binding.object();
         if (table.isSaved(part) && !(part instanceof TrackedCollection)) {
@@ -175,6 +185,7 @@ final class ReflectedWrites {
         pending.found(part);
     }
 
+    /** Warns, once for each class, that its audits are expensive because it is suspect. */
     private void reportCost() {
         ObjectContext object = binding.object();
         if (object.store().isFirst(List.of(object.type().type(), ReflectedWrites.class))) {
@@ -182,18 +193,18 @@ final class ReflectedWrites {
             if (object.type().reflects()) {
                 object.store().report(StoreCode.REFLECTIVE_WRITE_POSSIBLE, type);
             } else {
-                object.store().report(StoreCode.REFLECTIVE_WRITE_DETECTED, type, writtenClass());
+                object.store().report(StoreCode.REFLECTIVE_WRITE_DETECTED, type, reflectivelyWrittenClass());
             }
         }
     }
 
-    private void reportUncompared() {
+    private void reportDeferred() {
         ObjectContext object = binding.object();
         StoreContext store = object.store();
-        if (!reportedUncompared && store.isFirst(List.of(object.type().type(), CheckpointEvent.Uncompared.class))) {
+        if (!reportedDeferred && store.isFirst(List.of(object.type().type(), CheckpointEvent.Uncompared.class))) {
             store.environment().publish(new CheckpointEvent.Uncompared(object.toString(), store.toString()));
         }
-        reportedUncompared = true;
+        reportedDeferred = true;
     }
 
     // ---- in the background
@@ -207,17 +218,17 @@ final class ReflectedWrites {
         if (timer == null && object.isReady()) {
             WeakReference<ReflectedWrites> weak = new WeakReference<>(this);
             try {
-                timer = object.store().environment().scheduler().schedule(delayNanos, () -> begin(weak.get()));
+                timer = object.store().environment().scheduler().schedule(delayNanos, () -> beginBackgroundAudit(weak.get()));
             } catch (Throwable noTimer) {
                 object.store().failed(object, noTimer);
             }
         }
     }
 
-    private static void begin(@Nullable ReflectedWrites writes) {
+    private static void beginBackgroundAudit(@Nullable ReflectedWrites writes) {
         if (writes != null) {
-            writes.elapsed();
-            writes.submit(null);
+            writes.clearTimer();
+            writes.submitStep(/* running= */ null);
         }
     }
 
@@ -225,7 +236,7 @@ final class ReflectedWrites {
      * Clears the timer, so that a later checkpoint schedules another audit. The running audit may already have passed
      * the parts that change before that checkpoint.
      */
-    private synchronized void elapsed() {
+    private synchronized void clearTimer() {
         timer = null;
         delayNanos = Math.min(MAX_DELAY_NANOS, 2 * delayNanos);
     }
@@ -234,28 +245,28 @@ final class ReflectedWrites {
      * Submits the next step of a background audit. Each step is a separate task, so that checkpoints can run in
      * between. Called by any thread.
      */
-    private void submit(@Nullable Audit begun) {
+    private void submitStep(@Nullable Audit running) {
         var unused = binding.object().store().writer().submit(() -> {
-            if (!BetweenCalls.run(binding.object().lock(), () -> watchList.suspend(() -> step(begun)))) {
+            if (!BetweenCalls.run(binding.object().lock(), () -> watchList.suspend(() -> step(running)))) {
                 schedule();
             }
         });
     }
 
     /** Runs one step. Always returns true, so that false from {@link BetweenCalls#run} means that it did not run. */
-    private boolean step(@Nullable Audit begun) {
+    private boolean step(@Nullable Audit running) {
         Object self = binding.object().object();
         if (self == null || !binding.object().saves() || binding.isRetired() || pending.isAllChanged()) {
             return true;
         }
-        Audit audit = begun == null ? new Audit(table, self) : begun;
-        boolean done = advance(audit, STEP, STEP, this::foundReflected);
+        Audit audit = running == null ? new Audit(table, self) : running;
+        boolean done = advance(audit, STEP_LIMIT, STEP_LIMIT, this::foundReflected);
         if (isSuspect()) { // The checkpoint has an audit of its own.
             binding.listener().checkpointNeeded();
         } else if (done) {
-            work = audit.work();
+            lastAuditWork = audit.work();
         } else {
-            submit(audit);
+            submitStep(audit);
         }
         return true;
     }

@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * {@link WatchList}. A difference goes to {@code pending.found} if a save follows anyway, or else to
  * {@code pending.foundOutside}, which also arranges a save.
  *
- * <p>Guarded by the object's lock, unless stated otherwise.
+ * <p>To <i>verify</i> a record or file is to compare its bytes with the live parts later. An <i>audit</i> compares the
+ * tracked parts too, to find writes by reflection. Guarded by the object's lock, unless stated otherwise.
  */
 public final class UnsavedState implements CommitView, CheckpointView, ObjectTable.Listener {
     /** The number of bytes of a file that are verified in one step, while calls wait. */
@@ -57,22 +58,17 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     private final ReflectedWrites reflected;
     private final LogVolume volume = new LogVolume();
 
-    /**
-     * The buffers of the last record, unless they are large. The record is verified before the buffers are overwritten.
-     */
+    /** The buffers of the last record, unless they are large. They are overwritten only after it is verified. */
     private @Nullable EncodedCheckpoint reusable;
 
-    /**
-     * Whether a record has been encoded. The buffers of the first record are dropped, because an object that is loaded
-     * for one call would never reuse them.
-     */
+    /** False until the first record, whose buffers are not kept: an object may be loaded for just one call. */
     private boolean hasEncodedRecord;
 
-    /** The highest part number that was assigned before the record whose outcome is not yet known. */
+    /** The last part number before the record in progress, for {@link #isNew}; the maximum between records. */
     private long numberedBefore = Long.MAX_VALUE;
 
     /** Whether the last search for shared parts found some of them unreachable. */
-    private boolean droppedShared;
+    private boolean skippedUnreachableShared;
 
     /** Null unless other processes change the object too. */
     private @Nullable ForeignChanges foreign;
@@ -126,10 +122,10 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
             // The first checkpoint reports the failure. The parts that were not reached stay untracked.
         }
         if (!hasCheckpoint()) {
-            table.beginAnew();
-            encoding.written().forEach(table::expect);
+            table.beginAnew(); // Marks all parts as unsaved again.
+            encoding.written().forEach(table::expect); // Takes their fingerprints.
         } else {
-            table.forget(encoding.written(), last);
+            table.forget(encoding.written(), last); // Marks the newly numbered parts as unsaved again.
         }
     }
 
@@ -260,20 +256,21 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
             table.compare(pending::isKnownToBeChanged, changed);
             reflected.auditNow(changed);
         } else {
-            compareIfSmall(changed);
+            compareAllIfSmall(changed);
         }
         watchList.compareArguments(/* byCall= */ true, changed);
         watchList.scheduleIfDropped();
+        // True if a caller holds an unknown object that may be a new part.
         return watchList.hasHandedOut() && compareHandedOut(/* byCall= */ true, changed) && pending.mayHaveNewParts();
     }
 
     /** Compares all untracked parts if they are few and small, and notifies the listener of changes. */
     public void compareIfSmall() {
         assert object().isLocked();
-        compareIfSmall(pending.foundOutside);
+        compareAllIfSmall(pending.foundOutside);
     }
 
-    private void compareIfSmall(Consumer<Object> changed) {
+    private void compareAllIfSmall(Consumer<Object> changed) {
         if (table.compares() && table.comparesLittle()) {
             table.compareBeforeCall(changed);
         }
@@ -340,10 +337,10 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     /** Takes the writes that other threads have reported, and verifies the last record. */
     private void gatherOutsideWrites() {
         pending.drainOutsideWrites();
-        droppedShared = false;
+        skippedUnreachableShared = false;
         Object self = pending.outsideWrites().hasShared() ? object().object() : null;
         if (self != null) {
-            droppedShared = SharedParts.resolve(self, table, pending);
+            skippedUnreachableShared = SharedParts.resolve(self, table, pending);
         }
         verifications.verifyRecord(pending.found);
     }
@@ -388,7 +385,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
             encoding.finish();
             return record.finished(root, whole ? 0 : baseline().position());
         } catch (Throwable failure) {
-            recordFailed(whole, encoding);
+            discardRecord(whole, encoding);
             Object unsaveable = encoding.refused();
             if (whole || unsaveable == null || has(unsaveable)) {
                 throw failure;
@@ -415,10 +412,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         return fresh;
     }
 
-    /**
-     * Notes that a record was appended to the journal and ends at a position. An empty record has the position of the
-     * baseline.
-     */
+    /** Notes that an appended record ends at a position. An empty record has the position of the baseline. */
     public void recordAppended(EncodedCheckpoint record, long position) {
         assert object().isLocked();
         numberedBefore = Long.MAX_VALUE;
@@ -442,11 +436,11 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         if (!encoding.isReusable()) {
             reusable = null;
         }
-        verifications.setRecord(encoding.look(record.records().objects()));
+        verifications.setRecord(encoding.look(record.records().objects())); // To be verified later.
     }
 
     private void countAppended(EncodedCheckpoint record) {
-        if (record.base() == 0) {
+        if (record.base() == 0) { // The record has the whole state.
             if (binding.listener().isPacked()) {
                 volume.reset();
             }
@@ -457,16 +451,16 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
 
     @Override
     public void recordFailed(EncodedCheckpoint record) {
-        recordFailed(record.base() == 0, record.encoding());
+        discardRecord(/* whole= */ record.base() == 0, record.encoding());
     }
 
-    private void recordFailed(boolean whole, GraphEncoding encoding) {
+    private void discardRecord(boolean whole, GraphEncoding encoding) {
         assert object().isLocked();
         numberedBefore = Long.MAX_VALUE;
         if (whole) {
             baseline().detach();
         }
-        if (droppedShared) {
+        if (skippedUnreachableShared) {
             pending.changedAnything(); // The rollback may make those parts reachable again.
         }
         reusable = null;
@@ -527,7 +521,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         verifications.verifyFile(Long.MAX_VALUE, pending.found);
         reflected.beforeFile(last);
         if (table.compares()) {
-            table.takeOutdated(array -> {
+            table.takeOutdated(array -> { // Arrays without a valid fingerprint count as changed.
                 pending.changed().changed(array);
                 pending.markFileStale();
             });
@@ -541,10 +535,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         return pending.isFileStale();
     }
 
-    /**
-     * Returns whether a part is certain to be written. A part that is known to have changed is written only if a
-     * checkpoint is made at all.
-     */
+    /** Returns whether a checkpoint is certain to be made and to contain a part, which then needs no comparison. */
     private boolean willBeWritten(Object part, boolean logsFirst) {
         return pending.isFileStale()
                 && pending.changed().isKnown()
@@ -589,20 +580,17 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
             volume.stateBytes(file.records().bytes());
         }
         verifications.setFile(encoding.look(file.records().objects()));
-        table.lookAtNew();
-        if (inJournal) {
+        table.lookAtNew(); // Takes the first fingerprints of new parts.
+        if (inJournal) { // A journal record has the same changes.
             addNumberedAfter(lastLogged, encoding.written());
-        } else if (changes == null) {
+        } else if (changes == null) { // A full checkpoint.
             pending.allUnderWay();
         } else {
             pending.underWay().add(encoding.written());
         }
     }
 
-    /**
-     * Marks the parts that another thread has added between the record and the file as changed, because the next record
-     * has to contain them.
-     */
+    /** Marks the parts that another thread added between the record and the file as changes for the next record. */
     private void addNumberedAfter(long lastLogged, List<Object> encoded) {
         if (table.last() > lastLogged) {
             encoded.stream()
@@ -637,7 +625,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     public boolean finishFileStep() {
         assert object().isLocked();
         if (!verifications.hasFile()) {
-            return table.letGo(RELEASED_REFERENCES);
+            return table.letGo(RELEASED_REFERENCES); // Holds more parts weakly.
         }
         verifications.verifyFile(VERIFIED_BYTES, pending.foundOutside);
         return true;
@@ -699,9 +687,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         return compareHandedOutBeforeCall() || drift().hasDiverged();
     }
 
-    /**
-     * Notes that the replicas are equal. A part with a queued write is not tracked, and may differ again at any time.
-     */
+    /** Notes that the replicas are equal, unless a write is queued: its part may change again unreported. */
     public void markInSync() {
         assert object().isLocked();
         drift().markInSync();

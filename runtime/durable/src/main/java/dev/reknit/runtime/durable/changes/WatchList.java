@@ -32,8 +32,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The {@linkplain dev.reknit.runtime.durable untracked parts} of one durable object to which callers hold references:
  * arrays, dates, library collections and the like. They cannot report a write, so they are compared. (This is unrelated
- * to the <i>watched</i> flag of a mark.) A part that a caller has read or received is <i>handed out</i>. Parts are held
- * weakly, and the oldest are dropped at these limits:
+ * to the <i>watched</i> flag of a mark.) A part that a caller has read or received is <i>handed out</i>. An object is
+ * <i>known</i> once an encoding has found it in the state, and numbered it. Parts are held weakly, and the oldest are
+ * <i>evicted</i> at these limits:
  *
  * <table class="striped">
  *   <caption>Limits</caption>
@@ -47,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  *       <td>{@value #MAX_PER_THREAD} before the unit</td></tr>
  * </table>
  *
- * <p>Once a part was dropped, a background comparison of all untracked parts follows the calls, so a limit only delays
+ * <p>Once a part was evicted, a background comparison of all untracked parts follows the calls, so a limit only delays
  * the saving of a write. Guarded by the object's lock, unless stated otherwise.
  *
  * <p>The first three rows are the queues {@link #handedOut}, {@link #contained} and {@link #arguments}; the last is
@@ -56,10 +57,14 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>{@link #addResult} queues the array, and has the listener schedule a comparison in case no call follows.
  *   <li>The caller writes an element. {@link #compareHandedOut} finds that, in the next call or in the background.
- *   <li>A call trims the queue only after comparing it. If that removes the array, {@link #hasDropped} is set, and
+ *   <li>A call trims the queue only after comparing it. If that removes the array, {@link #hasEvicted} is set, and
  *       stays set because the caller may hold the array indefinitely. {@link #compareDroppedStep} then finds later
  *       writes.
  * </ol>
+ *
+ * <p>"Dropped" in a method name means evicted. {@link #dropUnknown} and {@link #dropCandidates} are no evictions: they
+ * remove entries that are no longer needed. The {@link #candidates} are never compared; they only serve {@link
+ * #mayBePart} and {@link #mayBeAnyHeld}.
  */
 public final class WatchList {
     private static final int MAX_HANDED_OUT = 64;
@@ -72,10 +77,10 @@ public final class WatchList {
     private static final int MAX_ELEMENTS = 1 << 16;
 
     /** The number of parts that a background comparison reads while calls wait. */
-    private static final int STEP = 1 << 10;
+    private static final int PARTS_PER_STEP = 1 << 10;
 
     /** Limits the warnings about changes that were found late, since each one searches the whole state. */
-    private static final int MAX_SEARCHES = 3;
+    private static final int MAX_LATE_REPORTS = 3;
 
     /**
      * The parts that each thread holds. An untracked part does not refer to its owner, so an atomic unit looks up the
@@ -87,18 +92,19 @@ public final class WatchList {
     private final StateBinding binding;
     private final Consumer<Object> addArgument = this::addArgument;
 
-    /** The parts that were handed out, oldest first. May contain duplicates until it is compacted. */
+    /** The parts that were handed out, oldest first. May contain duplicates until {@link #removeDuplicates}. */
     @GuardedBy("handedOut")
     private final Deque<Entry> handedOut = new ArrayDeque<>(0);
 
+    /** The size of {@link #handedOut} above which an addition removes the duplicates. */
     @GuardedBy("handedOut")
-    private int compactAt = MAX_HANDED_OUT;
+    private int deduplicateAt = MAX_HANDED_OUT;
 
-    /** The number of additions to {@link #handedOut}; wraps around. */
+    /** Counts the additions to {@link #handedOut}, so that {@link #lateChangeReporter} notices concurrent ones. */
     @GuardedBy("handedOut")
     private int additions;
 
-    /** The last of {@link #handedOut}, or null if that is empty. */
+    /** The last of {@link #handedOut}, or null if that is empty. Can be read without the monitor. */
     private volatile @Nullable Entry newest;
 
     /**
@@ -118,21 +124,35 @@ public final class WatchList {
      */
     private @Nullable Cache<Object, Boolean> candidates;
 
-    /** Whether another thread has read a part during a call. That thread may be working on behalf of the call. */
+    /**
+     * Whether another thread has read a part during a call, perhaps on behalf of that call. Set by {@link #addRead};
+     * the next {@link #compareHandedOut} of a call clears it, and includes the large parts.
+     */
     private volatile boolean readDuringCall;
 
-    /** Whether a caller may hold a part that is not watched. */
-    private volatile boolean hasDropped;
+    /**
+     * Whether a caller may hold a part that calls do not compare, because it was evicted or is {@linkplain #isLarge
+     * large}. Only {@link #forgetDropped} clears it.
+     */
+    private volatile boolean hasEvicted;
 
     /** The position in the table below which the running background comparison continues; 0 if none is running. */
     private int uncomparedBelow;
 
+    /** Whether {@link #suspend} is running, so that the reads of the lock holder are not those of a caller. */
     private boolean suspended;
-    private boolean reportedLarge;
-    private int searches;
 
+    /** Whether {@link #reportLarge} has run for this object. */
+    private boolean reportedLarge;
+
+    /** The number of calls of {@link #reportLate}, whether or not they have warned. */
+    private int lateReports;
+
+    /** A queued part. Only arguments have a fingerprint here; the table has those of the other parts. */
     private static class Entry extends WeakReference<Object> {
         private long fingerprint;
+
+        /** The encoded size, which counts towards the byte limit of the queue; 0 in {@link #handedOut}. */
         private int bytes;
 
         Entry(Object part) {
@@ -148,6 +168,7 @@ public final class WatchList {
         }
     }
 
+    /** A part in {@link #HELD_BY_THREAD}, with the keeper of its state. */
     private static final class HeldEntry extends WeakReference<Object> {
         private final WeakReference<Keeper> owner;
 
@@ -168,6 +189,7 @@ public final class WatchList {
     void addRead(Object part) {
         InstanceLock lock = binding.object().lock();
         boolean hasLock = lock.isHeldByCurrentThread();
+        // Ignore the runtime's own reads.
         if (!UndoLog.isPaused() && !(hasLock && suspended)) {
             addHandedOut(part);
             if (!hasLock) {
@@ -197,6 +219,7 @@ public final class WatchList {
 
     /** Adds the new parts of a commit, since they may have been arguments. */
     public void addNewParts(EncodedCheckpoint changes) {
+        // The state has untracked parts.
         if (table.compares()) {
             if (!suspended) {
                 changes.encoding().forEachNew(addArgument);
@@ -218,9 +241,9 @@ public final class WatchList {
             handedOut.add(entry);
             newest = entry;
             additions++;
-            if (handedOut.size() > compactAt) {
-                compact(identitySet());
-                compactAt = Math.max(MAX_HANDED_OUT, 2 * handedOut.size());
+            if (handedOut.size() > deduplicateAt) {
+                removeDuplicates(identitySet());
+                deduplicateAt = Math.max(MAX_HANDED_OUT, 2 * handedOut.size());
             }
         }
     }
@@ -232,6 +255,7 @@ public final class WatchList {
             HELD_BY_THREAD.set(held);
         }
         if (held.isEmpty() || !held.getLast().refersTo(part)) {
+            // The limit applies only outside of atomic units.
             while (held.size() >= MAX_PER_THREAD && HeldLocks.current() == null) {
                 held.remove();
             }
@@ -311,7 +335,7 @@ public final class WatchList {
                 anyNew[0] |= table.changesUnnoticed(each);
             } else if (!withLarge && isLarge(each)) {
                 reportLarge(each);
-                hasDropped = true;
+                hasEvicted = true;
             } else {
                 (table.isChanged(each, /* otherwise= */ false) ? changed : unchanged).accept(each);
             }
@@ -322,11 +346,15 @@ public final class WatchList {
         return anyNew[0];
     }
 
+    /**
+     * Visits the handed-out parts, the untracked parts within them, and {@link #contained}, each once. With {@code
+     * trims}, it also applies the limits; a part that it evicts is still visited this time.
+     */
     private void forEachHandedOut(boolean trims, Consumer<Object> to) {
         Set<Object> seen = identitySet();
         Deque<Object> parts;
         synchronized (handedOut) {
-            compact(seen);
+            removeDuplicates(seen);
             parts = new ArrayDeque<>(handedOut.size());
             for (Entry each : handedOut) {
                 Object part = each.get();
@@ -362,6 +390,7 @@ public final class WatchList {
         walk(new ArrayDeque<>(seen), seen, table, to);
     }
 
+    /** Visits the given objects, and the untracked parts that they lead to and that are not in {@code seen}. */
     private static void walk(Deque<Object> unvisited, Set<Object> seen, ObjectTable table, Consumer<Object> to) {
         Consumer<Object> follow = inner -> {
             if (seen.add(inner)) {
@@ -393,7 +422,7 @@ public final class WatchList {
     }
 
     /**
-     * Passes the parts that this thread holds to a consumer, with the keepers of their states. Then drops the parts,
+     * Passes the parts that this thread holds to a consumer, with the keepers of their states. Then forgets them,
      * unless the consumer has thrown.
      */
     public static void drainHeldByThread(BiConsumer<Object, Keeper> to) {
@@ -410,19 +439,19 @@ public final class WatchList {
         }
     }
 
-    // ---- dropping
+    // ---- removing entries
 
     /**
-     * Drops the objects that were handed out, but that the last encoding did not reach: they are not in the state. The
-     * parts that such an object contains, such as the elements of a returned copy, stay watched.
+     * Removes the objects that were handed out but that the last encoding did not reach: they are not in the state. The
+     * parts that such an object contains, such as the elements of a returned copy, move to {@link #contained}.
      */
     public void dropUnknown() {
-        Deque<Object> dropped = takeUnknown();
-        if (dropped != null && table.compares()) {
+        Deque<Object> unknown = takeUnknown();
+        if (unknown != null && table.compares()) {
             Set<Object> seen = identitySet();
-            seen.addAll(dropped);
+            seen.addAll(unknown);
             List<Entry> found = new ArrayList<>();
-            walk(dropped, seen, table, each -> {
+            walk(unknown, seen, table, each -> {
                 if (table.isKnown(each) && table.changesUnnoticed(each)) {
                     found.add(new Entry(each));
                 }
@@ -453,7 +482,7 @@ public final class WatchList {
 
     /** Keeps the newest entry of each part that is still reachable, and adds those parts to an empty set. */
     @GuardedBy("handedOut")
-    private void compact(Set<Object> seen) {
+    private void removeDuplicates(Set<Object> seen) {
         for (int i = handedOut.size(); i > 0; i--) {
             Entry each = handedOut.removeLast();
             Object part = each.get();
@@ -463,7 +492,7 @@ public final class WatchList {
         }
     }
 
-    /** Keeps the newest entries that fit into the limits. */
+    /** Keeps the newest entries that fit into the limits. Evicting a known part sets {@link #hasEvicted}. */
     private void trim(Deque<Entry> entries, int maxCount, long maxBytes) {
         int count = 0;
         long bytes = 0;
@@ -473,38 +502,43 @@ public final class WatchList {
                 entries.addFirst(each);
                 count++;
                 bytes += each.bytes;
-            } else if (!hasDropped) {
+            } else if (!hasEvicted) {
                 Object part = each.get();
-                hasDropped = part != null && table.isKnown(part);
+                hasEvicted = part != null && table.isKnown(part);
             }
         }
     }
 
-    /** Schedules the comparison that a call would have made without the limits. */
+    /** Schedules a background comparison if a part was evicted, unless each call compares all parts anyway. */
     void scheduleIfDropped() {
-        if (hasDropped && !table.comparesLittle()) {
+        if (hasEvicted && !table.comparesLittle()) {
             binding.listener().partWatched();
         }
     }
 
+    /** Leaves the evicted parts to checkpoints, so that calls no longer schedule a comparison. Needs no lock. */
     void forgetDropped() {
-        hasDropped = false;
+        hasEvicted = false;
     }
 
-    /** Compares the next untracked parts, if any part was dropped. Returns whether more steps remain. */
+    /**
+     * Runs one step of the background comparison, and returns whether more steps remain. The evicted parts are not
+     * recorded, so the steps cover all untracked parts of the table, from its end downwards.
+     */
     boolean compareDroppedStep(PendingChanges pending) {
-        if (hasDropped || uncomparedBelow > 0) {
+        if (hasEvicted || uncomparedBelow > 0) {
             int end = uncomparedBelow == 0 ? Integer.MAX_VALUE : uncomparedBelow;
-            Consumer<Object> late = lateChangeReporter();
+            Consumer<Object> warnIfUnwatched = lateChangeReporter();
             // A part that calls have changed may have an outdated fingerprint. It is left to the checkpoint if a false
             // report would be costly, or would make other copies of the object appear to differ.
-            boolean hasCopies = binding.mode().replaysCalls()
+            boolean isReplayedOrCopied = binding.mode().replaysCalls()
                     || binding.object().isMovable()
                     || binding.object().hasReplicas();
-            Predicate<Object> skipped = part -> (hasCopies || isLarge(part)) && pending.isChangedSinceFile(part);
-            uncomparedBelow = table.compareRange(Math.max(0, end - STEP), end, skipped, part -> {
+            Predicate<Object> skipped = part -> (isReplayedOrCopied || isLarge(part)) && pending.isChangedSinceFile(part);
+            uncomparedBelow = table.compareRange(Math.max(0, end - PARTS_PER_STEP), end, skipped, part -> {
+                // No warning for an array that is known to have changed: its fingerprint may just be outdated.
                 if (!pending.isChangedSinceFile(part) || !part.getClass().isArray()) {
-                    late.accept(part);
+                    warnIfUnwatched.accept(part);
                 }
                 pending.foundOutside(part);
             });
@@ -525,7 +559,7 @@ public final class WatchList {
         candidates.put(object, true);
     }
 
-    /** Drops the candidates, because an encoding has now numbered all of them that are in the state. */
+    /** Clears the candidates, because an encoding has now numbered all of them that are in the state. */
     void dropCandidates() {
         candidates = null;
     }
@@ -560,27 +594,29 @@ public final class WatchList {
     }
 
     /**
-     * Returns a consumer for the changed parts that a checkpoint finds. The consumer warns about changes that no call
-     * would have detected. If another thread obtains a part meanwhile, the consumer cannot tell, and does not warn.
+     * Returns a consumer for the changed parts that a checkpoint or a background comparison finds. The consumer warns
+     * about a part that is in none of the queues, because no call would have detected its change.
      */
     Consumer<Object> lateChangeReporter() {
-        if (searches == MAX_SEARCHES || table.comparesLittle()) {
+        if (lateReports == MAX_LATE_REPORTS || table.comparesLittle()) {
             return any -> {};
         }
         Set<Object> watched = identitySet();
         int[] additionsBefore = {0};
         return part -> {
             CommitView state = CommitView.of(table.keeper());
-            if (searches == MAX_SEARCHES || (state != null && state.parts().isUsedWithoutLock(part))) {
+            if (lateReports == MAX_LATE_REPORTS || (state != null && state.parts().isUsedWithoutLock(part))) {
                 return;
             }
+            // Collect the queued parts only when a change is found, which is rare.
             if (watched.isEmpty()) {
                 additionsBefore[0] = additions();
                 arguments.forEach(each -> watched.add(each.get()));
                 forEachHandedOut(/* trims= */ false, watched::add);
             }
+            // If another thread has obtained a part meanwhile, the set is incomplete and proves nothing.
             if (!watched.contains(part) && additionsBefore[0] == additions()) {
-                searches++;
+                lateReports++;
                 reportLate(part);
             }
         };
@@ -592,6 +628,7 @@ public final class WatchList {
         }
     }
 
+    /** Warns, once for each durable class and class of part, if a search finds the part still in the state. */
     private void reportLate(Object part) {
         ObjectContext owner = binding.object();
         Object self = owner.object();

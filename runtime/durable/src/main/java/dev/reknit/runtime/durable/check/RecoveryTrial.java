@@ -54,9 +54,10 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 public final class RecoveryTrial {
+    /** Finds the durable classes that may recover a stored object. */
     private final Claimants claimants;
     private final Map<Class<?>, Function<@Nullable Object, ?>> factories;
-    private final String name;
+    private final String storeName;
     private final CheckReport report;
 
     /** The objects that the running factory has constructed, directly or through references. */
@@ -65,6 +66,7 @@ public final class RecoveryTrial {
     /** The differences of the recovered objects. */
     private final Map<Identity, Set<Difference>> results = new HashMap<>();
 
+    /** A constructed object, with the stored state that its recovery has decoded, if any. */
     private static final class Observed implements ObjectExtension {
         final DurableObject durable;
 
@@ -94,11 +96,11 @@ public final class RecoveryTrial {
     public RecoveryTrial(
             Collection<Class<?>> classes,
             Map<Class<?>, Function<@Nullable Object, ?>> factories,
-            String name,
+            String storeName,
             CheckReport report) {
-        this.claimants = new Claimants(classes, any -> null, name);
+        this.claimants = new Claimants(classes, any -> null, storeName);
         this.factories = factories;
-        this.name = name;
+        this.storeName = storeName;
         this.report = report;
     }
 
@@ -107,6 +109,7 @@ public final class RecoveryTrial {
      * own, whose stores are redirected. The caller closes those.
      */
     public void run(Folder original, Path copy, @Nullable KeyProvider keys) throws IOException {
+        // Copy the store, and list its objects.
         List<Identity> objects = new ArrayList<>();
         try (Folder files = DiskFolder.open(copy)) {
             StoreCopy.make(original, files);
@@ -114,21 +117,23 @@ public final class RecoveryTrial {
                 store.forEach(objects::add);
             }
         }
+        // Open the copy as a standby, under the name of the store.
         Environment environment = Environment.current();
         UnsavedFields.silence(environment);
         Store store = FolderStore.open(copy, new FolderStoreSettings(LogSettings.DEFAULTS, keys, false));
-        Stores.of(environment).bind(name, new ForwardingStore(store) {
+        Stores.of(environment).bind(storeName, new ForwardingStore(store) {
             @Override
             public boolean isStandby() {
                 return true;
             }
         });
-        // A constructor may start the workflow engine, which would resume the runs.
+        // A constructor may start the workflow engine, which would resume the runs. So reset them in the copy.
         CheckpointDirectory.giveUp(
                 store,
                 objects.stream()
                         .filter(each -> each.name().equals(RecoveryCheck.RUNS))
                         .toList());
+        // Observe the replays and the constructions, then recover each object.
         environment.add(event -> {
             if (event instanceof RecoveryEvent.Diverged call) {
                 report.add(new Difference(
@@ -147,20 +152,20 @@ public final class RecoveryTrial {
         }
     }
 
-    /** Several classes may share a name, so the object counts as recovered if one of them recovers it. */
+    /** Recovers an object, and returns its differences. Of several classes with its name, one has to succeed. */
     private Set<Difference> recover(Identity stored) {
         Set<Difference> found = null;
         String objection = null;
         for (DurableClass each : claimants.named(stored.name())) {
             objection = claimants.objection(each, stored.key());
             if (objection == null && (found == null || RecoveryCheck.isRejected(found))) {
-                found = recover(each, stored.named(each.name()));
+                found = recoverAs(each, stored.named(each.name()));
             }
         }
         return found != null ? found : Set.of(RecoveryCheck.unclaimed(stored.name(), objection));
     }
 
-    private Set<Difference> recover(DurableClass type, Identity identity) {
+    private Set<Difference> recoverAs(DurableClass type, Identity identity) {
         try {
             examineConstructed(); // A static initializer may have constructed the object.
             if (!results.containsKey(identity)) {
@@ -207,7 +212,7 @@ public final class RecoveryTrial {
             DurableClass type = each.durable.type();
             each.durable.recover(
                     Objects.requireNonNull(each.self)); // For Recover.MANUAL. It may construct further objects.
-            if (each.durable.context().isReady() && type.store().equals(name)) {
+            if (each.durable.context().isReady() && type.store().equals(storeName)) {
                 Set<Difference> found = new LinkedHashSet<>(0);
                 if (each.state != null) {
                     new ReadDifferences(each.state.loader(), found::add).reportRecovery(type.type(), type.name());

@@ -65,7 +65,10 @@ final class CheckpointTask {
     private final StoreContext store;
     private final Clock clock;
 
+    /** Counts from 1; {@link #retry} passes it on to a new task. */
     private int attempt = 1;
+
+    /** The object's unsaved changes. Obtained again under the lock, since a failover replaces them. */
     private CheckpointView unsaved;
 
     /** The count of changes that was taken from the object's measures. A failure adds it back. */
@@ -74,19 +77,20 @@ final class CheckpointTask {
     /** The journal position of the state in the file. Recovery applies the records after it. */
     private long position;
 
+    /** How long this task has held the lock for encoding, while calls waited. */
     private long pauseNanos;
 
     /** Whether a {@link LogCheckpoint} has taken the place of the file. */
     private boolean isLogged;
 
-    /** Whether none of the changes in the file can be rolled back any more. If false, the older files are kept. */
-    private boolean settled;
+    /** Whether older files may be pruned and merged, because no change in this file can be rolled back any more. */
+    private boolean mayPrune;
 
     /** The file that this one builds on; null for a full checkpoint. */
     private @Nullable StoredCheckpoint base;
 
     /** The changes to write. This field and the next two are null until the changes have been taken from the state. */
-    private @Nullable ChangedParts taken;
+    private @Nullable ChangedParts takenChanges;
 
     private @Nullable EncodedCheckpoint encoded;
     private @Nullable CheckpointHeader header;
@@ -124,14 +128,15 @@ final class CheckpointTask {
         if (!object.isReady()) {
             throw notReady();
         }
+        // The cheap tests come first. The audit compares parts, to find writes by reflection.
         if (!evenIfUnchanged
                 && object.measures().changes() == 0
                 && !unsaved.mayHaveChanged()
-                && !unsaved.auditFindsChanges(isLast())) {
+                && !unsaved.auditFindsChanges(isFinalCheckpoint())) {
             return;
         }
         long start = clock.nanoTime();
-        if (!lock()) {
+        if (!acquireLock()) {
             throw lockTimeout();
         }
         if (!object.isReady()) { // The call that held the lock may have closed the object.
@@ -147,7 +152,7 @@ final class CheckpointTask {
                     object.extensions().forEach(ObjectExtension::checkpointed);
                 }
             } else if (isLogged && (reason == CheckpointReason.ASKED || reason == CheckpointReason.RELEASED)) {
-                journal.awaitDurable();
+                journal.awaitDurable(); // The requester relies on a durable state.
             } else if (isLogged) {
                 store.storage().hasten(object.log().last()); // Starts the fsync without waiting.
             }
@@ -163,7 +168,8 @@ final class CheckpointTask {
         }
     }
 
-    private boolean isLast() {
+    /** Returns whether the checkpoint is the last one before a shutdown, or before the object is released. */
+    private boolean isFinalCheckpoint() {
         return reason == CheckpointReason.SHUTDOWN || reason == CheckpointReason.RELEASED;
     }
 
@@ -175,7 +181,7 @@ final class CheckpointTask {
      * Acquires the object's lock, and returns false on timeout. At shutdown the wait is limited to a few seconds: a
      * running call may itself be waiting for the exit, as after {@code System.exit}.
      */
-    private boolean lock() {
+    private boolean acquireLock() {
         if (reason != CheckpointReason.SHUTDOWN) {
             return object.lock().await();
         }
@@ -236,7 +242,7 @@ final class CheckpointTask {
             unsaved = journal.forCheckpoint(); // Another replica may have become the primary.
             Object self = Objects.requireNonNull(object.object());
             isLogged = LogCheckpoint.replacesFile(journal, reason, evenIfUnchanged)
-                    && LogCheckpoint.write(journal, triggers, pin, isLast());
+                    && LogCheckpoint.write(journal, triggers, pin, isFinalCheckpoint());
             return !isLogged && unsaved.watchList().suspend(() -> encode(self));
         } finally {
             pauseNanos = clock.nanoTime() - start;
@@ -253,7 +259,7 @@ final class CheckpointTask {
         ObjectLog log = object.log();
         store.storage().hasten(log.last()); // Overlaps the journal write with encoding the state.
         boolean logsFirst = journal.backsFiles() && store.storage().failure() == null;
-        if (!unsaved.findChanges(isLast(), logsFirst)
+        if (!unsaved.findChanges(isFinalCheckpoint(), logsFirst)
                 && !evenIfUnchanged
                 && object.measures().changes() == 0) {
             return false;
@@ -261,18 +267,20 @@ final class CheckpointTask {
         if (logsFirst) {
             position = journal.commitBeforeFile();
         }
+        // Take the changes. From here on, a failure has to put them back.
         changeCount = object.measures().takeChanges();
         ChangedParts parts = unsaved.takeForFile();
-        taken = parts;
-        settled = object.isSettled();
+        takenChanges = parts;
+        mayPrune = object.isSettled();
         triggers.reset();
         journal.beforeEncoding();
+        // Encode an increment or, without a base, the whole state.
         base = chooseBase(parts);
         EncodedCheckpoint file = unsaved.beginFile(base == null);
         encoded = file;
         unsaved.encodeFile(file, self, base == null ? null : parts, base == null ? 0 : base.position(), logsFirst);
         Takeovers.reportShared(journal.forCommit());
-        journal.referred().save(/* inOrder= */ false);
+        journal.referred().save(/* inOrder= */ false); // The durable objects that this state refers to.
         if (!logsFirst) {
             if (log.last() == 0
                     && store.storage().durable() == 0
@@ -323,7 +331,7 @@ final class CheckpointTask {
         CheckpointStatus.Written written = new CheckpointStatus.Written(
                 snapshot.number(), snapshot.created(), base == null, snapshot.bytes(), pauseNanos, tookNanos, position);
         object.measures().written(written);
-        if (settled) {
+        if (mayPrune) {
             files.prune();
             merge(file);
         }
@@ -392,13 +400,13 @@ final class CheckpointTask {
      * checkpoint is written.
      */
     private void restoreChanges() {
-        ChangedParts parts = taken;
+        ChangedParts parts = takenChanges;
         if (parts == null) {
             return;
         }
         if (reason != CheckpointReason.SHUTDOWN) {
             object.lock().lock();
-        } else if (!lock()) {
+        } else if (!acquireLock()) {
             object.storeClosed();
             return;
         }

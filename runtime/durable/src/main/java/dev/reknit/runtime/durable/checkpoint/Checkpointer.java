@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Checkpointer implements ChangeListener, CheckpointRequests {
     /** Recovering a released object takes negligible time if it reads at most this many journal records. */
-    private static final long FAR_BEHIND = 1_000;
+    private static final long MAX_CHEAP_RECORDS = 1_000;
 
     private final ObjectContext object;
     private final CallJournal journal;
@@ -31,7 +31,7 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
     private final UnsavedPin pin;
     private final CheckpointFiles files;
 
-    /** The checkpoint that was requested last. */
+    /** The checkpoint that was requested last; null if none was. */
     private volatile @Nullable CompletableFuture<?> requested;
 
     /** Whether a call has changed the object since it was recovered. Written with its lock held. */
@@ -68,7 +68,7 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
         }
         if (object.isReady()) {
             used = true;
-            trigger(/* byCall= */ true);
+            pinAndTrigger(/* byCall= */ true);
         } else if (object.state() == ObjectState.CLOSED && isUnlogged) {
             object.store().reportLateChange(object);
         }
@@ -79,14 +79,14 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
         assert object.isLocked();
         object.measures().changed();
         used = true;
-        trigger(/* byCall= */ true);
+        pinAndTrigger(/* byCall= */ true);
     }
 
     @Override
     public void changedOutside() {
         object.measures().changed();
         if (object.isReady()) {
-            trigger(/* byCall= */ false);
+            pinAndTrigger(/* byCall= */ false);
         } else if (object.state() == ObjectState.CLOSED) {
             object.store().reportLateChange(object);
         }
@@ -96,7 +96,7 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
      * Activates the pin and the triggers after a change. Does not throw, even if no thread or memory is available for a
      * timer, because the change itself has succeeded.
      */
-    private void trigger(boolean byCall) {
+    private void pinAndTrigger(boolean byCall) {
         try {
             if (journal.forCheckpoint().pending().hasUnlogged()) {
                 pin.changed();
@@ -141,11 +141,12 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
         return used || journal.count() > 0;
     }
 
-    // ---- checkpoints
+    // ---- requesting checkpoints
 
     @Override
     public CompletableFuture<@Nullable Void> request(CheckpointReason reason, boolean evenIfUnchanged) {
         Object self = object.object();
+        // An object of a standby store that no call has changed has nothing to save.
         if (self == null
                 || (!evenIfUnchanged && !used && object.store().storage().isStandby())) {
             return CompletableFuture.completedFuture(null);
@@ -181,6 +182,8 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
         CompletableFuture<?> last = requested;
         return last != null && !last.isDone() && !object.store().writer().isThisThread();
     }
+
+    // ---- releasing the object from memory
 
     /**
      * Logs the changes of an object that has no files of its own ({@link LogCheckpoint}) on this thread, unless the
@@ -223,14 +226,11 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
     /** Returns whether recovering this object again would have to read a large part of the journal. */
     private boolean isFarBehind() {
         StoredCheckpoint newest = journal.newestFile();
-        return object.log().last() - (newest == null ? 0 : newest.position()) > FAR_BEHIND
+        return object.log().last() - (newest == null ? 0 : newest.position()) > MAX_CHEAP_RECORDS
                 && object.measures().changes() > 0;
     }
 
-    /**
-     * Saves the changes that pin the object, and waits until they are saved. Returns whether the object can now be
-     * garbage collected.
-     */
+    /** Saves the changes that pin the object, and waits until they are saved. Returns whether it is now unpinned. */
     public boolean unpin() {
         return pin.saveNow();
     }
@@ -252,6 +252,7 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
      * @param endsComparisons whether the parts that were handed out are compared for the last time
      */
     public void saveEarly(boolean endsComparisons) {
+        // If a checkpoint was requested, the lock may be held by its task, and not by a call.
         if (!object.saves()
                 || object.lock().isLocked() && !isRequested()
                 || object.store().writer().isThisThread()) {

@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>{@link #changed} or {@link #partWatched} pins the object, and starts the timer.
- *   <li>{@link #elapsed} compares the watched parts, if {@link #comparisonsLeft} is above 0.
- *   <li>{@link #saveIf} unpins the object if no comparison and no unlogged change is left. If there are such changes
- *       and the object was idle throughout the delay, it requests a checkpoint. Otherwise the timer starts again.
+ *   <li>{@link #onTimer} compares the watched parts, if {@link #comparisonsLeft} is above 0.
+ *   <li>{@link #unpinOrSave} unpins the object if no comparison and no unlogged change is left. If there are such
+ *       changes and the object was idle throughout the delay, it requests a checkpoint. Otherwise the timer restarts.
  *   <li>{@link #saved} follows a checkpoint, whoever requested it. It unpins the object, unless comparisons are left or
  *       there are new changes.
  * </ol>
@@ -43,6 +43,7 @@ final class UnsavedPin {
     /** The timer's delay is at least this multiple of the duration of the last checkpoint or comparison. */
     private static final long COST_FACTOR = 50;
 
+    /** The longest wait of {@link #saveNow} for each of its steps. */
     private static final long MAX_WAIT_SECONDS = 30;
 
     /**
@@ -58,11 +59,14 @@ final class UnsavedPin {
     /** The object while it is pinned. Calls read this and the next three fields without the monitor. */
     private volatile @Nullable Object pinned;
 
+    /** The comparisons still to run. Each watched part resets it, and each expiry of the timer lowers it. */
     private volatile int comparisonsLeft;
+
+    /** The duration of the last comparison; see {@link #COST_FACTOR}. */
     private volatile long comparisonNanos;
 
     /** Whether the object is pinned only for watched parts, and no change has been reported since. */
-    private volatile boolean isUnchanged;
+    private volatile boolean isPinnedOnlyForWatch;
 
     @GuardedBy("this")
     private @Nullable Cancellable timer;
@@ -82,17 +86,17 @@ final class UnsavedPin {
 
     /** Pins the object because it has a change that is not in the journal. Does not block. */
     void changed() {
-        if (pinned == null || isUnchanged) {
+        if (pinned == null || isPinnedOnlyForWatch) {
             pinChanged();
         }
     }
 
     /**
-     * Pins the object for a change. Obtaining a part and changing it count as one use of the object, after which the
-     * object may be idle.
+     * Pins the object for a change. The idle period starts after this change, so a write to a part that was just
+     * obtained does not make the object count as busy.
      */
     private synchronized void pinChanged() {
-        isUnchanged = false;
+        isPinnedOnlyForWatch = false;
         changesAtTimerStart = object.measures().changes();
         pin();
     }
@@ -110,7 +114,7 @@ final class UnsavedPin {
 
     private synchronized void pinWatched() {
         comparisonsLeft = COMPARISONS;
-        isUnchanged |= pinned == null;
+        isPinnedOnlyForWatch |= pinned == null;
         pin();
     }
 
@@ -131,15 +135,15 @@ final class UnsavedPin {
             return;
         }
         CheckpointStatus.Written last = object.measures().last();
-        long affordable = COST_FACTOR * Math.max(comparisonNanos, last == null ? 0 : last.tookNanos());
+        long costBasedNanos = COST_FACTOR * Math.max(comparisonNanos, last == null ? 0 : last.tookNanos());
         changesAtTimerStart = object.measures().changes();
         timer = Daemons.schedule(
                 object.store().environment().scheduler(),
-                Math.min(MAX_DELAY_NANOS, Math.max(minNanos, affordable)),
-                this::elapsed);
+                Math.min(MAX_DELAY_NANOS, Math.max(minNanos, costBasedNanos)),
+                this::onTimer);
     }
 
-    private void elapsed() {
+    private void onTimer() {
         boolean idle;
         boolean compares;
         synchronized (this) {
@@ -149,9 +153,9 @@ final class UnsavedPin {
             comparisonsLeft = Math.max(0, comparisonsLeft - 1);
         }
         if (compares) {
-            var unused = compare().whenComplete((done, failure) -> saveIf(idle));
+            var unused = compare().whenComplete((done, failure) -> unpinOrSave(idle));
         } else {
-            saveIf(idle);
+            unpinOrSave(idle);
         }
     }
 
@@ -164,7 +168,7 @@ final class UnsavedPin {
         return object.store().writer().submit(() -> {
             Clock clock = object.store().environment().clock();
             long start = clock.nanoTime();
-            if (journal.betweenCalls(this::compareLocked) && compareDropped()) {
+            if (journal.betweenCalls(this::compareWatched) && compareEvicted()) {
                 comparisonNanos = clock.nanoTime() - start;
             } else {
                 partWatched();
@@ -173,9 +177,10 @@ final class UnsavedPin {
         });
     }
 
-    /** Compares the parts that the watch list has dropped. Returns false if calls have kept the lock busy. */
-    private boolean compareDropped() {
+    /** Compares the parts that the watch list has evicted. Returns false if calls have kept the lock busy. */
+    private boolean compareEvicted() {
         boolean[] isDone = {false};
+        // Each step takes the lock anew. The loop ends after the last step, or when the lock is not obtained.
         while (journal.betweenCalls(() -> {
             isDone[0] = !object.isReady() || !journal.forCheckpoint().compareDroppedStep();
             return !isDone[0];
@@ -183,14 +188,15 @@ final class UnsavedPin {
         return isDone[0];
     }
 
-    private boolean compareLocked() {
+    /** Compares the watched parts. Always returns true, so that false from {@code betweenCalls} means a busy lock. */
+    private boolean compareWatched() {
         if (object.isReady()) {
             journal.forCheckpoint().compareWhileIdle();
         }
         return true;
     }
 
-    private void saveIf(boolean idle) {
+    private void unpinOrSave(boolean idle) {
         synchronized (this) {
             unpinUnless(this::hasUnlogged); // A journaled call may have committed the changes.
             if (pinned == null || !idle || !hasUnlogged() || object.type().intervalNanos() != 0) {

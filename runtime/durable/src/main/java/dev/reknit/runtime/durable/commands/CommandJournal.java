@@ -94,6 +94,7 @@ public final class CommandJournal extends CallJournal {
         assert object().isLocked();
         UnsavedState state = unsaved();
         enclosesJournaled |= object().lock().getHoldCount() > 1;
+        // Find the changes since the last call: compare all untracked parts, or else read the undo log entries so far.
         if (state.table().comparesLittle()) {
             state.compareIfSmall();
         } else if (log.mark() != from && state.calls().read(BEFORE_BODY, log, from)) {
@@ -101,6 +102,7 @@ public final class CommandJournal extends CallJournal {
         }
         // If a caller holds an object without a number, only an encoding shows whether it has become a part.
         boolean anyNew = state.compareBeforeCall();
+        // Log the changes, unless a checkpoint file that has been written meanwhile has them.
         if (differsFromJournal()) {
             state.adoptWrittenFile();
             if (differsFromJournal()) {
@@ -129,7 +131,8 @@ public final class CommandJournal extends CallJournal {
         }
         state.adoptWrittenFile();
         PendingChanges pending = state.pending();
-        // A command can refer to a part by its number only once the store has that part.
+        // A command can refer to a part by its number only once the store has that part. If it lacks the part, log the
+        // pending changes; without any, the argument cannot have become a part.
         if ((!state.table().isSaved(argument) || pending.underWay().has(argument))
                 && (!state.hasCheckpoint()
                         || !pending.changed().isEmpty()
@@ -144,6 +147,7 @@ public final class CommandJournal extends CallJournal {
         UnsavedState state = unsaved();
         boolean journaled = countAtLastCall != count();
         countAtLastCall = count();
+        // If only the constructed state is saved after so many calls, stop listing the changed parts.
         if (countAtLastCall == MAX_FIRST_CALLS
                 && state.baseline().position() == constructedAt
                 && newestFile() == null) {
@@ -153,9 +157,9 @@ public final class CommandJournal extends CallJournal {
                 ? risks.readOutermost(state, log, from)
                 : state.calls().readOutermost(CallChanges.Source.ORDINARY, log, from);
         if (hasChanges) {
-            changed(journaled && !enclosesJournaled);
+            noteChange(/* byCommandAlone= */ journaled && !enclosesJournaled);
         }
-        state.drift().committed(hasChanges);
+        state.drift().committed(hasChanges); // For the comparison of replicas.
         enclosesJournaled = false;
         if (hasChanges || journaled) {
             logIfRisky(log, settled);
@@ -166,7 +170,7 @@ public final class CommandJournal extends CallJournal {
     @Override
     public void innerCallEnded(UndoLog log, int from, boolean settled) {
         if (risks.readInner(unsaved(), log, from)) {
-            changed(true);
+            noteChange(/* byCommandAlone= */ true);
         }
         logIfRisky(log, settled);
     }
@@ -175,7 +179,7 @@ public final class CommandJournal extends CallJournal {
      * Notes that a call has changed the state. If a replay reproduces the change, only the next file needs it.
      * Otherwise it must also be logged before the next command.
      */
-    private void changed(boolean byCommandAlone) {
+    private void noteChange(boolean byCommandAlone) {
         if (byCommandAlone && !risks.isNondeterministic()) {
             unsaved().pending().markFileStale();
         } else {
@@ -199,12 +203,12 @@ public final class CommandJournal extends CallJournal {
 
     @Override
     public void flush() {
-        logChanges(null, /* savesReferred= */ false);
+        logChanges(/* log= */ null, /* savesReferred= */ false);
     }
 
     @Override
     public void save() {
-        logChanges(null, /* savesReferred= */ true);
+        logChanges(/* log= */ null, /* savesReferred= */ true);
     }
 
     /** Appends a checkpoint and returns its position; {@code log} is null outside of calls. */

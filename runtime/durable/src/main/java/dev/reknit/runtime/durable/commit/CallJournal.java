@@ -35,19 +35,25 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Guarded by the object's lock, unless stated otherwise.
+ *
+ * <p>A parameter {@code from} is the index of a call's first entry in the undo log. The <i>referred</i> objects are the
+ * durable objects that the state refers to and that were never saved; they are saved before this state.
  */
 public abstract class CallJournal implements JournalMode {
     private final ObjectContext object;
     private final ChangeListener listener;
     private final ReferredObjects referred;
+
+    /** Tracks the calls that may have read changes which are not durable yet. */
     private final EarlyReads earlyReads;
 
+    /** Replaced only for replicas, by {@link #exchange} and {@link #forgetState}. */
     private volatile UnsavedState unsaved;
 
     /** The file that the next file may build on; null if the next file must be a full checkpoint. */
     private @Nullable StoredCheckpoint newestFile;
 
-    /** Whether the state was encoded since the last {@link #commitRestoredParts}. */
+    /** Whether the state was encoded since {@link #commitRestoredParts} last saved it; if not, that can be skipped. */
     private volatile boolean encodedSinceRestore;
 
     /** Whether {@link OtherOwners} has waited in vain for the lock since the state was last encoded. */
@@ -130,6 +136,7 @@ public abstract class CallJournal implements JournalMode {
         if (movable != null) {
             return !isOnlyConstructed() || movable.trySaveConstructed();
         }
+        // If this thread holds the lock, it is within a call on the object, whose state may be inconsistent.
         return !isOnlyConstructed()
                 || (!object.lock().isHeldByCurrentThread()
                         && betweenCalls(() -> {
@@ -205,6 +212,7 @@ public abstract class CallJournal implements JournalMode {
 
     /** Notes that the state is about to be encoded, for a record or a file. */
     public final void beforeEncoding() {
+        // Write only on a change, because each commit runs this code and volatile writes are costly.
         if (!encodedSinceRestore) {
             encodedSinceRestore = true;
         }

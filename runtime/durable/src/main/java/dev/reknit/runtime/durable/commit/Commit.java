@@ -38,9 +38,13 @@ final class Commit implements RecordWriter {
 
     private final Store store;
     private final List<Member> members = new ArrayList<>(2);
+
+    // The contents of the record, which append() leaves here for writeTo().
     private int flags;
     private byte[] label = NONE;
     private byte[] arguments = NONE;
+
+    /** The position of the last redo record that was appended. */
     private long position;
 
     /** One of the objects that commit together. */
@@ -81,11 +85,11 @@ final class Commit implements RecordWriter {
         for (int i = 0; i < members.size(); i++) {
             Member each = members.get(i);
             each.spilledAt = 0;
-            each.changes = encode(each.journal);
+            each.changes = encodeWithRetries(each.journal);
         }
     }
 
-    private static EncodedCheckpoint encode(CallJournal journal) {
+    private static EncodedCheckpoint encodeWithRetries(CallJournal journal) {
         for (int attempt = 1; ; attempt++) {
             try {
                 return journal.encode();
@@ -133,7 +137,7 @@ final class Commit implements RecordWriter {
             bytes += SECTION_BYTES + members.get(i).changes().records().chunkBytes();
         }
         if (bytes > members.get(0).log.maxRecordBytes()) {
-            spill();
+            spill(); // The record then only refers to the changes.
         }
         try {
             members.forEach(each -> each.log.beginAppend()); // Prevents pruning until the record is indexed.
@@ -167,6 +171,7 @@ final class Commit implements RecordWriter {
             ObjectLog log = each.log;
             EncodedCheckpoint changes = each.changes();
             if (each.spilledAt != 0) {
+                // A section that only has the position of the spilled changes.
                 CommitRecord.putSection(to, log.number(), 0, each.spilledAt, 0, 0);
             } else {
                 CommitRecord.putSection(

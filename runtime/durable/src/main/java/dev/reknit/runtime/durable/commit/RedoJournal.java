@@ -33,21 +33,22 @@ import org.jspecify.annotations.Nullable;
  * call on the object. The {@link RedoCall} waits for the fsync after the scope has ended.
  */
 public final class RedoJournal extends CallJournal implements EffectLogging {
-    private final ObjectLog records;
+    private final ObjectLog objectLog;
     private final Commit commit;
 
     /** The running call, or else the last call. The thread that made the last call can reuse the instance. */
-    private @Nullable RedoCall current;
+    private @Nullable RedoCall currentCall;
 
+    /** Whether the last {@code commit} has written a record; {@link #callEnded} returns it. */
     private boolean lastCallChanged;
-    private long calls;
+    private long callCount;
 
     /** The transient fields that the constructor has left unset; known only in the verification mode. */
     private Set<Field> unsetTransients = Set.of();
 
     public RedoJournal(ObjectContext object, ChangeListener listener) {
         super(object, listener);
-        this.records = object.log();
+        this.objectLog = object.log();
         this.commit = new Commit(object.store().storage());
         commit.add(this);
     }
@@ -59,7 +60,7 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
 
     @Override
     public long count() {
-        return calls;
+        return callCount;
     }
 
     @Override
@@ -72,12 +73,12 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
     @Override
     public RedoCall open(JournaledMethod method, Scope scope, UndoLog log, boolean waits) {
         assert object().isLocked();
-        records.checkOpen(method);
-        records.checkWritable(method);
-        RedoCall call = current;
+        objectLog.checkOpen(method);
+        objectLog.checkWritable(method);
+        RedoCall call = currentCall;
         if (call == null || !call.isReusableFor(scope)) {
             call = new RedoCall(object(), referred(), this, scope, log);
-            current = call;
+            currentCall = call;
         }
         call.begin(method, waits);
         if (method.isAwaitedByReaders()) {
@@ -89,13 +90,13 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
 
     @Override
     public void commit(UndoLog log, int from) {
-        RedoCall call = Objects.requireNonNull(current);
+        RedoCall call = Objects.requireNonNull(currentCall);
         JournaledMethod method = call.method();
         unsaved().collect(log, from);
         try {
             lastCallChanged = write(/* flags= */ 0, method.label(), call.storedArguments(), /* savesReferred= */ true);
         } catch (StoreException unwritten) {
-            throw records.notMade(method, unwritten);
+            throw objectLog.notMade(method, unwritten);
         } catch (VirtualMachineError exhausted) {
             unsaved().pending().replaced(); // The call is rolled back, but the journal may have its record.
             throw exhausted;
@@ -106,9 +107,9 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
         if (unsaved().calls().metForeign()) { // The call may have changed parts of other durable objects.
             OtherOwners.commitAfter(method, unsaved(), log, from);
         }
-        calls++;
+        callCount++;
         // A call without changes waits until the earlier records are durable, since its result may depend on them.
-        long position = records.last();
+        long position = objectLog.last();
         call.committed(position);
         if (method.isAwaitedByReaders()) {
             earlyReads().willAwait(position);
@@ -157,12 +158,15 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
         write(/* flags= */ 0, Commit.NONE, Commit.NONE, /* savesReferred= */ true);
     }
 
-    /** Writes a record. Returns false if none was needed. */
+    /**
+     * Writes the pending changes as a record, and returns false if none was needed. With {@code savesReferred}, it
+     * first saves the durable objects that the state refers to.
+     */
     private boolean write(int flags, byte[] label, byte[] arguments, boolean savesReferred) {
         try {
             commit.encode();
             if (label.length > 0) { // Only the record of a call has a label.
-                commit.verify(Objects.requireNonNull(current).method());
+                commit.verify(Objects.requireNonNull(currentCall).method());
             }
             if (flags == 0 && arguments.length == 0 && commit.isEmpty()) {
                 commit.skip();
@@ -225,7 +229,7 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
     @Override
     public boolean backsFiles() {
         ObjectContext object = object();
-        return records.number() != 0
+        return objectLog.number() != 0
                 || (!object.type().methods().isEmpty() && object.store().hasAnythingOf(object.identity()));
     }
 
@@ -233,14 +237,16 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
     public long commitBeforeFile() {
         save();
         StoredCheckpoint previous = newestFile();
-        long head = unsaved().baseline().position();
-        if (head != records.last()
-                || (previous != null && previous.position() >= head)
+        long baselinePosition = unsaved().baseline().position();
+        // The file needs a new position unless the baseline is the object's last record and no file has that position.
+        // An archived journal always gets the record.
+        if (baselinePosition != objectLog.last()
+                || (previous != null && previous.position() >= baselinePosition)
                 || object().store().storage().isArchived()) {
             // The flag forces a record even without changes, which gives the file a position of its own.
             write(CommitRecord.BEFORE_FILE, Commit.NONE, Commit.NONE, /* savesReferred= */ true);
         }
-        return records.last();
+        return objectLog.last();
     }
 
     @Override

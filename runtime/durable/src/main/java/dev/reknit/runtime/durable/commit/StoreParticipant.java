@@ -42,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>In each role, {@link #takeBack} follows a failure before the decision.
+ *
+ * <p>The <i>decider</i> is the participant whose commit decides the outcome for all. To <i>take back</i> is to abort.
  */
 final class StoreParticipant implements LogParticipant, StagedParticipant {
     private final StoreContext store;
@@ -89,8 +91,9 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
         if (!(decider instanceof OuterTransaction)) {
             checkNotInSharedStore(unit);
         }
+        // The record names the decider, so that it can be asked after a crash. A prefix marks a custom participant.
         boolean isCustom = !(decider instanceof OuterTransaction || decider instanceof LogParticipant);
-        write(unit, Kind.PREPARED, List.of((isCustom ? Deciders.CUSTOM_PREFIX : "") + decider.name()));
+        writeChanges(unit, Kind.PREPARED, List.of((isCustom ? Deciders.CUSTOM_PREFIX : "") + decider.name()));
     }
 
     @Override
@@ -132,29 +135,29 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
         }
         List<String> others = new ArrayList<>(prepared.size());
         prepared.forEach(each -> others.add(each.name()));
-        write(unit, Kind.DECIDED, others);
+        writeChanges(unit, Kind.DECIDED, others);
         committed();
         objects.forEach(each -> each.calls().earlyReads().willAwait(position));
     }
 
     @Override
     public void stage(AtomicUnit unit) {
-        write(unit, Kind.DECIDED, List.of());
+        writeChanges(unit, Kind.DECIDED, List.of());
     }
 
     /**
-     * Encodes and appends the changes. {@code stores} names the decider in a prepare record, and the prepared
-     * participants in a decision. Only a {@link UnitRecord} can name other participants or removed objects; without
-     * either, a redo record suffices.
+     * Encodes and appends the changes. {@code otherParticipants} names the decider in a prepare record, and the
+     * prepared participants in a decision. Only a {@link UnitRecord} can name other participants or removed objects;
+     * without either, a redo record suffices.
      */
-    private void write(AtomicUnit unit, Kind kind, List<String> stores) {
+    private void writeChanges(AtomicUnit unit, Kind kind, List<String> otherParticipants) {
         commit.encode();
         objects.forEach(each -> checkSharedParts(unit, each.calls()));
         try {
             store.storage().checkAvailable();
             commit.verify(unit);
             objects.forEach(each -> each.calls().referred().save(/* inOrder= */ true));
-            if (stores.isEmpty() && !removesAny()) {
+            if (otherParticipants.isEmpty() && !removesAny()) {
                 position = commit.append(/* recordFlags= */ 0, CommitRecord.labelOf(unit.toString()), Commit.NONE);
             } else {
                 List<UnitRecord.Part> parts = commit.spill(); // Appends the changes as separate records.
@@ -163,7 +166,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
                         unit.id(),
                         System.currentTimeMillis(),
                         unit.toString(),
-                        stores,
+                        otherParticipants,
                         parts,
                         removedObjectIds()));
             }
@@ -184,13 +187,14 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
         if (!own.table().hasForeign()) { // No part was taken over from another object.
             return;
         }
-        Map<CommitView, List<Object>> inBoth = new LinkedHashMap<>();
+        Map<CommitView, List<Object>> newPartsByOwner = new LinkedHashMap<>();
         Takeovers.forEach(own, (part, other) -> {
             if (other.object().lock().isHeldByCurrentThread() && other.isNew(part)) {
-                inBoth.computeIfAbsent(other, any -> new ArrayList<>()).add(part);
+                newPartsByOwner.computeIfAbsent(other, any -> new ArrayList<>()).add(part);
             }
         });
-        inBoth.forEach((other, parts) -> {
+        newPartsByOwner.forEach((other, parts) -> {
+            // Keep the parts that both states still reach.
             List<Object> shared = own.having(other.having(parts));
             if (!shared.isEmpty()) {
                 throw UnitChanges.shared(unit, shared.get(0), other.object(), journal.object());
@@ -226,6 +230,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
         return ObjectLog.withContext(unit + " had no effect, since it cannot be written to the journal: ", why);
     }
 
+    /** Tells the objects that their changes are in the journal and committed. */
     private void committed() {
         commit.appended();
         objects.forEach(CommitTarget::changedByUnit);

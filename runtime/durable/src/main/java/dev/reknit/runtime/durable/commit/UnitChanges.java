@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>It locks the idle owners of changed unwoven parts. All durable objects that the unit has locked by then are the
  *       {@link #targets}, including those that it has only read.
+ *   <li>{@link UnlockedParts} checks the changes to parts of the objects that are not locked.
  *   <li>The undo log passes its entries to the overridden methods. They add each part to its owner's pending changes,
  *       and the owner to the set {@code changed}.
  *   <li>The {@code add} methods extend that set by the objects whose changes the undo log does not show.
@@ -45,15 +46,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UnitChanges implements ChangedObjects {
     private final AtomicUnit unit;
+
+    /** The durable objects that the unit has locked. */
     private final List<CommitTarget> targets = new ArrayList<>(4);
 
     /** The journals of the {@link #targets}. */
     private final List<CallJournal> locked = new ArrayList<>(4);
 
+    /** The {@link #locked} journals, by the keeper that identifies the owner of a tracked part. */
     private final Map<Keeper, CallJournal> byKeeper = new IdentityHashMap<>(4);
+
+    /** The {@link #locked} journals that must commit, because their objects have changed or may have. */
     private final Set<CallJournal> changed = Collections.newSetFromMap(new IdentityHashMap<>(4));
 
-    /** Whether an object was changed that is not durable itself. */
+    /** Whether an object may have changed that is not durable itself; see {@link #enlistWithUnsavedParts}. */
     private boolean mayHaveChangedPart;
 
     private UnitChanges(AtomicUnit unit) {
@@ -116,12 +122,12 @@ public final class UnitChanges implements ChangedObjects {
     private void enlist(CommitTarget target) {
         ObjectContext object = target.calls().object();
         MovableObject movable = MovableObject.of(object.lock());
-        StoreParticipant journal = new StoreParticipant(object.store());
+        StoreParticipant participant = new StoreParticipant(object.store());
         if (movable == null) {
-            unit.enlist(journal).add(target);
+            unit.enlist(participant).add(target); // Returns the existing participant of the store, if any.
         } else {
-            journal.add(target);
-            unit.enlist(movable.participant(journal));
+            participant.add(target);
+            unit.enlist(movable.participant(participant));
         }
     }
 
@@ -158,18 +164,21 @@ public final class UnitChanges implements ChangedObjects {
         }
     }
 
+    // ---- changes that the undo log does not show
+
     /**
      * Adds the objects whose untracked parts have changed. The undo log misses a change that was made through a
      * reference from before the unit, such as one in a field of a service.
      */
     private void addUntracked() {
+        // The comparison adds each changed part. It returns true if the state may also have new parts.
         for (CallJournal each : locked) {
             if (each.object().saves()
                     && (locked.size() == 1 || canCommitWithOthers(each))
                     && each.forCommit()
                             .compareAfterCall(part ->
                                     addChanged(each, state -> state.pending().found(part)))) {
-                addChanged(each, any -> {});
+                addChanged(each, /* addParts= */ any -> {});
             }
         }
     }
@@ -181,7 +190,7 @@ public final class UnitChanges implements ChangedObjects {
     private void addAudited() {
         for (CallJournal each : locked) {
             if (each.forCommit().isAlwaysAudited() && each.object().saves() && canCommitWithOthers(each)) {
-                addChanged(each, any -> {});
+                addChanged(each, /* addParts= */ any -> {});
             }
         }
     }
@@ -192,18 +201,21 @@ public final class UnitChanges implements ChangedObjects {
     private void addRemoved() {
         for (CallJournal each : locked) {
             if (each.object().isRemovedInUnit()) {
-                addChanged(each, any -> {});
+                addChanged(each, /* addParts= */ any -> {});
             }
         }
     }
 
-    /** Adds the objects that the unit has constructed, and the unsaved ones to which it may have stored a reference. */
+    /**
+     * Adds the objects that exist only as constructed. If the unit has changed any object, those are all the unsaved
+     * ones, since it may have stored references to them. Otherwise they are the ones that the unit has constructed.
+     */
     private void addConstructed() {
         boolean anyChanged = !changed.isEmpty();
         for (CommitTarget target : targets) {
             CallJournal each = target.calls();
             if ((anyChanged ? each.isOnlyConstructed() : target.isNewInUnit()) && canCommitWithOthers(each)) {
-                addChanged(each, any -> {});
+                addChanged(each, /* addParts= */ any -> {});
             }
         }
     }
@@ -225,14 +237,16 @@ public final class UnitChanges implements ChangedObjects {
         }
     }
 
+    // ---- entries of the undo log
+
     @Override
     public void changed(Object object) {
-        report(object, each -> each.mayHave(object), each -> each.calls().changed(object));
+        reportToOwner(object, each -> each.mayHave(object), each -> each.calls().changed(object));
     }
 
     @Override
     public void changed(Object collection, @Nullable Object key) {
-        report(
+        reportToOwner(
                 collection,
                 each -> each.mayHave(collection),
                 each -> each.calls().changed(collection, key));
@@ -240,7 +254,7 @@ public final class UnitChanges implements ChangedObjects {
 
     @Override
     public void changedElement(Object array, int index) {
-        report(array, each -> each.mayHave(array), each -> each.calls().changedElement(array, index));
+        reportToOwner(array, each -> each.mayHave(array), each -> each.calls().changedElement(array, index));
     }
 
     @Override
@@ -248,7 +262,7 @@ public final class UnitChanges implements ChangedObjects {
         if (isImmutableAndForeign(object)) {
             return;
         }
-        report(object, each -> each.mayHaveChanged(object), each -> each.calls().changed(object));
+        reportToOwner(object, each -> each.mayHaveChanged(object), each -> each.calls().changed(object));
     }
 
     /**
@@ -265,7 +279,7 @@ public final class UnitChanges implements ChangedObjects {
 
     @Override
     public void touched(Object part) {
-        report(part, each -> each.mayHave(part), each -> each.calls().touched(part));
+        reportToOwner(part, each -> each.mayHave(part), each -> each.calls().touched(part));
     }
 
     @Override
@@ -277,17 +291,17 @@ public final class UnitChanges implements ChangedObjects {
      * Reports a change to the owner of the object. An untracked object has no recorded owner, so the change is reported
      * to every locked state that may contain it.
      */
-    private void report(Object object, Predicate<CommitView> mayHave, Consumer<CommitView> to) {
+    private void reportToOwner(Object object, Predicate<CommitView> mayHave, Consumer<CommitView> addParts) {
         mayHaveChangedPart |= !InstanceLock.isDurable(object);
         Keeper keeper = Keeper.of(object);
         if (keeper != null) {
             CallJournal owner = byKeeper.get(keeper);
-            List<Keeper> others = Keeper.sharing(object);
+            List<Keeper> others = Keeper.sharing(object); // Other objects that have contained it.
             if (owner == null || !others.isEmpty()) {
                 owner = onlyOwner(object, keeper, others);
             }
             if (owner != null) {
-                addChanged(owner, to);
+                addChanged(owner, addParts);
                 return;
             }
             // Notify its last owner, in case the object becomes part of that owner's state again.
@@ -295,7 +309,7 @@ public final class UnitChanges implements ChangedObjects {
         }
         for (CallJournal each : locked) {
             if (object instanceof Undo || mayHave.test(each.forCommit())) { // An Undo stands for an unknown object.
-                addChanged(each, to);
+                addChanged(each, addParts);
             }
         }
     }
@@ -311,40 +325,43 @@ public final class UnitChanges implements ChangedObjects {
         CommitView owner = CommitView.of(keeper);
         // The unit may be moving the part out of an owner that is closed.
         boolean isClosed = owner != null && owner.isClosed();
-        CallJournal only = null;
+        // Search the locked candidates. At most one may contain the part.
+        CallJournal lockedOwner = null;
         for (CallJournal each : locked) {
             if ((candidates.remove(each.forCommit().table().keeper()) || isClosed)
                     && each.forCommit().has(part)) {
-                if (only != null) {
-                    throw shared(unit, part, only.object(), each.object());
+                if (lockedOwner != null) {
+                    throw shared(unit, part, lockedOwner.object(), each.object());
                 }
-                only = each;
+                lockedOwner = each;
             }
         }
         // The remaining candidates are not locked, so the unit is rejected if one of them still contains the part. If a
         // locked object commits the change, they are searched only while idle, since waiting could deadlock.
-        boolean hasOwner = only != null
+        boolean hasOwner = lockedOwner != null
                 || byKeeper.containsKey(keeper)
                 || (!others.isEmpty()
                         && locked.stream().anyMatch(each -> each.forCommit().has(part)));
         for (Keeper each : candidates) {
             CommitView state = CommitView.of(each);
             if (state != null && UnlockedParts.isIn(state, part, unit, hasOwner)) {
-                throw only == null
+                throw lockedOwner == null
                         ? notLocked(unit, part, state.object())
-                        : shared(unit, part, state.object(), only.object());
+                        : shared(unit, part, state.object(), lockedOwner.object());
             }
         }
-        return only;
+        return lockedOwner;
     }
 
-    /** Counts a durable object as changed, and lets {@code to} add the changed parts, if any are known. */
-    private void addChanged(CallJournal journal, Consumer<CommitView> to) {
+    /** Counts a durable object as changed, and lets {@code addParts} add the changed parts, if any are known. */
+    private void addChanged(CallJournal journal, Consumer<CommitView> addParts) {
         if (changed.add(journal)) {
             journal.forCommit().pending().changedInUnit();
         }
-        to.accept(journal.forCommit());
+        addParts.accept(journal.forCommit());
     }
+
+    // ---- errors
 
     static RefusedCallException notLocked(AtomicUnit unit, Object part, ObjectContext owner) {
         return new RefusedCallException(unit + " was rolled back: it has changed " + name(part) + ", which belongs to "

@@ -53,6 +53,7 @@ final class Compaction {
     /** If more objects than this have checkpoint files, the files of small passive objects move into the pack. */
     static final int MAX_FILE_OWNERS = 1_000;
 
+    /** An old pack is merged if it is at most this many times as large as all that is newer. */
     private static final int SIZE_RATIO = 2;
 
     private final DurableStore store;
@@ -63,7 +64,9 @@ final class Compaction {
     /** The last journal position that the new pack replaces. */
     private final long position;
 
+    /** The objects that need a new entry or a tombstone. */
     private final NavigableSet<Identity> changed = new TreeSet<>(Identity.ORDER);
+
     /** The objects that later records may refer to, by their ids in the journal. */
     private final Map<Long, Identity> names = new HashMap<>();
 
@@ -73,6 +76,7 @@ final class Compaction {
     /** The old identities of renamed objects. Each gets a tombstone, which hides its entry in the bases. */
     private final Set<Identity> formerNames = new HashSet<>();
 
+    /** The objects whose checkpoint files may move into the pack. */
     private final Set<Identity> toAbsorb = new HashSet<>();
 
     /** Deletions that must wait until nobody reads the old packs. */
@@ -99,7 +103,7 @@ final class Compaction {
         while (true) {
             int merged = Math.min(wanted, intactPacks());
             try {
-                return write(merged);
+                return writeMerging(merged);
             } catch (StoreCorruptException damaged) {
                 if (intactPacks() >= merged) {
                     throw damaged;
@@ -120,10 +124,11 @@ final class Compaction {
                 .count();
     }
 
-    private Packs write(int merged) {
+    /** Writes the new pack in place of the newest {@code merged} packs, and returns the resulting packs. */
+    private Packs writeMerging(int merged) {
         List<Pack> bases = oldPacks.all().subList(merged, oldPacks.all().size());
         Snapshot written = store.storage().writeSnapshot(position, output -> {
-            write(oldPacks.all().subList(0, merged), bases, output);
+            writeEntries(oldPacks.all().subList(0, merged), bases, output);
             // The entries reflect the decisions and tombstones after the position, so those have to be durable first.
             long unused = oldPacks.announce(store.storage());
         });
@@ -142,6 +147,9 @@ final class Compaction {
         return cleanup;
     }
 
+    // ---- collecting the changed objects
+
+    /** Fills {@link #changed}, {@link #names}, {@link #formerNames} and {@link #toAbsorb}. */
     private void findChanged(int maxFileOwners) {
         for (LoggedObject each : index.log().all()) {
             LogIndex.Named named = each.named();
@@ -178,6 +186,7 @@ final class Compaction {
             }
         }
         names.replace(entry.number(), identity);
+        // A directory entry that only records the rename is obsolete once a pack has the new name.
         if (entry.checkpoints().isEmpty()
                 && index.source(identity, oldPacks).files().isEmpty()) {
             cleanup.add(() -> {
@@ -213,6 +222,8 @@ final class Compaction {
         return !store.isLive(identity) && (logged == null || logged.last() <= position);
     }
 
+    // ---- writing the entries
+
     /** Counts the newest packs, up to the oldest that is relatively small, has a damaged index, or an outdated key. */
     private int packsToMerge() {
         int merged = 0;
@@ -232,41 +243,42 @@ final class Compaction {
         return merged;
     }
 
-    private void write(List<Pack> merged, List<Pack> bases, SnapshotOutput output) {
+    private void writeEntries(List<Pack> merged, List<Pack> bases, SnapshotOutput output) {
         PackWriter writer = new PackWriter(
                 output,
                 bases,
                 changed.size() + merged.stream().mapToLong(Pack::entries).sum());
         DirectAccess.LogRanges log = access.bufferedLog(Runtime.getRuntime().maxMemory() / 8);
-        PackCursor older = new PackCursor(bases);
-        PackCursor copied = new PackCursor(merged);
-        PackEntry next = copied.next();
+        PackCursor baseCursor = new PackCursor(bases);
+        PackCursor mergedCursor = new PackCursor(merged);
+        PackEntry next = mergedCursor.next();
         for (Identity identity : changed) {
-            for (; next != null && Identity.ORDER.compare(next.identity(), identity) < 0; next = copied.next()) {
+            // Copy the unchanged entries that precede the object, then replace its own entry.
+            for (; next != null && Identity.ORDER.compare(next.identity(), identity) < 0; next = mergedCursor.next()) {
                 writer.add(next);
             }
             PackEntry oldEntry = next != null && next.identity().equals(identity) ? next : null;
-            next = oldEntry == null ? next : copied.next();
+            next = oldEntry == null ? next : mergedCursor.next();
             writer.add(
                     formerNames.contains(identity)
                             ? PackEntry.tombstone(identity)
-                            : compact(
+                            : newEntry(
                                     identity,
-                                    index.source(identity, oldPacks, any -> previous(identity, oldEntry, older), log)));
+                                    index.source(identity, oldPacks, any -> previousEntry(identity, oldEntry, baseCursor), log)));
         }
-        for (; next != null; next = copied.next()) {
+        for (; next != null; next = mergedCursor.next()) {
             writer.add(next);
         }
         writer.finish(names);
     }
 
     /** Returns the entry that the new one builds on, from the merged packs or else the older ones; null for none. */
-    private @Nullable PackEntry previous(Identity identity, @Nullable PackEntry merged, PackCursor older) {
+    private @Nullable PackEntry previousEntry(Identity identity, @Nullable PackEntry merged, PackCursor baseCursor) {
         if (merged != null && !merged.isContinuation()) {
             return merged;
         }
         try {
-            PackEntry found = older.find(identity);
+            PackEntry found = baseCursor.find(identity);
             return merged == null ? found : merged.over(found);
         } catch (StoreCorruptException damaged) {
             // Substitute an empty entry if a later full state makes the unreadable one unnecessary. Otherwise use a
@@ -284,6 +296,7 @@ final class Compaction {
         }
     }
 
+    /** Returns whether a whole state in the journal, or a file, makes the entry in the old packs unnecessary. */
     private boolean isSavedWholeSince(Identity identity, long number, long packedUpTo) {
         LoggedObject logged = index.log().find(number);
         return (logged != null && logged.lastImage() > packedUpTo && logged.lastImage() <= position)
@@ -294,7 +307,7 @@ final class Compaction {
      * Returns the new entry of an object. That is a tombstone if it has no earlier entry, no record up to the position
      * and no file to absorb, as after its removal.
      */
-    private PackEntry compact(Identity identity, ObjectSource source) {
+    private PackEntry newEntry(Identity identity, ObjectSource source) {
         LoggedObject logged = source.logged();
         boolean absorbs = toAbsorb.contains(identity);
         if (source.packed() == null && !absorbs && (logged == null || logged.lastUpTo(position) == 0)) {

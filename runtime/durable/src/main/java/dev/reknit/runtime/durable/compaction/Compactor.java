@@ -43,6 +43,9 @@ import org.jspecify.annotations.Nullable;
  * much memory, or removed objects occupy half of the store. In a compaction, {@link CompactionPoint} chooses how much
  * of the journal to replace, {@link Compaction} writes the pack, {@link #install} switches new readers to it, and
  * {@link #cleanUp} waits for the earlier readers before it deletes their files.
+ *
+ * <p>In this class, the <i>log</i> is the journal. A <i>removed</i> object has a tombstone, but its bytes stay until a
+ * compaction. A <i>deleted</i> object must be erased from the packs at once.
  */
 public final class Compactor implements StoreExtension {
     private static final long DEFAULT_LOG_BYTES = 64 << 20;
@@ -51,6 +54,7 @@ public final class Compactor implements StoreExtension {
     /** Removed objects trigger no compaction while they occupy fewer bytes than this. */
     private static final long MIN_REMOVED_BYTES = 4 << 20;
 
+    /** The longest wait for a running compaction, or for the readers of replaced packs. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final DurableStore store;
@@ -58,8 +62,8 @@ public final class Compactor implements StoreExtension {
     /** Completes when the requested compaction ends; null if there is none. Further requests are ignored meanwhile. */
     private final AtomicReference<@Nullable CompletableFuture<@Nullable Void>> running = new AtomicReference<>();
 
-    /** The deletions that are outstanding since the last switch of packs. Confined to the checkpoint writer. */
-    private final List<Runnable> cleanup = new ArrayList<>();
+    /** The file deletions outstanding since the last switch of packs. Confined to the checkpoint writer. */
+    private final List<Runnable> pendingCleanup = new ArrayList<>();
 
     private final RemovedBytes removedBytes;
 
@@ -69,9 +73,10 @@ public final class Compactor implements StoreExtension {
     /** The configured size of the journal that triggers a compaction; 0 if it is not configured. */
     private volatile long maxLogBytes;
 
+    /** Whether {@link #request} is ignored: during shutdown, and in a tool that compacts only once. */
     private volatile boolean stopped;
 
-    /** The number of changed objects whose index takes about a tenth of the heap. */
+    /** The growth of the journal's index, in objects, that triggers a compaction: about a tenth of the heap. */
     private volatile long maxChangedObjects = Runtime.getRuntime().maxMemory() >> 12;
 
     /** Only backups and shipping need the journal before this position. */
@@ -114,7 +119,7 @@ public final class Compactor implements StoreExtension {
             }
         }
         removedBytes.countTombstones();
-        removed();
+        removed(); // Requests a compaction if the tombstones call for one.
         requestIfJournalIsLarge();
         requestIfIndexIsLarge();
     }
@@ -132,6 +137,8 @@ public final class Compactor implements StoreExtension {
     public void maxChangedObjects(long max) {
         maxChangedObjects = max;
     }
+
+    // ---- triggers
 
     /** Notes that checkpoint files have replaced the journal before a position. */
     @Override
@@ -162,12 +169,12 @@ public final class Compactor implements StoreExtension {
     /** Starts a compaction if removed objects occupy too much disk space. */
     @Override
     public void removed() {
-        if (isEnabled() && isWasteful() && !store.isClosed() && store.storage().failure() == null) {
+        if (isEnabled() && hasTooManyRemovedBytes() && !store.isClosed() && store.storage().failure() == null) {
             request();
         }
     }
 
-    private boolean isWasteful() {
+    private boolean hasTooManyRemovedBytes() {
         return removedBytes.areHalfOfTheStore(
                 Objects.requireNonNull(access).logBytesFrom(neededFrom),
                 maxLogBytes == 0 ? MIN_REMOVED_BYTES : Math.min(MIN_REMOVED_BYTES, maxLogBytes));
@@ -178,7 +185,10 @@ public final class Compactor implements StoreExtension {
         requestIfIndexIsLarge();
     }
 
-    /** Compacts first if only checkpoint files show that the start of the journal was pruned, and not lost. */
+    /**
+     * Runs before checkpoint files are removed. If the journal begins later than the packs end, only those files show
+     * that its start was pruned and not lost, so this compacts first.
+     */
     @Override
     public void removingFiles() {
         if (store.storage().first() > store.contents().leases().current().position() + 1) {
@@ -216,17 +226,19 @@ public final class Compactor implements StoreExtension {
         }
     }
 
+    /** Returns whether the index has grown by twice the amount that triggers a compaction. */
     private boolean isBehind() {
         return store.index().size() - lastIndexSize > 2 * maxChangedObjects;
     }
 
+    /** Submits a compaction to the checkpoint writer, unless one is pending or running. */
     private void request() {
-        CompletableFuture<@Nullable Void> own = new CompletableFuture<>();
-        if (!stopped && running.compareAndSet(null, own)) {
+        CompletableFuture<@Nullable Void> compaction = new CompletableFuture<>();
+        if (!stopped && running.compareAndSet(null, compaction)) {
             try {
                 var unused = store.submit(this::compact).whenComplete((done, failure) -> {
                     running.set(null);
-                    own.complete(null);
+                    compaction.complete(null);
                     if (failure != null && store.storage().failure() == null) {
                         store.report(StoreCode.COMPACTION_FAILED, store, failure.getCause());
                     }
@@ -236,7 +248,7 @@ public final class Compactor implements StoreExtension {
                 });
             } catch (Error notRequested) {
                 running.set(null);
-                own.complete(null);
+                compaction.complete(null);
                 throw notRequested;
             }
         }
@@ -262,6 +274,8 @@ public final class Compactor implements StoreExtension {
         }
     }
 
+    // ---- compacting
+
     /** Compacts the journal, unless a running call prevents that. Must be called by the checkpoint writer. */
     public void compact() {
         compact(Compaction.MAX_FILE_OWNERS);
@@ -272,7 +286,7 @@ public final class Compactor implements StoreExtension {
      * unloaded objects move into the pack.
      */
     public void compact(int maxFileOwners) {
-        compact(maxFileOwners, /* isRequested= */ false);
+        runCompaction(maxFileOwners, /* isFull= */ false);
     }
 
     /** As {@link #compactFully}, for a tool that has not {@linkplain #start started} automatic compactions. */
@@ -299,7 +313,7 @@ public final class Compactor implements StoreExtension {
             // Append a record, so that the compaction has a new position even if nothing was written since the last
             // compaction.
             long unused = store.contents().leases().current().announce(store.storage());
-            if (!compact(Compaction.MAX_FILE_OWNERS, /* isRequested= */ true)) {
+            if (!runCompaction(Compaction.MAX_FILE_OWNERS, /* isFull= */ true)) {
                 throw new IllegalStateException(
                         "Store " + store + " was not compacted, because calls did not end in time. Try again");
             }
@@ -320,12 +334,12 @@ public final class Compactor implements StoreExtension {
      * Runs one compaction, and returns whether it has written a pack. {@code isFull} means that
      * {@link #compactFully} has asked for it, so all packs are merged.
      */
-    private boolean compact(int maxFileOwners, boolean isFull) {
+    private boolean runCompaction(int maxFileOwners, boolean isFull) {
         DirectAccess direct = access;
         if (direct == null || store.isClosed() || store.storage().failure() != null) {
             return false;
         }
-        boolean mergesAll = isFull || isWasteful();
+        boolean mergesAll = isFull || hasTooManyRemovedBytes();
         removedBytes.compacting(mergesAll);
         try {
             store.finishDeletions();
@@ -334,7 +348,7 @@ public final class Compactor implements StoreExtension {
             if (position > store.contents().leases().current().position()) {
                 Compaction compaction = new Compaction(store, direct, position);
                 Packs written = compaction.write(maxFileOwners, mergesAll);
-                cleanup.addAll(compaction.cleanup());
+                pendingCleanup.addAll(compaction.cleanup());
                 install(written);
                 removedBytes.countRemovedMeanwhile(written.all().get(0));
                 return true;
@@ -345,6 +359,8 @@ public final class Compactor implements StoreExtension {
             lastFileOwners = store.checkpointIndex().objects();
         }
     }
+
+    // ---- erasing deleted objects
 
     /**
      * Rewrites the packs so that they contain no trace of the given removed objects. Must be called by the checkpoint
@@ -382,6 +398,9 @@ public final class Compactor implements StoreExtension {
         }
     }
 
+    // ---- switching to new packs
+
+    /** Makes the packs current for new readers, and deletes those that they replace. */
     private void install(Packs packs) {
         StoreIndex index = store.contents();
         store.context().reportDamagedPacks();
@@ -389,17 +408,18 @@ public final class Compactor implements StoreExtension {
         merged.removeAll(packs.snapshots());
         index.leases().install(packs);
         neededFrom = packs.position() + 1;
-        cleanup.add(() -> merged.forEach(index::discard));
+        pendingCleanup.add(() -> merged.forEach(index::discard));
         cleanUp();
     }
 
     /** Deletes the files that the current packs have replaced. If that fails, the next compaction tries again. */
     private void cleanUp() {
-        if (cleanup.isEmpty()) {
+        if (pendingCleanup.isEmpty()) {
             return;
         }
         StoreIndex index = store.contents();
         Packs packs = index.leases().current();
+        // Record the newest pack in the journal, so that a later reader notices if it is missing.
         long unused = packs.announce(store.storage());
         if (!index.leases().awaitOutdatedReaders(TIMEOUT)) {
             throw new StoreException(
@@ -408,9 +428,9 @@ public final class Compactor implements StoreExtension {
                             + " s.",
                     null);
         }
-        cleanup.forEach(Runnable::run);
+        pendingCleanup.forEach(Runnable::run);
         index.log().discardUpTo(packs.position(), named -> store.isLive(Identity.of(named)));
         store.prunePacked(packs.position() + 1);
-        cleanup.clear();
+        pendingCleanup.clear();
     }
 }

@@ -26,7 +26,11 @@ public final class CheckpointWriter {
     private static final long DEADLOCK_CHECK_MILLIS = 250;
 
     private final Executor executor;
+
+    /** The thread that is running a task; null between tasks. */
     private volatile @Nullable Thread thread;
+
+    /** Set by {@link #run}; null unless a checkpoint is being written. */
     private volatile @Nullable Writing writing;
 
     /**
@@ -163,19 +167,21 @@ public final class CheckpointWriter {
         }
     }
 
-    /** Rejects further tasks. */
+    /** Shuts the thread pool down. A task that is submitted later runs on the caller's thread. */
     public void shutdown() {
         if (executor instanceof ThreadPoolExecutor own) {
             own.shutdown();
         }
     }
 
+    /** A queued task and its future. {@link CheckpointWriter#await} recognizes it, to wait with deadlock detection. */
     private final class Submitted extends CompletableFuture<@Nullable Void> {
         /**
          * Cleared before the future completes, because a caller may then wait for the task's object to be collected.
          */
         private final AtomicReference<@Nullable Runnable> task;
 
+        /** What the task has thrown; kept for a repeated {@link #run}. */
         private @Nullable Throwable failure;
 
         Submitted(Runnable task) {

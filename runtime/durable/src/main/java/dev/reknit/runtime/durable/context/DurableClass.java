@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  * @param intervalNanos the maximum time from a change to a checkpoint; 0 for no limit, {@link Checkpointed#AUTO} for
  *     the result of {@link YoungDaly}
  * @param keep the number of checkpoints to retain
+ * @param recover whether the stored state is loaded at the end of the constructor, or on request
+ * @param onDivergence what recovery does if it cannot reproduce the saved state
  * @param classes the names of the classes that the state may contain
  * @param reflects whether the weaver found that its methods lead to reflective writes
  * @param logsEffects whether its journaled calls write redo records, rather than commands
@@ -62,8 +64,10 @@ public record DurableClass(
     /** The name of the marker field that the weaver adds for {@link #reflects}. */
     private static final String REFLECTS = "reknit$reflects";
 
+    /** The name of the marker field that the weaver adds for {@link #logsEffects}. */
     private static final String EFFECTS = "reknit$effects";
 
+    /** Caches the result of {@link #types}, since a record cannot have a further field. */
     private static final ClassValue<AtomicReference<@Nullable StateTypes>> TYPES = new ClassValue<>() {
         @Override
         protected AtomicReference<@Nullable StateTypes> computeValue(Class<?> type) {
@@ -86,9 +90,9 @@ public record DurableClass(
         if (annotation == null) {
             throw new IllegalStateException(type.getName() + " is not annotated with @Checkpointed");
         }
-        check(type, "every", annotation.every(), 0);
-        check(type, "interval", annotation.interval(), Checkpointed.AUTO);
-        check(type, "keep", annotation.keep(), 1);
+        checkAtLeast(type, "every", annotation.every(), 0);
+        checkAtLeast(type, "interval", annotation.interval(), Checkpointed.AUTO);
+        checkAtLeast(type, "keep", annotation.keep(), 1);
         FormerNames former = type.getAnnotation(FormerNames.class);
 
         JournaledMethods methods = JournaledMethods.of(lookup);
@@ -100,19 +104,19 @@ public record DurableClass(
                 annotation.every(),
                 annotation.interval() == Checkpointed.AUTO
                         ? Checkpointed.AUTO
-                        : nanos(annotation.intervalUnit().getDuration(), annotation.interval()),
+                        : saturatedNanos(annotation.intervalUnit().getDuration(), annotation.interval()),
                 annotation.keep(),
                 annotation.recover(),
                 annotation.onDivergence(),
-                names(type, classes),
+                parseClassNames(type, classes),
                 hasMarker(type, REFLECTS),
                 hasMarker(type, EFFECTS),
                 withBuiltIn.apply(methods),
-                key(lookup));
+                findKeyGetter(lookup));
     }
 
     /** Parses the class names, and adds the name of the durable class, which every checkpoint contains. */
-    private static Set<String> names(Class<?> type, String classes) {
+    private static Set<String> parseClassNames(Class<?> type, String classes) {
         Set<String> names = new HashSet<>(List.of(classes.split(",")));
         names.remove("");
         names.add(type.getName());
@@ -124,7 +128,7 @@ public record DurableClass(
                 .anyMatch(each -> each.getName().equals(name));
     }
 
-    private static long nanos(Duration unit, long count) {
+    private static long saturatedNanos(Duration unit, long count) {
         try {
             return unit.multipliedBy(count).toNanos();
         } catch (ArithmeticException overflow) {
@@ -132,14 +136,14 @@ public record DurableClass(
         }
     }
 
-    private static void check(Class<?> type, String attribute, long value, long least) {
+    private static void checkAtLeast(Class<?> type, String attribute, long value, long least) {
         if (value < least) {
             throw new IllegalStateException("@Checkpointed on " + type.getName() + ": " + attribute + " = " + value
                     + "; allowed: " + least + " or more");
         }
     }
 
-    private static @Nullable MethodHandle key(MethodHandles.Lookup lookup) {
+    private static @Nullable MethodHandle findKeyGetter(MethodHandles.Lookup lookup) {
         Field field = SaveableSerializer.keyField(lookup.lookupClass());
         return field == null ? null : keyGetter(field, lookup);
     }
@@ -257,14 +261,14 @@ public record DurableClass(
 
     /** Returns the stored form of a key. */
     public String text(Object value) {
-        return checked(value instanceof Enum<?> constant ? constant.name() : value.toString());
+        return requireEncodable(value instanceof Enum<?> constant ? constant.name() : value.toString());
     }
 
     /**
      * Rejects a key with an unpaired surrogate. Keys are stored as UTF-8, in which such a surrogate would turn into
      * another character.
      */
-    private String checked(String text) {
+    private String requireEncodable(String text) {
         boolean hasSurrogate = false;
         for (int i = 0; i < text.length(); i++) {
             hasSurrogate |= Character.isSurrogate(text.charAt(i));

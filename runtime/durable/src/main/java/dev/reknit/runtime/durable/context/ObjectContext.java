@@ -27,12 +27,16 @@ import org.jspecify.annotations.Nullable;
  *       another object could still roll back its changes.
  * </ul>
  *
+ * <p>The state starts as {@code WAITING}. {@link #recovered} makes it {@code READY}, and {@link #recoveryFailed}
+ * {@code FAILED}. {@link #setInDoubt} moves between {@code READY} and {@code IN_DOUBT}, and {@link #close} ends each
+ * state. {@link #fence} leaves the state alone, and only rejects changes.
+ *
  * <p>Any thread may read it. Changes need the object's lock, unless a method says otherwise.
  */
 public final class ObjectContext {
-    private static final String NOT_RECOVERED =
+    private static final String NOT_RECOVERED_REASON =
             "its saved state was not recovered yet. Call Checkpoints.recover with it first";
-    private static final String FAILED =
+    private static final String FAILED_REASON =
             "recovery failed, so writes are disabled to protect the stored state. Fix the cause of the"
                     + " earlier StateRecoveryException, then call Checkpoints.release with the object, and construct it again";
 
@@ -47,6 +51,7 @@ public final class ObjectContext {
     /** The number of calls on this object that have ended, but are nested in still-running calls on other objects. */
     private final AtomicInteger unsettled = new AtomicInteger();
 
+    /** The object that has the state. Only {@link #exchangeObjects} replaces it. */
     private volatile WeakReference<Object> object;
     /** Null unless the application calls the object through a proxy. */
     private volatile @Nullable Supplier<@Nullable Object> front;
@@ -56,10 +61,18 @@ public final class ObjectContext {
     /** Why the object is closed or in doubt. */
     private volatile String notReadyReason = "";
 
+    /** Whether the object has the claim on its identity in the store. Set by {@code Claims}. */
     private volatile boolean holdsIdentity;
+
+    /** Whether the running transaction removes the object when it commits. */
     private volatile boolean removedInUnit;
+
+    /** Whether a container or a recovery has constructed the object, and not the application. */
     private volatile boolean provisional;
+
+    /** Whether {@code Checkpoints.get} has returned the object. */
     private volatile boolean obtainedByKey;
+
     /** Whether one of the unsettled calls has no <i>compensation</i>, which would journal its rollback. */
     private boolean uncompensated;
 
@@ -194,12 +207,12 @@ public final class ObjectContext {
 
     /** Returns why the object is not ready, as a clause for messages. */
     public String ending() {
-        return state == ObjectState.WAITING ? NOT_RECOVERED : state == ObjectState.FAILED ? FAILED : notReadyReason;
+        return state == ObjectState.WAITING ? NOT_RECOVERED_REASON : state == ObjectState.FAILED ? FAILED_REASON : notReadyReason;
     }
 
-    /** Rejects journaled calls until the object is recovered. */
+    /** Rejects journaled calls until the object is recovered. Does not block. */
     public void awaitRecovery() {
-        journal.close(NOT_RECOVERED);
+        journal.close(NOT_RECOVERED_REASON);
     }
 
     /** Accepts journaled calls from now on, unless the store was closed during the recovery. */
@@ -217,6 +230,7 @@ public final class ObjectContext {
 
     /** Suspends the object for the given reason, or resumes the object if the reason is null. */
     public synchronized void setInDoubt(@Nullable String why) {
+        // Only a ready object can be suspended, and only a suspended one resumed.
         if (state == (why == null ? ObjectState.IN_DOUBT : ObjectState.READY)) {
             state = why == null ? ObjectState.READY : ObjectState.IN_DOUBT;
             notReadyReason = why == null ? "" : why;
@@ -229,7 +243,7 @@ public final class ObjectContext {
      * running call ends first.
      */
     public void fence(@Nullable String why) {
-        lock.refuse(why);
+        lock.refuse(why); // Covers the calls that are not journaled; null lifts the refusal.
         if (why != null) {
             journal.close(why);
         } else if (isReady()) {
@@ -250,7 +264,7 @@ public final class ObjectContext {
     /** Closes the object, because its store is closed. Needs no lock. */
     public void storeClosed() {
         close("its store was closed");
-        journal.close("store " + store + " was closed, for example by Reknit.shutdown()");
+        journal.close("store " + store + " was closed, for example by Reknit.shutdown()"); // A more precise reason.
     }
 
     /** Closes the object and rejects all changes, including changes by calls that are not journaled. */
@@ -278,6 +292,7 @@ public final class ObjectContext {
 
     /** Notes that a call has ended within a call on another object, which can still roll it back. */
     public void endedUnsettled(boolean hasCompensation) {
+        // The flag of earlier calls lapses once they have all settled.
         uncompensated = hasUncompensatedChanges() || !hasCompensation;
         unsettled.incrementAndGet();
     }

@@ -29,9 +29,12 @@ public final class StoreContext {
     private final boolean ofOneObject;
     private final FailureHistory failureHistory;
     private final Map<ObjectContext, Object> pins = new ConcurrentHashMap<>();
+
+    /** Whether {@link #failed} has reported a checkpoint since the store itself failed. */
     private final AtomicBoolean failureReported = new AtomicBoolean();
 
     private volatile List<StoreExtension> extensions = List.of();
+
     /**
      * Whether the JVM is exiting. True from the start for a store that is opened during the exit, since no shutdown
      * hook would save its objects later.
@@ -77,10 +80,12 @@ public final class StoreContext {
         return environment;
     }
 
+    /** Returns the index of all stored objects: in files, in packs and in the journal. */
     public StoreIndex contents() {
         return contents;
     }
 
+    /** Returns the index of the journal alone. */
     public LogIndex index() {
         return contents.log();
     }
@@ -170,7 +175,7 @@ public final class StoreContext {
         }
     }
 
-    /** Reports the first change of an object after it was closed. */
+    /** Reports a change of a closed object, once for each store. */
     public void reportLateChange(ObjectContext object) {
         reportOnce("late changes", StoreCode.CHANGE_AFTER_CLOSE, object, object.ending());
     }

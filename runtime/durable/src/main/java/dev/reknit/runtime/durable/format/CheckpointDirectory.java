@@ -30,6 +30,14 @@ import org.jspecify.annotations.Nullable;
  * <p>An object is entered after each checkpoint. If its first checkpoint did not complete, it has no entry, and is
  * recovered from the journal alone. Before entries are pruned from the journal, all are appended again
  * (<i>carried</i>); that is deferred until its cost is small compared with the records written since.
+ *
+ * <ul>
+ *   <li>Opening a store: {@link #read} for each record, then {@link #complete}.
+ *   <li>After a checkpoint: {@code enter}.
+ *   <li>Removing an object: {@link #giveUp(Store, Map, boolean)}. A <i>deletion</i> also erases the object's bytes, and
+ *       is {@link #unfinished()} until {@link #finished}.
+ *   <li>Before pruning: {@link #carriedBefore} or, in a store with packs, {@link #carryPast}.
+ * </ul>
  */
 public final class CheckpointDirectory {
 
@@ -37,7 +45,7 @@ public final class CheckpointDirectory {
      * The number of journal records that old entries may keep from being pruned. One more record is allowed for each
      * object.
      */
-    private static final int SLACK = 16;
+    private static final int MAX_RETAINED_RECORDS = 16;
 
     private static final int MAX_RECORD_BYTES = 64 << 10;
 
@@ -172,21 +180,22 @@ public final class CheckpointDirectory {
      * and earlier versions did not record checkpoints.
      */
     public synchronized void complete(Store store, CheckpointIndex checkpointIndex) {
-        Map<Identity, Entry> found = new LinkedHashMap<>();
+        Map<Identity, Entry> unlisted = new LinkedHashMap<>();
         for (Identity owner : checkpointIndex.owners()) {
             List<StoredCheckpoint> newestFirst = checkpointIndex.of(owner);
             Entry known = entries.get(owner);
+            // The files of a renamed object belong to the entry of its new name.
             if (known == null
                     ? !isFormerName(owner)
                     : known.newest() < newestFirst.get(0).number()) {
                 // The object's id, from its oldest file. The condition above compares file numbers.
                 long number = newestFirst.get(newestFirst.size() - 1).header().number();
-                found.put(owner, entry(known, number, newestFirst));
+                unlisted.put(owner, updatedEntry(known, number, newestFirst));
             }
         }
-        if (!found.isEmpty()) {
-            oldestPosition = Math.min(oldestPosition, write(store, found));
-            entries.putAll(found);
+        if (!unlisted.isEmpty()) {
+            oldestPosition = Math.min(oldestPosition, appendDurably(store, unlisted));
+            entries.putAll(unlisted);
         }
     }
 
@@ -219,7 +228,7 @@ public final class CheckpointDirectory {
      * @return the position of the entry, which may not be durable yet
      */
     public synchronized long enter(Store store, Identity identity, long number, List<StoredCheckpoint> newestFirst) {
-        return enter(store, identity, entry(entries.get(identity), number, newestFirst));
+        return enter(store, identity, updatedEntry(entries.get(identity), number, newestFirst));
     }
 
     /** Appends the directory entry of an object to the journal, and returns the position of the record. */
@@ -230,18 +239,19 @@ public final class CheckpointDirectory {
         return position;
     }
 
-    private static Entry entry(@Nullable Entry before, long number, List<StoredCheckpoint> newestFirst) {
+    /** Returns an entry for the given files, with the number and former names of the previous entry, if any. */
+    private static Entry updatedEntry(@Nullable Entry before, long number, List<StoredCheckpoint> newestFirst) {
         return new Entry(
                 before == null ? number : before.number(),
                 before == null ? List.of() : before.formerNames(),
-                tips(newestFirst));
+                chainTips(newestFirst));
     }
 
     /**
      * Returns the numbers of the checkpoints on which no other builds. An older one whose base is gone is obsolete, and
      * not required: a crash has interrupted the deletion of its chain.
      */
-    private static List<Long> tips(List<StoredCheckpoint> newestFirst) {
+    private static List<Long> chainTips(List<StoredCheckpoint> newestFirst) {
         Set<Long> bases = new HashSet<>();
         newestFirst.forEach(each -> bases.add(each.header().base()));
         return newestFirst.stream()
@@ -270,7 +280,7 @@ public final class CheckpointDirectory {
      * @return the first position that is needed
      */
     public synchronized long carriedBefore(Store store, long needed) {
-        if (needed - oldestPosition > SLACK + entries.size()) {
+        if (needed - oldestPosition > MAX_RETAINED_RECORDS + entries.size()) {
             appendAllAgain(store);
         }
         return Math.min(needed, oldestPosition);
@@ -278,13 +288,13 @@ public final class CheckpointDirectory {
 
     @GuardedBy("this")
     private void appendAllAgain(Store store) {
-        oldestPosition = write(store, entries);
+        oldestPosition = appendDurably(store, entries);
     }
 
     /** Appends entries, waits until they are durable, and returns the position of the first record. */
-    private static long write(Store store, Map<Identity, Entry> entries) {
-        int longest = Math.min(MAX_RECORD_BYTES, store.maxRecordBytes());
-        ByteBuffer record = ByteBuffer.allocate(longest);
+    private static long appendDurably(Store store, Map<Identity, Entry> entries) {
+        int maxBytes = Math.min(MAX_RECORD_BYTES, store.maxRecordBytes());
+        ByteBuffer record = ByteBuffer.allocate(maxBytes);
         long first = 0;
         long last = 0;
         for (Map.Entry<Identity, Entry> each : entries.entrySet()) {
@@ -293,6 +303,7 @@ public final class CheckpointDirectory {
                 last = append(store, drain(record));
                 first = first == 0 ? last : first;
             }
+            // An entry that exceeds the limit gets a larger buffer.
             record = next.length > record.remaining() ? ByteBuffer.allocate(next.length) : record;
             record.put(next);
         }

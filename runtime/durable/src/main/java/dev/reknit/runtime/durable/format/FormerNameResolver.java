@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 public final class FormerNameResolver {
-    private final StoreIndex store;
+    private final StoreIndex contents;
     private final CheckpointIndex checkpointIndex;
-    private final LogIndex index;
+    private final LogIndex logIndex;
     private final CheckpointDirectory directory;
 
     /** Maps each object of this process to the former names under which its data was found. */
@@ -45,11 +45,11 @@ public final class FormerNameResolver {
     @GuardedBy("this")
     private final Map<Identity, Identity> successors = new HashMap<>();
 
-    FormerNameResolver(StoreIndex store) {
-        this.store = store;
-        this.checkpointIndex = store.files();
-        this.index = store.log();
-        this.directory = store.directory();
+    FormerNameResolver(StoreIndex contents) {
+        this.contents = contents;
+        this.checkpointIndex = contents.files();
+        this.logIndex = contents.log();
+        this.directory = contents.directory();
     }
 
     /**
@@ -58,35 +58,36 @@ public final class FormerNameResolver {
      * @return the former names that have data; empty if there are none
      * @throws StateRecoveryException if there are two states and neither continues the other; nothing is changed
      */
-    public synchronized List<String> begin(Identity own, List<String> formerNames) {
-        List<String> known = linkedNames.get(own);
+    public synchronized List<String> begin(Identity identity, List<String> formerNames) {
+        List<String> known = linkedNames.get(identity);
         if (known != null || formerNames.isEmpty()) {
             return known == null ? List.of() : known;
         }
         List<Identity> found = new ArrayList<>();
-        for (String each : names(own, formerNames)) {
-            if (store.has(own.named(each))) {
-                found.add(own.named(each));
+        for (String each : names(identity, formerNames)) {
+            if (contents.has(identity.named(each))) {
+                found.add(identity.named(each));
             }
         }
-        List<String> linked = found.isEmpty() ? List.of() : transferTo(own, latestOf(own, found), found);
+        List<String> linked = found.isEmpty() ? List.of() : transferTo(identity, latestOf(identity, found), found);
         if (!linked.isEmpty()) {
-            linkedNames.put(own, linked);
-            linked.forEach(each -> successors.put(own.named(each), own));
+            linkedNames.put(identity, linked);
+            linked.forEach(each -> successors.put(identity.named(each), identity));
         }
         return linked;
     }
 
-    private static Set<String> names(Identity own, List<String> formerNames) {
+    private static Set<String> names(Identity identity, List<String> formerNames) {
         Set<String> names = new LinkedHashSet<>();
-        names.add(own.name());
+        names.add(identity.name());
         names.addAll(formerNames);
         return names;
     }
 
     /** Returns the identity whose state descends from all the others that were found; throws if there is none. */
-    private Identity latestOf(Identity own, List<Identity> found) {
-        List<Identity> candidates = found.contains(own) ? List.of(own) : found;
+    private Identity latestOf(Identity identity, List<Identity> found) {
+        // Data under the current name must be the latest; it is never replaced by that of a former name.
+        List<Identity> candidates = found.contains(identity) ? List.of(identity) : found;
         for (Identity each : candidates) {
             if (found.stream().allMatch(other -> other.equals(each) || descendsFrom(each, other))) {
                 return each;
@@ -95,20 +96,20 @@ public final class FormerNameResolver {
         Identity one = found.get(0);
         Identity other = found.get(1);
         throw new StateRecoveryException(
-                own + " cannot be recovered: there is a state of " + one + " and one of " + other
+                identity + " cannot be recovered: there is a state of " + one + " and one of " + other
                         + ", and neither descends from the other. The application ran without @FormerNames in"
                         + " between, or was downgraded. Nothing was changed. To continue with " + one + ", remove \""
                         + other.name()
-                        + "\" from @FormerNames; to continue with the other, " + remedy(own, one, other),
+                        + "\" from @FormerNames; to continue with the other, " + remedy(identity, one, other),
                 null);
     }
 
-    private static String remedy(Identity own, Identity unwanted, Identity wanted) {
-        if (!unwanted.equals(own)) {
+    private static String remedy(Identity identity, Identity unwanted, Identity wanted) {
+        if (!unwanted.equals(identity)) {
             return "remove \"" + unwanted.name() + "\" instead";
         }
         return "give the class @Checkpointed(name = \"" + wanted.name() + "\"), and keep @FormerNames"
-                + (own.key() == null ? "" : ". That abandons the states of all keys under the name " + own.name());
+                + (identity.key() == null ? "" : ". That abandons the states of all keys under the name " + identity.name());
     }
 
     /**
@@ -130,12 +131,13 @@ public final class FormerNameResolver {
         List<StoredCheckpoint> newestFirst = checkpointIndex.of(identity);
         long number = newestFirst.isEmpty() ? 0 : newestFirst.get(0).header().number();
         CheckpointDirectory.Entry entry = directory.find(identity);
-        long logged = number != 0 ? number : index.numberOf(identity.name(), identity.key());
-        PackedObject packed = logged == 0 ? store.packed(identity) : null;
+        long logged = number != 0 ? number : logIndex.numberOf(identity.name(), identity.key());
+        PackedObject packed = logged == 0 ? contents.packed(identity) : null;
         return packed != null ? packed.number() : logged != 0 || entry == null ? logged : entry.number();
     }
 
-    private List<String> transferTo(Identity own, Identity latest, List<Identity> found) {
+    /** Moves the found files and records to the object in the indexes, and returns all its former names. */
+    private List<String> transferTo(Identity identity, Identity latest, List<Identity> found) {
         Set<String> names = new LinkedHashSet<>();
         CheckpointDirectory.Entry entry = directory.find(latest);
         if (entry != null) {
@@ -143,21 +145,21 @@ public final class FormerNameResolver {
         }
         long number = journalId(latest);
         for (Identity each : found) {
-            if (!each.equals(own)) {
+            if (!each.equals(identity)) {
                 names.add(each.name());
-                checkpointIndex.pass(each, own);
-                index.pass(each.name(), own.name(), own.key(), number);
+                checkpointIndex.pass(each, identity);
+                logIndex.pass(each.name(), identity.name(), identity.key(), number);
             }
         }
-        names.remove(own.name());
+        names.remove(identity.name());
         return List.copyOf(names);
     }
 
     /** Returns the directory entry of an object, under its own name or a former one. */
-    public synchronized CheckpointDirectory.@Nullable Entry entry(Identity own) {
-        CheckpointDirectory.Entry entry = directory.find(own);
-        for (String each : linkedNames.getOrDefault(own, List.of())) {
-            entry = entry == null ? directory.find(own.named(each)) : entry;
+    public synchronized CheckpointDirectory.@Nullable Entry entry(Identity identity) {
+        CheckpointDirectory.Entry entry = directory.find(identity);
+        for (String each : linkedNames.getOrDefault(identity, List.of())) {
+            entry = entry == null ? directory.find(identity.named(each)) : entry;
         }
         return entry;
     }
@@ -168,19 +170,19 @@ public final class FormerNameResolver {
     }
 
     /** Returns the other identities under which the store may have data of an object. */
-    public synchronized List<Identity> aliases(Identity own) {
-        CheckpointDirectory.Entry entry = directory.find(own);
+    public synchronized List<Identity> aliases(Identity identity) {
+        CheckpointDirectory.Entry entry = directory.find(identity);
         List<Identity> aliases = new ArrayList<>(0);
-        List<String> names = linkedNames.get(own);
+        List<String> names = linkedNames.get(identity);
         if (names != null) {
-            names.forEach(each -> aliases.add(own.named(each)));
+            names.forEach(each -> aliases.add(identity.named(each)));
         } else if (entry != null) {
             entry.formerNames().stream()
-                    .map(own::named)
-                    .filter(each -> descendsFrom(own, each))
+                    .map(identity::named)
+                    .filter(each -> descendsFrom(identity, each))
                     .forEach(aliases::add);
         }
-        Identity successor = successors.get(own);
+        Identity successor = successors.get(identity);
         if (successor != null && directory.find(successor) == null) {
             aliases.add(successor); // Only this process knows of the new name so far.
         }
@@ -188,15 +190,16 @@ public final class FormerNameResolver {
     }
 
     /** Returns the records that the log declares under an identity; null if there are none. */
-    synchronized @Nullable LoggedObject logged(Identity own) {
-        Identity successor = successors.get(own);
-        Identity now = successor != null && directory.find(successor) == null ? successor : own;
-        return index.find(index.numberOf(now.name(), now.key()));
+    synchronized @Nullable LoggedObject logged(Identity identity) {
+        Identity successor = successors.get(identity);
+        // Until the directory records the rename, the index has the records under the successor.
+        Identity now = successor != null && directory.find(successor) == null ? successor : identity;
+        return logIndex.find(logIndex.numberOf(now.name(), now.key()));
     }
 
     /** Forgets the former names of an object, because nothing is left under them. */
-    public synchronized void forget(Identity own) {
-        Objects.requireNonNullElse(linkedNames.remove(own), List.<String>of())
-                .forEach(each -> successors.remove(own.named(each)));
+    public synchronized void forget(Identity identity) {
+        Objects.requireNonNullElse(linkedNames.remove(identity), List.<String>of())
+                .forEach(each -> successors.remove(identity.named(each)));
     }
 }

@@ -26,13 +26,15 @@ import org.jspecify.annotations.Nullable;
 public final class LoggedCheckpoints implements RecordReader {
     private final @Nullable LoggedObject logged;
     private final Runnable restart;
+
     /**
      * Whether the starting state is at position 0, as older releases wrote it. Changes to it then have the base 0,
      * which otherwise denotes a whole state.
      */
     private final boolean basePrecedesJournal;
 
-    private final LoggedState.Parts parts = new LoggedState.Parts();
+    /** Joins the journal records of a logged checkpoint. */
+    private final LoggedState.Parts partAssembler = new LoggedState.Parts();
     private final EncodedRecords.Taker state;
 
     /** The position of the last record whose effect is in the state. */
@@ -50,7 +52,7 @@ public final class LoggedCheckpoints implements RecordReader {
     /** The size of the applied records, from the last whole state on. */
     private long bytes;
 
-    /** The position and size of the last whole state that was applied. */
+    /** The position of the last whole state that was applied; {@link #wholeBytes} is its size. */
     private long wholeAt;
 
     private long wholeBytes;
@@ -59,7 +61,7 @@ public final class LoggedCheckpoints implements RecordReader {
     private long gap;
 
     /** Whether a record since the last whole state was skipped because its base had been rolled back. */
-    private boolean followsVoidBase;
+    private boolean followsRolledBackBase;
 
     /**
      * Creates a reader.
@@ -122,15 +124,16 @@ public final class LoggedCheckpoints implements RecordReader {
     }
 
     private void readPart(JournalRecord.CheckpointPart part, LoggedObject logged) {
-        LoggedState complete = parts.add(part);
+        LoggedState complete = partAssembler.add(part); // Null until the last record of the checkpoint.
         if (complete != null && logged.isTrueAt(complete.position()) && !logged.isUndecided(complete.position())) {
-            take(complete, part.part().ofUnit());
+            take(complete, /* isCommit= */ part.part().ofUnit());
         }
     }
 
+    /** Applies a logged state, unless the state that it builds on has not been reached. */
     private void take(LoggedState checkpoint, boolean isCommit) {
         if (advance(checkpoint, isCommit)) {
-            checkpoint.records().accept(this::apply);
+            checkpoint.records().accept(this::applyRecord);
             root = checkpoint.root();
             hash = checkpoint.hash();
         }
@@ -152,13 +155,13 @@ public final class LoggedCheckpoints implements RecordReader {
             wholeAt = at;
             wholeBytes = 0;
             gap = 0;
-            followsVoidBase = false;
+            followsRolledBackBase = false;
             bytes = 0;
         } else if (step == RecoveryRule.Step.GAP) {
             // Only the first skipped commit is reported. The absence of a base that was rolled back does not prove
             // damage, and neither does that of the states which build on it.
-            followsVoidBase |= !Objects.requireNonNull(logged).isTrueAt(next.base());
-            if (gap == 0 && isCommit && !followsVoidBase) {
+            followsRolledBackBase |= !Objects.requireNonNull(logged).isTrueAt(next.base());
+            if (gap == 0 && isCommit && !followsRolledBackBase) {
                 gap = at;
             }
             return false;
@@ -167,7 +170,7 @@ public final class LoggedCheckpoints implements RecordReader {
         return true;
     }
 
-    private void apply(int type, byte[] record) {
+    private void applyRecord(int type, byte[] record) {
         bytes += record.length;
         wholeBytes += position == wholeAt ? record.length : 0;
         state.take(type, record);
@@ -208,6 +211,7 @@ public final class LoggedCheckpoints implements RecordReader {
         return bytes;
     }
 
+    /** Returns the position of the first commit whose base is missing; 0 if there is none. */
     public long gap() {
         return gap;
     }

@@ -57,6 +57,7 @@ public final class ObjectCompaction {
      */
     private final boolean isPassive;
 
+    /** The state to which the records apply: a chain of files, or the previous image. */
     private RecoveryRule.Base base;
 
     private final List<PackedObject.Carried> carried = new ArrayList<>();
@@ -65,8 +66,11 @@ public final class ObjectCompaction {
     /** The position of the first record of the logged checkpoint that was read last. */
     private long checkpointStart;
 
+    /** The time of the newest file or record that was read. */
     private long lastChangeMillis;
-    private GraphMerge merge = new GraphMerge();
+
+    /** The merged state; replaced whenever a whole state is read. */
+    private GraphMerge graph = new GraphMerge();
 
     /**
      * Prepares the compaction of one object.
@@ -106,6 +110,7 @@ public final class ObjectCompaction {
                     0, until, (position, type, data) -> carry(JournalRecord.read(position, type, data), type, data));
             return entry(PackedObject.CONTINUES, 0, /* image= */ null, /* hasMessages= */ true);
         }
+        // Measure the base, and merge if it is small enough and there is something to merge or to copy.
         StoredCheckpoint file = base.file();
         long start = file != null ? file.position() : previous == null ? 0 : previous.floor();
         long fileBytes = 0;
@@ -117,7 +122,7 @@ public final class ObjectCompaction {
         boolean hasChanges = logged != null && logged.lastCheckpoint() > start;
         if (fileBytes <= maxFileBytes && start <= until && (hasChanges || (copiesFile && file != null))) {
             try {
-                PackedObject merged = merge(file, start, copiesFile);
+                PackedObject merged = tryMerge(file, start, copiesFile);
                 if (merged != null) {
                     return merged;
                 }
@@ -125,6 +130,7 @@ public final class ObjectCompaction {
                 // Carrying the records loses nothing, so the object recovers if an intact copy of its file is restored.
             }
         }
+        // Otherwise keep the base, and carry all records after it.
         clearCarried();
         source.read(
                 start, until, (position, type, data) -> carry(JournalRecord.read(position, type, data), type, data));
@@ -141,15 +147,15 @@ public final class ObjectCompaction {
     }
 
     /** Merges the object's records into a new entry. Returns null if no record can be merged. */
-    private @Nullable PackedObject merge(@Nullable StoredCheckpoint file, long start, boolean copiesFile) {
+    private @Nullable PackedObject tryMerge(@Nullable StoredCheckpoint file, long start, boolean copiesFile) {
         source.read(base, (type, bytes) -> {
             // Cluster calls can be skipped, because the first change after them is logged as a whole state.
             if (type != EncodedRecords.CLUSTER_CALL) {
-                merge.record(type, bytes);
+                graph.record(type, bytes);
             }
         });
         LoggedCheckpoints changes = new LoggedCheckpoints(
-                logged, base, () -> merge = new GraphMerge(), (type, bytes) -> merge.record(type, bytes));
+                logged, base, () -> graph = new GraphMerge(), (type, bytes) -> graph.record(type, bytes));
         // Reading starts at the last whole state, if that is within the range, since it replaces all earlier records.
         long image = logged == null ? 0 : logged.lastImage();
         source.read(image <= until ? Math.max(start, image - 1) : start, until, (position, type, data) -> {
@@ -163,17 +169,18 @@ public final class ObjectCompaction {
             }
         });
         if (changes.gap() == 0 && changes.isAny()) {
-            return merged(changes.position(), changes.root(), changes.hash());
+            return imageEntry(changes.position(), changes.root(), changes.hash());
         }
         return changes.gap() == 0 && file != null && copiesFile
-                ? merged(start, file.header().root(), file.header().hash())
+                ? imageEntry(start, file.header().root(), file.header().hash())
                 : null;
     }
 
-    private PackedObject merged(long position, long root, long hash) {
-        merge.keep(root);
+    /** Returns an entry with the merged state as its image. It supersedes the base and all earlier files. */
+    private PackedObject imageEntry(long position, long root, long hash) {
+        graph.keep(root);
         if (!isPassive || carriesChanges()) {
-            merge.keepAll(); // A later record may refer to a part that is unreachable now.
+            graph.keepAll(); // A later record may refer to a part that is unreachable now.
         }
         long superseded = previous == null ? 0 : previous.file();
         for (StoredCheckpoint each : source.files()) {
@@ -181,12 +188,12 @@ public final class ObjectCompaction {
                 superseded = Math.max(superseded, each.number());
             }
         }
-        return entry(position, superseded, PackedObject.Image.of(root, hash, merge), hasMessages(merge));
+        return entry(position, superseded, PackedObject.Image.of(root, hash, graph), hasMessages(graph));
     }
 
     /** Returns whether the objects that a merge keeps include an outbox with a pending message. */
-    public static boolean hasMessages(GraphMerge merge) {
-        return merge.hasElementsIn(OUTBOX_CLASS, "messages");
+    public static boolean hasMessages(GraphMerge graph) {
+        return graph.hasElementsIn(OUTBOX_CLASS, "messages");
     }
 
     /**
@@ -215,21 +222,25 @@ public final class ObjectCompaction {
         return Math.max(previous == null ? 0 : previous.last(), logged == null ? 0 : logged.lastUpTo(until));
     }
 
+    /** Returns whether any carried record is more than a declaration. */
     private boolean carriesChanges() {
         return !carried.isEmpty() && carried.stream().anyMatch(each -> each.type() != RecordType.DECLARATION);
     }
 
+    /**
+     * Copies a record into the entry. Of a redo record, only this object's section is kept; of a unit record, nothing.
+     */
     private void carry(JournalRecord record, int type, ByteBuffer data) {
         noteTime(record);
         long position = record.position();
         if (record instanceof JournalRecord.Commit redo) {
             for (CommitRecord.Section each : redo.commit().sections()) {
                 if (each.object() == source.number() && each.isInline()) {
-                    add(position, type, redo.commit().only(each));
+                    addCarried(position, type, redo.commit().only(each));
                 }
             }
         } else if (!(record instanceof JournalRecord.Unit)) {
-            add(
+            addCarried(
                     position,
                     type,
                     ByteBuffer.allocate(data.remaining()).put(data.duplicate()).flip());
@@ -246,7 +257,7 @@ public final class ObjectCompaction {
         lastChangeMillis = Math.max(lastChangeMillis, CheckpointStamp.millisOf(record));
     }
 
-    private void add(long position, int type, ByteBuffer data) {
+    private void addCarried(long position, int type, ByteBuffer data) {
         carriedBytes += data.remaining() + CARRIED_OVERHEAD;
         if (carriedBytes > MAX_CARRIED_BYTES) {
             throw new StoreException(

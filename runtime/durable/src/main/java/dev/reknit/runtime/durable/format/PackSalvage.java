@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The constructor turns each pack into a <i>layer</i>: its readable entries, and the key ranges that it has lost.
  * {@link #merge} takes each object's entry from the newest layer that has one. If a newer layer may have lost that key,
- * {@link #replace} looks for the current state in the files and the journal. If they lack it too, the object is
+ * {@link #resolveOutdated} looks for the current state in the files and the journal. If they lack it too, the object is
  * <i>uncertain</i>. {@link #forEachUncertain} is a dry run of the merge that {@link #write} performs.
  */
 public final class PackSalvage {
@@ -42,7 +42,8 @@ public final class PackSalvage {
     /** The readable remains of each pack, newest first. */
     private final List<PackRemains> layers = new ArrayList<>();
 
-    private final @Nullable PackRemains tombstones;
+    /** The layer of the copied tombstones, whose own damage counts as no loss; null if there is none. */
+    private final @Nullable PackRemains tombstoneLayer;
     private final List<Snapshot> replaced = new ArrayList<>();
 
     /** The objects that have checkpoint files, a directory entry, or journal records after the packs. */
@@ -51,6 +52,7 @@ public final class PackSalvage {
     /** The identities of the objects with later records, by id. Their declarations may have been pruned. */
     private final Map<Long, Identity> names = new HashMap<>();
 
+    /** The last journal position that the packs replace. */
     private long position;
 
     /**
@@ -62,6 +64,7 @@ public final class PackSalvage {
         this.index = index;
         this.keepsOlder = keepsOlder;
         Packs packs = index.leases().current();
+        // Find the files that may be packs, by number.
         Map<Long, Snapshot> files = new HashMap<>();
         index.store().snapshots().forEach(each -> files.put(each.number(), each));
         // A checkpoint may have reused the number of a missing pack.
@@ -78,13 +81,15 @@ public final class PackSalvage {
                 layers.add(PackRemains.missing("any pack that " + Snapshot.file(newest) + " builds on"));
             }
         }
+        // Add the tombstones, then the known packs.
         Snapshot copy = packs.tombstones();
-        tombstones = copy == null ? null : PackRemains.of(Objects.requireNonNull(index.access()), copy);
+        tombstoneLayer = copy == null ? null : PackRemains.of(Objects.requireNonNull(index.access()), copy);
         if (copy != null) {
-            layers.add(Objects.requireNonNull(tombstones));
+            layers.add(Objects.requireNonNull(tombstoneLayer));
             replaced.add(copy);
         }
         index.finder().numbers().forEach(each -> addLayer(each, files.get(each)));
+        // Collect the objects that have data elsewhere.
         outsidePacks.addAll(index.files().owners());
         outsidePacks.addAll(index.directory().all().keySet());
         index.log().names((name, key) -> {
@@ -126,7 +131,7 @@ public final class PackSalvage {
     /** Returns a sentence for each range of keys that is lost; none if only indexes are damaged. */
     public List<String> lostRanges() {
         return layers.stream()
-                .filter(each -> each != tombstones)
+                .filter(each -> each != tombstoneLayer)
                 .flatMap(each -> each.losses().stream())
                 .toList();
     }
@@ -134,7 +139,7 @@ public final class PackSalvage {
     /** Returns the approximate number of entries in the lost key ranges. */
     public long lostEntries() {
         return layers.stream()
-                .filter(each -> each != tombstones)
+                .filter(each -> each != tombstoneLayer)
                 .mapToLong(PackRemains::lostEntries)
                 .sum();
     }
@@ -174,7 +179,7 @@ public final class PackSalvage {
         List<@Nullable PackEntry> heads = new ArrayList<>();
         layers.forEach(each -> cursors.add(each.entries()));
         cursors.forEach(each -> heads.add(each.get()));
-        for (Identity each = next(new Identity("", null), heads); each != null; each = next(each, heads)) {
+        for (Identity each = nextIdentity(new Identity("", null), heads); each != null; each = nextIdentity(each, heads)) {
             PackEntry newest = null;
             boolean mayBeOutdated = false;
             for (int i = 0; i < layers.size(); i++) {
@@ -187,17 +192,20 @@ public final class PackSalvage {
                 mayBeOutdated |= (newest == null || newest.isContinuation()) && mayHaveLost(layers.get(i), each);
             }
             PackEntry found = newest == null ? PackEntry.tombstone(each) : newest.over(null);
-            to.accept(mayBeOutdated ? replace(found, uncertain) : found);
+            to.accept(mayBeOutdated ? resolveOutdated(found, uncertain) : found);
         }
     }
 
     private boolean mayHaveLost(PackRemains layer, Identity identity) {
-        return layer != tombstones
+        return layer != tombstoneLayer
                 && (layer.mayHaveLost(identity)
                         || index.resolver().aliases(identity).stream().anyMatch(layer::mayHaveLost));
     }
 
-    private @Nullable Identity next(Identity previous, List<@Nullable PackEntry> heads) {
+    /**
+     * Returns the least identity among the layers' next entries and the later {@link #outsidePacks}; null at the end.
+     */
+    private @Nullable Identity nextIdentity(Identity previous, List<@Nullable PackEntry> heads) {
         Identity least = outsidePacks.higher(previous);
         for (PackEntry each : heads) {
             if (each != null && (least == null || Identity.ORDER.compare(each.identity(), least) < 0)) {
@@ -208,7 +216,7 @@ public final class PackSalvage {
     }
 
     /** Returns the entry of an object whose newest entry may be lost. */
-    private PackEntry replace(PackEntry older, Consumer<Identity> uncertain) {
+    private PackEntry resolveOutdated(PackEntry older, Consumer<Identity> uncertain) {
         Identity identity = older.identity();
         ObjectSource source = index.source(identity, new Packs(List.of(), position));
         boolean isOutside = outsidePacks.contains(identity);
@@ -232,6 +240,7 @@ public final class PackSalvage {
                 return whole.encode();
             }
         }
+        // The current state is not proven. Keep the older one if that is wanted, and if there is any.
         uncertain.accept(identity);
         if (keepsOlder && (!older.isTombstone() || !source.files().isEmpty())) {
             return older;

@@ -39,16 +39,28 @@ import org.jspecify.annotations.Nullable;
  * in the journal after the packs. Building the index changes nothing in the store, and does no work for objects that
  * are only in packs. This class also lists the saved objects, and deletes obsolete files. A {@link Snapshot} is either
  * kind of file. Thread-safe once it is built.
+ *
+ * <p>A <i>tombstone</i> records the removal of an object. One in the journal hides the object's older files and pack
+ * entries. The <i>log</i> is the journal. It refers to an object by a <i>number</i>, and to <i>name</i> that number is
+ * to link it to the object's identity.
  */
 public final class StoreIndex {
     private final Store store;
+
+    /** The access to the store's files, which packs need; null if the store offers none. */
     private final @Nullable DirectAccess access;
     private final LogIndex log = new LogIndex();
     private final CheckpointIndex files = new CheckpointIndex();
     private final CheckpointDirectory directory = new CheckpointDirectory(log);
     private final FormerNameResolver resolver = new FormerNameResolver(this);
+
+    /** Selects the current packs among the files, while the index is built. */
     private final PackFinder finder;
+
+    /** Holds the current packs, and keeps replaced ones until their readers have finished. */
     private final PackLeases leases = new PackLeases();
+
+    /** The files whose first record is unreadable, by file number. */
     private final Map<Long, StoreCorruptException> damaged = new LinkedHashMap<>();
 
     /** The files that are no part of the store any more, and have to be deleted before the log is pruned. */
@@ -63,12 +75,16 @@ public final class StoreIndex {
         this.finder = new PackFinder(store);
     }
 
+    // ---- building
+
     /** Builds the index, and also passes each checkpoint file and each log record to the given consumers. */
     public StoreIndex build(Consumer<StoredCheckpoint> checkpoints, RecordReader records) {
+        // Sort the files into checkpoints and packs, and open the current packs.
         store.snapshots().forEach(each -> readHead(each, checkpoints));
         Packs packs = finder.open();
         leases.install(packs);
         obsolete.addAll(finder.obsolete());
+        // Read the whole journal.
         Map<Long, Identity> names = packs.names(store);
         store.read(store.first(), (position, type, data) -> {
             if (position > packs.position()) {
@@ -84,7 +100,7 @@ public final class StoreIndex {
             records.read(position, type, data.duplicate());
             directory.read(record);
         });
-        beginAfterPacks(packs, names);
+        beginAfterPacks(packs, names); // In case no record follows the packs.
         dropRemovedFiles();
         files.owners()
                 .forEach(owner -> nameIfLogged(files.of(owner).get(0).header().number(), owner));
@@ -120,6 +136,7 @@ public final class StoreIndex {
         isPastPacks = true;
     }
 
+    /** Marks the checkpoint files as obsolete that precede a tombstone of their object. */
     private void dropRemovedFiles() {
         log.removed().forEach((named, position) -> discard(files.takeBefore(Identity.of(named), position)));
     }
@@ -130,6 +147,8 @@ public final class StoreIndex {
             LoggedObject unused = log.findOrName(number, identity.name(), identity.key());
         }
     }
+
+    // ---- finding an object
 
     /**
      * Returns the checkpoint files that are missing, except for those that compaction has moved into packs. Also drops
@@ -204,14 +223,17 @@ public final class StoreIndex {
             Function<Identity, @Nullable PackEntry> entries,
             DirectAccess.@Nullable LogRanges ranges) {
         PackEntry entry = isRemoved(identity, packs) ? null : entries.apply(identity);
-        List<StoredCheckpoint> own = files.of(identity);
+        List<StoredCheckpoint> checkpoints = files.of(identity);
+        // Add the files under the object's former names. Their pack entry applies only if no live one was found yet.
         for (Identity each : resolver.aliases(identity)) {
             entry = (entry != null && !entry.isTombstone()) || isRemoved(each, packs) ? entry : packs.entry(each);
-            own.addAll(files.of(each));
-            own.sort(Comparator.comparingLong(StoredCheckpoint::number).reversed());
+            checkpoints.addAll(files.of(each));
+            checkpoints.sort(Comparator.comparingLong(StoredCheckpoint::number).reversed());
         }
-        return new ObjectSource(this, identity, own, entry == null ? null : entry.decode(), packs.position(), ranges);
+        return new ObjectSource(this, identity, checkpoints, entry == null ? null : entry.decode(), packs.position(), ranges);
     }
+
+    // ---- listing objects
 
     /**
      * Returns the saved objects that follow {@code previous}, in order, stopping at the limit or at the first object
@@ -220,6 +242,7 @@ public final class StoreIndex {
     public List<Identity> after(Identity previous, int limit, Predicate<Identity> wanted) {
         try (PackLeases.Lease lease = leases.acquire()) {
             NavigableSet<Identity> found = outsidePacks(previous, limit);
+            // Add up to limit objects from the packs; the last statement cuts the union to the limit.
             PackCursor cursor = new PackCursor(lease.packs().all(), range -> {}).seek(previous);
             int count = 0;
             for (PackEntry each = cursor.next();
@@ -263,6 +286,10 @@ public final class StoreIndex {
         }
     }
 
+    /**
+     * Returns at least the first {@code limit} saved objects after {@code previous} in the journal, and all objects
+     * with files or directory entries. The caller has to skip those up to {@code previous}.
+     */
     private NavigableSet<Identity> outsidePacks(Identity previous, int limit) {
         NavigableSet<Identity> found = new TreeSet<>(Identity.ORDER);
         List<LogIndex.Named> page = log.after(previous.inLog(), limit);
@@ -301,6 +328,8 @@ public final class StoreIndex {
         }
         return names;
     }
+
+    // ---- damaged and obsolete files
 
     /** Passes each current pack in which a reader has found a damaged block to a consumer. */
     public void forEachDamagedPack(BiConsumer<Snapshot, StoreCorruptException> to) {
@@ -346,6 +375,8 @@ public final class StoreIndex {
     public Map<Long, StoreCorruptException> damaged() {
         return damaged;
     }
+
+    // ---- accessors
 
     public Store store() {
         return store;

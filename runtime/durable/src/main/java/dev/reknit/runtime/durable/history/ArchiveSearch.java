@@ -47,13 +47,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>There are two searches. {@link #before} finds the backups that an existing store continues, for a caller that
  * reads that store too. {@link #until} needs no such store. It selects the history, describes how far each backup or
- * copy follows it as an {@code End}, and takes the first to which the journal has no gap, in this order:
+ * copy follows it as a {@code Candidate}, and takes the first to which the journal has no gap, in this order:
  *
  * <ol>
  *   <li>a backup that reaches the moment;
  *   <li>another copy that reaches it, joined to the backups that it continues;
  *   <li>for a time that no backup reaches, the backup or copy that goes furthest.
  * </ol>
+ *
+ * <p>The <i>moment</i> is the time or position to restore to. To <i>reach</i> it is to have all records up to it.
  */
 public final class ArchiveSearch {
     private final BackupRepository backups;
@@ -66,12 +68,12 @@ public final class ArchiveSearch {
     private final Map<Long, Instant> inUseAt = new HashMap<>();
 
     /**
-     * A candidate for the source of the last records to restore: either a backup or another copy.
+     * A possible source of the last records to restore: either a backup or another copy.
      *
      * @param limit its last position that belongs to the selected history
      * @param asOf it has all calls of the selected history before this time
      */
-    private record End(
+    private record Candidate(
             History history,
             long limit,
             Instant asOf,
@@ -99,16 +101,17 @@ public final class ArchiveSearch {
         if (allBackups.isEmpty()) {
             throw Archive.nowhere(backups, source, moment, "there is no backup of it");
         }
-        others.forEach(this::noteFirstCalls);
+        others.forEach(this::correctStartTimes);
         List<CopyInfo> infos = others.stream().map(JournalCopy::info).toList();
-        List<End> ends = ends(historyName == null ? requireUnique(select(infos)) : named(historyName, infos), others);
-        List<End> reaching = ends.stream().filter(this::reaches).toList();
+        List<Candidate> candidates = candidates(historyName == null ? requireUnique(select(infos)) : named(historyName, infos), others);
+        List<Candidate> reaching = candidates.stream().filter(this::reaches).toList();
+        // The three steps of the class comment follow. Each applies only if nothing was found yet.
         Archive found = ofBackups(reaching);
-        for (End each : reaching) {
+        for (Candidate each : reaching) {
             found = found == null && each.copy != null ? open(each) : found;
         }
         if (found == null && moment.isTime() && reaching.stream().allMatch(each -> each.backup == null)) {
-            for (End each : furthestFirst(ends)) {
+            for (Candidate each : furthestFirst(candidates)) {
                 found = found == null ? open(each) : found;
             }
         }
@@ -119,8 +122,8 @@ public final class ArchiveSearch {
         return found;
     }
 
-    /** Dates the branches of a copy by its journal, if one of them seems to have begun after the moment. */
-    private void noteFirstCalls(JournalCopy copy) {
+    /** Fills {@link #inUseAt} from the times in a copy's journal, if its history seems to begin after the moment. */
+    private void correctStartTimes(JournalCopy copy) {
         if (!moment.isTime() || hasBegun(copy)) {
             return;
         }
@@ -143,11 +146,14 @@ public final class ArchiveSearch {
         }
     }
 
+    // ---- selecting the history
+
     /** Returns whether the history of a copy that was passed to {@link #until} had begun at the moment. */
     public boolean hasBegun(JournalCopy copy) {
         return !began(copy.info().history()).isAfter(moment.time());
     }
 
+    /** Returns the start of a history: the recorded time, or an earlier one at which it was in use. */
     private Instant began(History history) {
         return Collections.min(List.of(history.began(), inUseAt.getOrDefault(history.id(), Instant.MAX)));
     }
@@ -169,10 +175,10 @@ public final class ArchiveSearch {
      * keeps running after a restore to another folder.
      */
     private History requireUnique(History selected) {
-        Map<Long, Long> ends = new HashMap<>();
+        Map<Long, Long> lastRecordByHistory = new HashMap<>();
         for (Details each : moment.isTime() ? allBackups : List.<Details>of()) {
             CopyInfo info = each.info();
-            Long before = ends.put(info.history().id(), info.lastRecord());
+            Long before = lastRecordByHistory.put(info.history().id(), info.lastRecord());
             // The backup must have records that the selected history lacks, and more than the previous backup of its
             // own history. The backup that a restore makes of the store it replaces is no such evidence.
             if (isEarlier(info.history(), selected)
@@ -240,65 +246,67 @@ public final class ArchiveSearch {
                 .orElse(null);
     }
 
+    // ---- selecting the source of the last records
+
     /** Returns the copies that have records of a history and none of an abandoned one, the backups first. */
-    private List<End> ends(History selected, List<JournalCopy> others) {
-        List<End> ends = new ArrayList<>();
+    private List<Candidate> candidates(History selected, List<JournalCopy> others) {
+        List<Candidate> candidates = new ArrayList<>();
         for (Details each : allBackups) {
             Backup backup = each.backup();
             if (isOutdated(each, others)) {
                 continue;
             }
-            addEnd(
-                    ends,
+            addCandidate(
+                    candidates,
                     selected,
                     each.info(),
-                    new End(each.info().history(), backup.position(), backup.begun(), backup, null));
+                    new Candidate(each.info().history(), backup.position(), backup.begun(), backup, null));
         }
         for (JournalCopy each : others) {
-            addEnd(
-                    ends,
+            addCandidate(
+                    candidates,
                     selected,
                     each.info(),
-                    new End(each.info().history(), each.info().lastRecord(), each.asOf(), null, each));
+                    new Candidate(each.info().history(), each.info().lastRecord(), each.asOf(), null, each));
         }
-        return ends;
+        return candidates;
     }
 
     /** Returns whether a backup is of a replaced store that lacked calls, as a volume snapshot does. */
     private boolean isOutdated(Details backup, List<JournalCopy> others) {
-        CopyInfo whole = new CopyInfo(
+        CopyInfo unlimited = new CopyInfo(
                 backup.info().history(), backup.backup().position(), /* copyId= */ null, /* isRecorded= */ true);
-        return backup.backup().isOfReplacedStore() && SourceCopies.isBehind(whole, allBackups, others);
+        return backup.backup().isOfReplacedStore() && SourceCopies.isBehind(unlimited, allBackups, others);
     }
 
     /** Adds a copy, limited to the part that it shares with the selected history. Skips an unrelated copy. */
-    private void addEnd(List<End> ends, History selected, CopyInfo info, End whole) {
+    private void addCandidate(List<Candidate> candidates, History selected, CopyInfo info, Candidate unlimited) {
         History.Branch branch = info.history().leaving(selected);
-        if (branch != null) {
-            ends.add(new End(whole.history, branch.position(), branch.asOf(), whole.backup, whole.copy));
+        if (branch != null) { // The copy is of a later history.
+            candidates.add(new Candidate(unlimited.history, branch.position(), branch.asOf(), unlimited.backup, unlimited.copy));
         } else if (info.history().id() == selected.id()) {
-            ends.add(whole);
+            candidates.add(unlimited);
         } else if (info.leadsTo(selected)) {
             // An ancestor says nothing about the calls after the selected history began.
-            Instant asOf = Collections.min(List.of(whole.asOf, began(selected)));
-            ends.add(new End(whole.history, whole.limit, asOf, whole.backup, whole.copy));
+            Instant asOf = Collections.min(List.of(unlimited.asOf, began(selected)));
+            candidates.add(new Candidate(unlimited.history, unlimited.limit, asOf, unlimited.backup, unlimited.copy));
         }
     }
 
-    private boolean reaches(End end) {
+    private boolean reaches(Candidate end) {
         return moment.isTime() ? end.asOf.isAfter(moment.time()) : end.limit >= moment.position();
     }
 
     /** Returns the files that end with one of the given backups; null if the journal to each has a gap. */
-    private @Nullable Archive ofBackups(List<End> reaching) {
-        Map<Long, List<End>> byHistory = reaching.stream()
+    private @Nullable Archive ofBackups(List<Candidate> reaching) {
+        Map<Long, List<Candidate>> byHistory = reaching.stream()
                 .filter(each -> each.backup != null)
                 .collect(Collectors.groupingBy(each -> each.history.id(), LinkedHashMap::new, Collectors.toList()));
-        for (List<End> same : byHistory.values()) {
-            Set<Backup> wanted = same.stream().map(End::backup).collect(Collectors.toSet());
+        for (List<Candidate> same : byHistory.values()) {
+            Set<Backup> wanted = same.stream().map(Candidate::backup).collect(Collectors.toSet());
             StoreState state = backups.findStore(source, moment::isBefore, wanted::contains);
             if (state != null) {
-                long limit = same.stream().mapToLong(End::limit).max().orElseThrow();
+                long limit = same.stream().mapToLong(Candidate::limit).max().orElseThrow();
                 return Archive.of(state, moment, same.get(0).history, keys).reaching(limit, Instant.MAX);
             }
         }
@@ -306,19 +314,19 @@ public final class ArchiveSearch {
     }
 
     /** Returns the newest backup of each history and the copies that were not tried yet, by descending position. */
-    private List<End> furthestFirst(List<End> ends) {
-        Map<Long, End> newest = new LinkedHashMap<>();
-        ends.stream().filter(each -> each.backup != null).forEach(each -> newest.put(each.history.id(), each));
+    private List<Candidate> furthestFirst(List<Candidate> candidates) {
+        Map<Long, Candidate> newest = new LinkedHashMap<>();
+        candidates.stream().filter(each -> each.backup != null).forEach(each -> newest.put(each.history.id(), each));
         return Stream.concat(
-                        newest.values().stream(), ends.stream().filter(each -> each.copy != null && !reaches(each)))
-                .sorted(Comparator.comparingLong(End::limit)
-                        .thenComparing(End::asOf)
+                        newest.values().stream(), candidates.stream().filter(each -> each.copy != null && !reaches(each)))
+                .sorted(Comparator.comparingLong(Candidate::limit)
+                        .thenComparing(Candidate::asOf)
                         .reversed())
                 .toList();
     }
 
     /** Returns the files that end with a copy; null if the journal to it has a gap. */
-    private @Nullable Archive open(End end) throws IOException {
+    private @Nullable Archive open(Candidate end) throws IOException {
         StoreState state = end.copy == null
                 ? backups.findStore(source, moment::isBefore, Objects.requireNonNull(end.backup)::equals)
                 : continuedBy(end.copy);
@@ -328,6 +336,7 @@ public final class ArchiveSearch {
                         .reaching(end.limit, reaches(end) ? Instant.MAX : end.asOf);
     }
 
+    /** Joins a copy to the backups that it continues; returns null if it is damaged, or continues none. */
     private @Nullable StoreState continuedBy(JournalCopy copy) throws IOException {
         StoreView view;
         try {
@@ -339,6 +348,8 @@ public final class ArchiveSearch {
         return earlier == null ? null : JoinedFolder.join(earlier.state(), copy.files());
     }
 
+    // ---- continuing into an existing store
+
     /**
      * Finds the backed-up files that a store's own journal continues. Returns null if a part of the journal is in
      * neither the backups nor the store, or if a restore has abandoned the calls up to the moment.
@@ -346,7 +357,7 @@ public final class ArchiveSearch {
     public @Nullable Archive before(Store store, @Nullable String historyName) throws IOException {
         Folder files = Objects.requireNonNull(store.files());
         History own = History.of(files);
-        noteFirstCalls(new JournalCopy(
+        correctStartTimes(new JournalCopy(
                 files, new CopyInfo(own, store.durable(), /* copyId= */ null, /* isRecorded= */ true), Instant.MAX));
         boolean isAbandoned =
                 historyName == null ? isAbandonedBy(own, store.durable()) : !historyName.equals(name(own));

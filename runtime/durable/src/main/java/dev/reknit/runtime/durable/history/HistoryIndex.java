@@ -31,9 +31,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The {@link ObjectHistory} of each object that a store's checkpoint files or journal name, by name and by number. It
  * is built in one pass over the files and then the records, and keeps only positions. Not thread-safe.
+ *
+ * <p>A <i>number</i> is an object's id in the journal. {@link #noteFile} and {@link #note} fill the index. {@link
+ * #noteCarried} adds the records of an object's pack entry later, when its state is requested.
  */
 final class HistoryIndex {
-    private final Predicate<Identity> indexed;
+    /** Selects the objects to index. If only one is wanted, that is every object with its key. */
+    private final Predicate<Identity> isIndexed;
 
     /** The positions of the tombstones of erased objects, keyed by the former numbers of the objects. */
     private final Map<Long, Long> erasures = new HashMap<>();
@@ -48,7 +52,7 @@ final class HistoryIndex {
     /** Creates an index of all objects, or only of the given one. */
     HistoryIndex(@Nullable Identity only) {
         // A renamed object keeps its key.
-        this.indexed = each -> only == null || Objects.equals(each.key(), only.key());
+        this.isIndexed = each -> only == null || Objects.equals(each.key(), only.key());
     }
 
     /**
@@ -80,8 +84,8 @@ final class HistoryIndex {
     /** Indexes a record of the given size. Commands are only counted; they are read once it is known which are needed. */
     void note(JournalRecord record, int bytes, BasePacks packs) {
         noteContent(record, packs);
-        if (record instanceof JournalRecord.OfObject own) {
-            find(own.object()).ifPresent(object -> {
+        if (record instanceof JournalRecord.OfObject ofObject) {
+            find(ofObject.object()).ifPresent(object -> {
                 object.addJournalBytes(bytes);
                 object.recordAt(record.position());
             });
@@ -103,7 +107,7 @@ final class HistoryIndex {
             if (part.part().isFirst()) {
                 register(CheckpointHeader.read(part.data().duplicate()).identity(), part.object());
             }
-            notePart(part, whole -> find(part.object()).ifPresent(it -> it.add(whole)));
+            notePart(part, completed -> find(part.object()).ifPresent(it -> it.add(completed)));
         } else if (record instanceof JournalRecord.Call call) {
             find(call.object()).ifPresent(object -> object.called(call.object(), position));
         } else if (record instanceof JournalRecord.Erasure erasure) {
@@ -111,7 +115,7 @@ final class HistoryIndex {
         } else if (record instanceof JournalRecord.Abort abort) {
             find(abort.object()).ifPresent(object -> object.aborted(abort.target(), position));
         } else if (record instanceof JournalRecord.Unit outcome
-                && outcome.unit().kind().isKept()) {
+                && outcome.unit().kind().isKept()) { // The transaction has committed.
             for (UnitRecord.Part each : outcome.unit().parts()) {
                 find(each.object()).ifPresent(object -> object.decided(each.position(), position));
             }
@@ -124,7 +128,7 @@ final class HistoryIndex {
         for (CommitRecord.Section each : commit.sections()) {
             ObjectHistory object = byNumber.get(each.object());
             if (object != null && each.isInline()) {
-                object.add(logged(position, commit, each));
+                object.add(loggedState(position, commit, each));
                 object.addJournalBytes(each.data().remaining());
             } else if (object != null) {
                 // The changes were too large for this record, and precede it.
@@ -133,7 +137,7 @@ final class HistoryIndex {
         }
     }
 
-    private static ObjectHistory.Logged logged(long position, CommitRecord commit, CommitRecord.Section section) {
+    private static ObjectHistory.Logged loggedState(long position, CommitRecord commit, CommitRecord.Section section) {
         return new ObjectHistory.Logged(
                 position, position, section.base(), commit.has(CommitRecord.BEFORE_FILE), position);
     }
@@ -141,7 +145,7 @@ final class HistoryIndex {
     /** Indexes a record that compaction has copied into the object's pack entry. */
     void noteCarried(ObjectHistory object, JournalRecord record) {
         if (record instanceof JournalRecord.Commit redo) {
-            redo.commit().sections().forEach(each -> object.addCarried(logged(redo.position(), redo.commit(), each)));
+            redo.commit().sections().forEach(each -> object.addCarried(loggedState(redo.position(), redo.commit(), each)));
         } else if (record instanceof JournalRecord.CheckpointPart part) {
             notePart(part, object::addCarried);
         } else if (record instanceof JournalRecord.Abort abort) {
@@ -150,7 +154,7 @@ final class HistoryIndex {
     }
 
     /** Notes one record of a logged checkpoint. At its last record, passes the whole checkpoint to the consumer. */
-    private void notePart(JournalRecord.CheckpointPart record, Consumer<ObjectHistory.Logged> whole) {
+    private void notePart(JournalRecord.CheckpointPart record, Consumer<ObjectHistory.Logged> completed) {
         long position = record.position();
         LoggedPart part = record.part();
         if (part.isFirst()) {
@@ -166,8 +170,9 @@ final class HistoryIndex {
         }
         ObjectHistory.Logged first = part.isLast() ? incomplete.remove(part.object()) : null;
         if (first != null) {
+            // A transaction's checkpoint is valid only from its commit, which ObjectHistory.decided fills in.
             long validFrom = part.ofUnit() ? Long.MAX_VALUE : position;
-            whole.accept(new ObjectHistory.Logged(first.first(), position, first.base(), first.isCopy(), validFrom));
+            completed.accept(new ObjectHistory.Logged(first.first(), position, first.base(), first.isCopy(), validFrom));
         }
     }
 
@@ -175,7 +180,8 @@ final class HistoryIndex {
     private void noteEntry(
             long position, Identity identity, CheckpointDirectory.@Nullable Entry entry, BasePacks packs) {
         for (String each : entry == null ? List.<String>of() : entry.formerNames()) {
-            ObjectHistory former = indexed.test(identity) && packs.mayHave(identity.named(each))
+            // The former name may occur only in a pack, in which case it has no history yet.
+            ObjectHistory former = isIndexed.test(identity) && packs.mayHave(identity.named(each))
                     ? register(identity.named(each), 0)
                     : byName.get(identity.named(each));
             if (former != null && former != byName.get(identity)) {
@@ -189,7 +195,7 @@ final class HistoryIndex {
 
     /** Returns the history of an object, which is created if necessary. A number of 0 means that none is known. */
     ObjectHistory register(Identity identity, long number) {
-        if (!indexed.test(identity)) {
+        if (!isIndexed.test(identity)) {
             return new ObjectHistory(identity);
         }
         ObjectHistory object = byName.computeIfAbsent(identity, ObjectHistory::new);
@@ -213,7 +219,7 @@ final class HistoryIndex {
 
     /** Returns whether an object belongs into this index, but no file or record names it. */
     boolean lacks(Identity identity) {
-        return indexed.test(identity) && !byName.containsKey(identity);
+        return isIndexed.test(identity) && !byName.containsKey(identity);
     }
 
     /** Returns all histories, ordered by identity. */

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The timeline first reports the object's files and records, through methods such as {@code add}, {@link #decided}
  * and {@link #entered}. It then asks {@link #fromPack} or {@link #fromLog} for a {@link Recipe}. Throughout,
- * {@code last} is the last position to include, and {@code from} is that of the object's last removal up to there, or
- * 0. Data before {@code from} belongs to an earlier object with the same identity.
+ * {@code last} is the last position to include, and {@code removedAt} is that of the last removal up to there, or
+ * 0. Data before {@code removedAt} belongs to an earlier object with the same identity.
  *
  * <p>For example, an object has a file at position 10, and redo records at 12, 15 and 20. Its recipe for position 17
  * has the file as its base, and the logged states 12 and 15. If the record at 15 builds on a state at 14 that is lost,
@@ -38,14 +38,18 @@ import org.jspecify.annotations.Nullable;
 public final class ObjectHistory {
     private Identity identity;
 
-    // A timeline has an instance for each object in the journal, so rarely used collections are created on demand.
+    /** The current identity and the former ones. */
     private Set<Identity> names;
+
     private final NavigableSet<Long> numbers = new TreeSet<>();
+
+    /** The positions at which the object was created. Each is also the number that the object got then. */
     private final NavigableSet<Long> creations = new TreeSet<>();
 
     /** The position of the first command, by the number that the object had then. */
-    private NavigableMap<Long, Long> firstCalls = Collections.emptyNavigableMap();
+    private NavigableMap<Long, Long> firstCommands = Collections.emptyNavigableMap();
 
+    /** The positions of the object's tombstones. */
     private final NavigableSet<Long> removals = new TreeSet<>();
 
     /** The checkpoint files that exist, by file number. */
@@ -77,12 +81,12 @@ public final class ObjectHistory {
      * also written to a checkpoint file.
      *
      * @param base the position of the state that it builds on; 0 if it is a full state
-     * @param counts the position from which it is valid; {@link Long#MAX_VALUE} while its transaction is undecided
+     * @param counts the position of its commit; {@link Long#MAX_VALUE} while its transaction is undecided
      */
     public record Logged(long first, long last, long base, boolean isCopy, long counts) {}
 
     /**
-     * The parts of a state: a base, then logged states, then the commands after a position.
+     * The plan for rebuilding a state: a base, then logged states, then the commands after a position.
      *
      * @param position the position of the last logged state, or of the base
      * @param last the last position to include
@@ -137,6 +141,8 @@ public final class ObjectHistory {
         names = Set.of(identity);
     }
 
+    // ---- collecting files and records
+
     /** Returns the object's latest identity. */
     public Identity identity() {
         return identity;
@@ -163,6 +169,7 @@ public final class ObjectHistory {
         return lastRecord;
     }
 
+    /** Replaces the shared empty map before a write. Maps are created on demand, since a timeline has many objects. */
     private static <V> NavigableMap<Long, V> writable(NavigableMap<Long, V> map) {
         return map.isEmpty() ? new TreeMap<>() : map;
     }
@@ -172,13 +179,13 @@ public final class ObjectHistory {
     }
 
     void called(long number, long position) {
-        firstCalls = writable(firstCalls);
-        firstCalls.putIfAbsent(number, position);
+        firstCommands = writable(firstCommands);
+        firstCommands.putIfAbsent(number, position);
     }
 
     /** Returns whether the journal contains commands of the object. */
     boolean hasCalls() {
-        return !firstCalls.isEmpty();
+        return !firstCommands.isEmpty();
     }
 
     /** Returns the object's number at its last creation up to a position; 0 if the journal has no such creation. */
@@ -250,13 +257,15 @@ public final class ObjectHistory {
         aborted.putAll(renamed.aborted);
         decisions = writable(decisions);
         decisions.putAll(renamed.decisions);
-        firstCalls = writable(firstCalls);
-        firstCalls.putAll(renamed.firstCalls);
+        firstCommands = writable(firstCommands);
+        firstCommands.putAll(renamed.firstCommands);
         creations.addAll(renamed.creations);
         journalBytes += renamed.journalBytes;
         lastRecord = Math.max(lastRecord, renamed.lastRecord);
         removals.addAll(renamed.removals);
     }
+
+    // ---- removals
 
     /** Returns the checkpoint files that are obsolete at a position, because they precede a removal of the object. */
     public List<StoredCheckpoint> obsoleteAt(long last) {
@@ -279,6 +288,8 @@ public final class ObjectHistory {
         return Objects.requireNonNullElse(removals.floor(last), 0L);
     }
 
+    // ---- recipes
+
     /**
      * Returns the recipe for the object's state, starting from its entry in a pack.
      *
@@ -288,15 +299,15 @@ public final class ObjectHistory {
      */
     @Nullable
     Recipe fromPack(PackedObject packed, long last, Predicate<Snapshot> includesFile) {
-        long from = lastRemovalUpTo(last);
+        long removedAt = lastRemovalUpTo(last);
         // The pack's state may include an atomic call that was committed after the position of the pack.
-        Logged merged = logged.get(packed.floor());
+        Logged merged = logged.get(packed.floor()); // The last state that was merged into the pack.
         long committed =
                 merged != null && packed.image() != null ? merged.counts() : decisions.getOrDefault(packed.floor(), 0L);
-        if (from > packed.last() || last < Math.max(packed.last(), committed)) {
+        if (removedAt > packed.last() || last < Math.max(packed.last(), committed)) {
             return null;
         }
-        RecoveryRule.Base base = base(packed, from, last, includesFile);
+        RecoveryRule.Base base = selectBase(packed, removedAt, last, includesFile);
         return base.isSufficient(() -> false)
                 ? recipe(base, /* hasBase= */ true, last, includesFile, /* recordsFrom= */ 0)
                 : null;
@@ -310,9 +321,9 @@ public final class ObjectHistory {
      *     files
      */
     Recipe fromLog(long last, Predicate<Snapshot> includesFile, long logFrom, long compacted) {
-        long from = lastRemovalUpTo(last);
-        RecoveryRule.Base base = base(null, from, last, includesFile);
-        boolean hasBase = base.isSufficient(() -> journalHasCreation(from, logFrom))
+        long removedAt = lastRemovalUpTo(last);
+        RecoveryRule.Base base = selectBase(/* packed= */ null, removedAt, last, includesFile);
+        boolean hasBase = base.isSufficient(() -> journalHasCreation(removedAt, logFrom))
                 && (!base.hasState() || base.position() >= Math.min(compacted, last));
         return recipe(base, hasBase, last, includesFile, logFrom);
     }
@@ -324,11 +335,11 @@ public final class ObjectHistory {
      */
     private Recipe recipe(
             RecoveryRule.Base base, boolean hasBase, long last, Predicate<Snapshot> includesFile, long recordsFrom) {
-        long from = lastRemovalUpTo(last);
+        long removedAt = lastRemovalUpTo(last);
         PackedObject packed = base.packed();
-        long position = base.hasState() ? base.position() : from;
+        long position = base.hasState() ? base.position() : removedAt;
         boolean isKnown = hasBase;
-        long certainUntil = position;
+        long certainUntil = position; // Missing files up to here do not matter.
         List<Logged> used = new ArrayList<>();
         for (Logged each : logged.subMap(position, false, last, true).values()) {
             if (each.first() < recordsFrom || each.counts() > last || !hasNoAbortedChanges(each.last(), last)) {
@@ -349,9 +360,9 @@ public final class ObjectHistory {
         // object existed.
         boolean exists = packed != null
                 || base.hasState()
-                || position > from
-                || firstCalls.values().stream().anyMatch(each -> each >= from && each <= last)
-                || directoryEntries.subMap(from, true, last, true).values().stream()
+                || position > removedAt
+                || firstCommands.values().stream().anyMatch(each -> each >= removedAt && each <= last)
+                || directoryEntries.subMap(removedAt, true, last, true).values().stream()
                         .anyMatch(each -> !isOfLaterFile(each, includesFile));
         StoredCheckpoint file = base.file();
         long newestFile = file != null ? file.number() : packed == null ? 0 : packed.file();
@@ -366,10 +377,11 @@ public final class ObjectHistory {
                 exists);
     }
 
-    private RecoveryRule.Base base(
-            @Nullable PackedObject packed, long from, long last, Predicate<Snapshot> includesFile) {
+    /** Selects the base by the rule of recovery, among the pack and the files from the removal to {@code last}. */
+    private RecoveryRule.Base selectBase(
+            @Nullable PackedObject packed, long removedAt, long last, Predicate<Snapshot> includesFile) {
         List<StoredCheckpoint> sinceCreation = files.descendingMap().values().stream()
-                .filter(each -> each.position() >= from)
+                .filter(each -> each.position() >= removedAt)
                 .toList();
         return RecoveryRule.base(
                 sinceCreation,
@@ -402,8 +414,8 @@ public final class ObjectHistory {
      * the preceding removal, or was never pruned. Otherwise it must have a creation record, and no sign of an older
      * object: an earlier removal, or a first directory entry with a number whose creation is missing.
      */
-    private boolean journalHasCreation(long from, long logFrom) {
-        return from > 0
+    private boolean journalHasCreation(long removedAt, long logFrom) {
+        return removedAt > 0
                 || logFrom == 1
                 || (!creations.isEmpty()
                         && removals.lower(creations.first()) == null
@@ -420,21 +432,22 @@ public final class ObjectHistory {
         Map.Entry<Long, CheckpointDirectory.Entry> before = directoryEntries.floorEntry(after);
         long newest =
                 Math.max(newestFile, before == null ? 0 : before.getValue().newest());
-        long since = before == null ? 0 : before.getKey();
+        long newestListedAt = before == null ? 0 : before.getKey();
         for (Map.Entry<Long, CheckpointDirectory.Entry> each :
                 directoryEntries.subMap(after, false, last, true).entrySet()) {
             long number = each.getValue().newest();
             StoredCheckpoint file = files.get(number);
+            // A new file is missed if it is gone or is not too late, and no copy was logged since the previous file.
             if (number > newest
                     && (file == null || includesFile.test(file.snapshot()))
-                    && logged.subMap(since, each.getKey()).values().stream().noneMatch(Logged::isCopy)) {
+                    && logged.subMap(newestListedAt, each.getKey()).values().stream().noneMatch(Logged::isCopy)) {
                 return false;
             }
             // An entry without a newer file only repeats an earlier entry, so that the journal can be pruned past the
             // earlier one.
             if (number > newest) {
                 newest = number;
-                since = each.getKey();
+                newestListedAt = each.getKey();
             }
         }
         return true;

@@ -46,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  * is rejected. The static methods also serve other writers of past states, and leave no note.
  */
 public final class ObjectImport {
+    /** The method names in the two transaction records that enclose an import. */
     private static final String BEGINS = "reknit.restore";
     private static final String ENDS = "reknit.restored";
     private static final Moment NOW = new Moment(Instant.MAX, Long.MAX_VALUE);
@@ -68,7 +69,7 @@ public final class ObjectImport {
         // An interrupted import leaves the note "<position> <task>"; a restore of the whole store, an empty one.
         String note = folder.note();
         if (note != null && note.isEmpty()) {
-            throw interrupted("the whole store");
+            throw interruptedFailure("the whole store");
         }
         begunAt = note == null ? 0 : Long.parseLong(note.substring(0, note.indexOf(' ')));
         interruptedTask = note == null ? null : note.substring(note.indexOf(' ') + 1);
@@ -101,10 +102,10 @@ public final class ObjectImport {
             }
             found = currentTimeline(store).objects().stream()
                     .map(ObjectHistory::identity)
-                    .filter(wanted.and(each -> task(each).equals(interruptedTask)))
+                    .filter(wanted.and(each -> describeTask(each).equals(interruptedTask)))
                     .toList();
             if (found.isEmpty()) {
-                throw interrupted(interruptedTask);
+                throw interruptedFailure(interruptedTask);
             }
             deleteObsolete(store);
         }
@@ -117,17 +118,19 @@ public final class ObjectImport {
      * transaction. If {@code isNew}, the folder is emptied first.
      */
     public void write(List<PastState> states, FolderStoreSettings settings, boolean isNew) throws IOException {
-        String task = task(states.get(0).object().identity());
+        String task = describeTask(states.get(0).object().identity());
+        // Leave the note first. Its position is 0 only for a new folder; see wasNew().
         if (isNew) {
             folder.begin("0 " + task);
             folder.clear();
         } else if (interruptedTask != null && !interruptedTask.equals(task)) {
-            throw interrupted(interruptedTask);
+            throw interruptedFailure(interruptedTask);
         }
         try (FolderStore store = FolderStore.open(folder, settings)) {
             if (!isNew) {
                 folder.begin(Math.max(1, store.durable()) + " " + task);
             }
+            // The first record names the existing objects, under their last numbers.
             appendUnit(
                     store,
                     BEGINS,
@@ -143,14 +146,16 @@ public final class ObjectImport {
         folder.finish();
     }
 
-    private String task(Identity object) {
+    private String describeTask(Identity object) {
         return object + " at " + (moment.isTime() ? moment.time() : "position " + moment.position());
     }
 
-    private StoreException interrupted(String task) {
+    private StoreException interruptedFailure(String task) {
         return Timeline.refused(
                 "The object", "a restore of " + task + " into " + folder + " was interrupted. Run that again first");
     }
+
+    // ---- writing states; also used by other classes
 
     private static void appendUnit(Store store, String name, List<UnitRecord.Part> parts) {
         long unused = store.append(RecordType.UNIT, unit(name, parts)::write, Durability.SYNC);
@@ -175,7 +180,7 @@ public final class ObjectImport {
         long number = journal.declared();
         CheckpointHeader old = state.header();
         if (old != null) {
-            checkpoint(
+            writeCheckpoint(
                     store,
                     journal,
                     new CheckpointHeader(identity, number, old.hash(), old.root(), 0, false, 0, 0),
@@ -193,10 +198,11 @@ public final class ObjectImport {
             if (!(JournalRecord.read(position, type, data) instanceof JournalRecord.Abort abort)) {
                 data.position(Long.BYTES); // Skips the object's old number.
                 last[0] = store.append(
-                        type, to -> copy(type, data.duplicate(), identity, to.putLong(number)), Durability.ASYNC);
+                        type, to -> copyRecord(type, data.duplicate(), identity, to.putLong(number)), Durability.ASYNC);
                 newPositions.put(position, last[0]);
                 return;
             }
+            // An abort record has to name the new position of the command that it cancels.
             Long call = newPositions.get(abort.target());
             if (call != null) {
                 last[0] = journal.abort(call);
@@ -208,7 +214,7 @@ public final class ObjectImport {
     /**
      * Writes the checkpoint both to a file and to the journal, in the same way as a store whose journal is backed up.
      */
-    private static void checkpoint(Store store, Journal journal, CheckpointHeader header, PastState state) {
+    private static void writeCheckpoint(Store store, Journal journal, CheckpointHeader header, PastState state) {
         List<Integer> types = new ArrayList<>(List.of(CheckpointHeader.TYPE));
         List<byte[]> records =
                 new ArrayList<>(List.of(CheckpointStamp.now(/* isCopy= */ true).behind(header)));
@@ -223,7 +229,7 @@ public final class ObjectImport {
     }
 
     /** Copies the part of a record after the object's number. A declaration gets the object's current name. */
-    private static void copy(int type, ByteBuffer from, Identity identity, ByteBuffer to) {
+    private static void copyRecord(int type, ByteBuffer from, Identity identity, ByteBuffer to) {
         if (type == RecordType.DECLARATION) {
             to.put(from.get());
             String unused = Identity.text(from); // Skips the old name.

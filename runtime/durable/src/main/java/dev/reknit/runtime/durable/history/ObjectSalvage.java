@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
  * across lost records. The object is rewritten with its state before the break. A transaction after the break cannot be
  * kept for that object, so the other objects of the transaction are also rolled back to before it, transitively.
  *
- * <p>{@link #run} plans everything before it writes: {@link #check} finds the breaks among the saved states,
+ * <p>{@link #run} plans everything before it writes: {@link #checkStates} finds the breaks among the saved states,
  * {@link #checkCalls} those among the commands after them, and {@link #rollBackPartners} spreads them to other objects.
  * Each step may replace an object's planned state by an earlier one. A state is planned as a <i>recipe</i>, which lists
  * a base and the redo records or logged checkpoints (<i>logged states</i>) to apply to it.
  */
 public final class ObjectSalvage {
-    private static final int BATCH = 200;
+    private static final int STATES_PER_BATCH = 200;
 
     /**
      * The bits of a command's hash that depend only on the chain of commands. The other bits may be combined with a
@@ -39,6 +39,7 @@ public final class ObjectSalvage {
      */
     private static final long CHAINED_BITS = (1 << 24) - 1;
 
+    /** The position of the break in a history that has none. */
     private static final long UNBROKEN = Long.MAX_VALUE;
 
     private final Store store;
@@ -48,11 +49,12 @@ public final class ObjectSalvage {
     private final NavigableMap<Long, Long> lostRecords;
 
     /** The states to write, by object; null for an object of which nothing usable is left. */
-    private final Map<Identity, ObjectHistory.@Nullable Recipe> rewritten = new TreeMap<>(Identity.ORDER);
+    private final Map<Identity, ObjectHistory.@Nullable Recipe> plannedStates = new TreeMap<>(Identity.ORDER);
 
     /** The objects that are affected by lost records, each with the last position that is still valid for it. */
     private final Map<ObjectHistory, Long> validUpTo = new HashMap<>();
 
+    /** See {@link Result#losses}. */
     private final NavigableMap<Identity, String> losses = new TreeMap<>(Identity.ORDER);
 
     /**
@@ -82,31 +84,31 @@ public final class ObjectSalvage {
         salvage.timeline
                 .identities(each -> !each.records().isEmpty() || !each.isSelfContained())
                 .forEachOrdered(each ->
-                        salvage.check(each, unrecoverable.contains(each), missingFiles.contains(each), withCalls));
+                        salvage.checkStates(each, unrecoverable.contains(each), missingFiles.contains(each), withCalls));
         salvage.forEachState(withCalls, salvage::checkCalls);
         salvage.rollBackPartners();
         return salvage.write();
     }
 
     /** Decides whether to rewrite an object. Adds it to {@code withCalls} if its commands must be checked too. */
-    private void check(
+    private void checkStates(
             Identity identity, boolean isUnrecoverable, boolean missesFile, List<ObjectHistory.Recipe> withCalls) {
         ObjectHistory.Recipe recipe = timeline.of(identity, timeline.last(), anyFile -> true);
         ObjectHistory.Recipe usable = upToBreak(recipe, isUnrecoverable || missesFile);
         if (usable.last() < recipe.last()) {
             planRewrite(usable, "loses its changes from position " + (usable.last() + 1) + " to " + recipe.position());
         } else if (isUnrecoverable) {
-            rewritten.put(identity, recipe);
+            plannedStates.put(identity, recipe);
         }
         if ((isUnrecoverable || missesFile) && !(recipe.isKnown() && recipe.isCertain())) {
             losses.putIfAbsent(
                     identity, "continues from an older checkpoint, and may lose changes that are not in the journal");
         }
         // The object is lost if no saved state precedes the break, and the journal cannot rebuild it from its creation.
-        if (rewritten.containsKey(identity)
+        if (plannedStates.containsKey(identity)
                 && !usable.hasCheckpoint()
                 && !timeline.of(identity, usable.last(), anyFile -> true).isKnown()) {
-            rewritten.put(identity, null);
+            plannedStates.put(identity, null);
         } else if (recipe.object().hasCalls() && isLostBetween(usable.position(), usable.last() + 1)) {
             withCalls.add(usable);
         }
@@ -144,11 +146,13 @@ public final class ObjectSalvage {
         return recipe;
     }
 
+    /** Returns whether a record strictly between two positions was destroyed. */
     private boolean isLostBetween(long after, long before) {
         Map.Entry<Long, Long> range = lostRecords.lowerEntry(before);
         return range != null && range.getValue() > after;
     }
 
+    /** Plans a rewrite if lost records break the chain of an object's commands after its saved state. */
     private void checkCalls(ObjectHistory.Recipe recipe, PastState state) {
         CheckpointHeader header = state.header();
         CallChain chain = new CallChain(recipe.position(), header == null ? 0 : header.hash());
@@ -177,6 +181,7 @@ public final class ObjectSalvage {
             isDeclared |= record instanceof JournalRecord.Declared;
             if (record instanceof JournalRecord.Call call) {
                 boolean follows = isDeclared && ((call.hashBefore() ^ hash) & CHAINED_BITS) == 0;
+                // A mismatch is a break only if records were lost since the previous command.
                 if (!follows && isLostBetween(position, call.position())) {
                     brokenAt = Math.min(brokenAt, call.position());
                 }
@@ -187,7 +192,7 @@ public final class ObjectSalvage {
     }
 
     private void planRewrite(ObjectHistory.Recipe usable, String loss) {
-        rewritten.put(usable.object().identity(), usable);
+        plannedStates.put(usable.object().identity(), usable);
         losses.put(usable.object().identity(), loss);
     }
 
@@ -200,6 +205,7 @@ public final class ObjectSalvage {
             return;
         }
         timeline.forEachTransaction(Collections.min(validUpTo.values()), (position, objects) -> {
+            // A transaction is kept unless it follows the break of one of its objects.
             if (objects.stream().noneMatch(each -> validUpTo.getOrDefault(each, UNBROKEN) < position)) {
                 return;
             }
@@ -222,7 +228,7 @@ public final class ObjectSalvage {
     private Result write() {
         List<Identity> lost = new ArrayList<>();
         List<ObjectHistory.Recipe> recipes = new ArrayList<>();
-        rewritten.forEach((identity, recipe) -> {
+        plannedStates.forEach((identity, recipe) -> {
             if (recipe == null) {
                 lost.add(identity);
             } else {
@@ -245,8 +251,8 @@ public final class ObjectSalvage {
     }
 
     private void forEachState(List<ObjectHistory.Recipe> recipes, BiConsumer<ObjectHistory.Recipe, PastState> to) {
-        for (int from = 0; from < recipes.size(); from += BATCH) {
-            List<ObjectHistory.Recipe> batch = recipes.subList(from, Math.min(recipes.size(), from + BATCH));
+        for (int from = 0; from < recipes.size(); from += STATES_PER_BATCH) {
+            List<ObjectHistory.Recipe> batch = recipes.subList(from, Math.min(recipes.size(), from + STATES_PER_BATCH));
             List<PastState> states = timeline.load(batch);
             for (int i = 0; i < batch.size(); i++) {
                 to.accept(batch.get(i), states.get(i));

@@ -44,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  *       make up a state, or that the state is unknown because some are missing.
  *   <li>{@link #load} reads the data of a batch of recipes.
  * </ol>
+ *
+ * <p>The <i>moment</i> is the point in time, given as a time or as a journal position. The <i>log</i> is the journal.
  */
 public final class Timeline {
     /** The stored size of the states that a caller should {@link #load} at once. */
@@ -57,7 +59,7 @@ public final class Timeline {
     private final Set<String> backupFiles;
 
     /** The last position of that backup. Records up to it precede the moment, whatever their timestamps. */
-    private final long from;
+    private final long backupEnd;
 
     private final JoinedJournal journal;
     private final HistoryIndex index;
@@ -73,22 +75,22 @@ public final class Timeline {
     private long last;
 
     /** The position of the first record that has a timestamp. */
-    private long firstTimed = Long.MAX_VALUE;
+    private long firstTimedPosition = Long.MAX_VALUE;
 
     /**
      * Reads the files.
      *
      * @param stores the oldest first
      * @param backupFiles the names of the files of the backup before the moment; empty if no backup is read
-     * @param from the last position of that backup
+     * @param backupEnd the last position of that backup
      */
-    public Timeline(List<Store> stores, Moment moment, Set<String> backupFiles, long from) {
-        this(stores, moment, backupFiles, from, /* only= */ null);
+    public Timeline(List<Store> stores, Moment moment, Set<String> backupFiles, long backupEnd) {
+        this(stores, moment, backupFiles, backupEnd, /* only= */ null);
     }
 
     /** As the other constructor. If {@code only} is not null, only that object is indexed, which saves memory. */
-    public Timeline(List<Store> stores, Moment moment, Set<String> backupFiles, long from, @Nullable Identity only) {
-        this(stores, moment, backupFiles, from, only, Long.MAX_VALUE);
+    public Timeline(List<Store> stores, Moment moment, Set<String> backupFiles, long backupEnd, @Nullable Identity only) {
+        this(stores, moment, backupFiles, backupEnd, only, Long.MAX_VALUE);
     }
 
     /** As the other constructors. The records after {@code limit} are of a later history than the point in time. */
@@ -96,27 +98,30 @@ public final class Timeline {
             List<Store> stores,
             Moment moment,
             Set<String> backupFiles,
-            long from,
+            long backupEnd,
             @Nullable Identity only,
             long limit) {
         this.stores = stores;
         this.moment = moment;
         this.backupFiles = backupFiles;
-        this.from = from;
+        this.backupEnd = backupEnd;
         this.journal = new JoinedJournal(stores);
         this.index = new HistoryIndex(only);
         this.last = Math.min(
                 Math.min(moment.position(), limit),
                 stores.get(stores.size() - 1).durable());
+        // Index the files, and select the packs to start from.
         PackFinder finder = new PackFinder(stores.get(0));
         stores.forEach(store -> store.snapshots().forEach(each -> index.noteFile(store, each, finder, backupFiles)));
         this.packs = new BasePacks(stores.get(0), finder);
         this.logFrom = Math.max(stores.get(0).first(), lastLostUpTo(packs.position()) + 1);
         packs.names().forEach((number, identity) -> index.register(identity, number));
+        // Index the journal, and find the last position of the moment.
         journal.readEncoded(0, (position, type, data) -> {
             int bytes = data.remaining();
             JournalRecord record = JournalRecord.read(position, type, data);
-            if (backupFiles.isEmpty() || position <= from) {
+            // Records after the backup say nothing about the backup's packs.
+            if (backupFiles.isEmpty() || position <= backupEnd) {
                 finder.read(record);
             }
             index.note(record, bytes, packs);
@@ -129,14 +134,16 @@ public final class Timeline {
      * they returned, but their timestamps show when they began.
      */
     private void noteTime(long position, long millis) {
-        firstTimed = millis == 0 ? firstTimed : Math.min(firstTimed, position);
+        firstTimedPosition = millis == 0 ? firstTimedPosition : Math.min(firstTimedPosition, position);
         if (moment.isTime()
-                && position > from
+                && position > backupEnd
                 && position <= last
                 && Instant.ofEpochMilli(millis).isAfter(moment.time())) {
             last = position - 1;
         }
     }
+
+    // ---- queries
 
     /**
      * Returns the ranges of records that damage has destroyed, as a map from the first position of each range to the
@@ -187,6 +194,8 @@ public final class Timeline {
                 packs.intact().filter(condition).map(PackedObject::identity).filter(index::lacks));
     }
 
+    // ---- recipes
+
     /** Returns the recipe for the state of an object at the point in time. */
     public Recipe of(Identity identity) {
         return of(identity, last, this::includesFile);
@@ -204,7 +213,7 @@ public final class Timeline {
         Recipe recipe = recipe(object, until, time, includesFile);
         // The moment may lie in the pruned part of the journal if it precedes the first remaining position or, for a
         // time, the first remaining timestamp.
-        boolean isPruned = logFrom > 1 && until < (time.equals(Instant.MAX) ? logFrom - 1 : firstTimed);
+        boolean isPruned = logFrom > 1 && until < (time.equals(Instant.MAX) ? logFrom - 1 : firstTimedPosition);
         // If the log is pruned, a creation record proves nothing: an earlier object with the same key may have been
         // removed.
         return isPruned
@@ -224,9 +233,10 @@ public final class Timeline {
         try {
             packed = packs.find(object);
         } catch (StoreCorruptException damaged) {
-            Recipe without = object.fromLog(until, includesFile, logFrom, logFrom - 1);
-            if (without.isKnown()) {
-                return without;
+            // The object may be in the damaged pack, so any of its pruned records may be missing.
+            Recipe withoutPack = object.fromLog(until, includesFile, logFrom, /* compacted= */ logFrom - 1);
+            if (withoutPack.isKnown()) {
+                return withoutPack;
             }
             throw damaged;
         }
@@ -236,6 +246,7 @@ public final class Timeline {
         if (packed.number() != 0) {
             object.numbers().add(packed.number());
         }
+        // Index the journal records that compaction has copied into the entry.
         packed.read(0, JournalRecord.reader(record -> index.noteCarried(object, record)));
         // An entry with changes after the moment cannot be used, since merged changes cannot be separated. An older
         // file and the journal may still yield the state, if the records between them were not pruned.
@@ -244,7 +255,7 @@ public final class Timeline {
                 : object.fromPack(packed, until, includesFile);
         return recipe != null
                 ? recipe
-                : object.fromLog(until, includesFile, logFrom, Math.min(packed.last(), logFrom - 1));
+                : object.fromLog(until, includesFile, logFrom, /* compacted= */ Math.min(packed.last(), logFrom - 1));
     }
 
     /**
@@ -258,13 +269,15 @@ public final class Timeline {
                         : !snapshot.created().isAfter(moment.time()));
     }
 
+    // ---- partners
+
     /**
      * Returns a timeline of all objects if the given object has shared an atomic call with another since the point in
      * time; otherwise returns this timeline.
      */
     public Timeline includingPartnersOf(Identity identity) {
         return partners().anyShares(of(identity).object())
-                ? new Timeline(stores, moment, backupFiles, from, /* only= */ null, last)
+                ? new Timeline(stores, moment, backupFiles, backupEnd, /* only= */ null, last)
                 : this;
     }
 
@@ -308,10 +321,13 @@ public final class Timeline {
         return new StoreException(what + " was not restored, and nothing has changed: " + why, null);
     }
 
+    // ---- loading
+
     /** Reads states into memory, with one pass through the log for all. */
     public List<PastState> load(List<Recipe> recipes) {
         Map<ObjectHistory, PastState> states = new LinkedHashMap<>();
-        Map<Long, PastState> numbered = new HashMap<>();
+        Map<Long, PastState> statesByNumber = new HashMap<>();
+        // First read each state's files, and the records in its pack entry.
         for (Recipe each : recipes) {
             PastState state = new PastState(each);
             states.put(each.object(), state);
@@ -319,21 +335,22 @@ public final class Timeline {
                     .files()
                     .forEach(file -> index.storeOf(file.number()).readSnapshot(file.snapshot(), state::readFile));
             state.readCarried();
-            each.object().numbers().forEach(number -> numbered.put(number, state));
+            each.object().numbers().forEach(number -> statesByNumber.put(number, state));
         }
+        // Then pass each journal record to the state of its object.
         journal.readRecordsOf(recipes, (position, type, data) -> {
             JournalRecord record = JournalRecord.read(position, type, data);
             if (record instanceof JournalRecord.Commit redo) {
                 for (CommitRecord.Section each : redo.commit().sections()) {
-                    PastState state = numbered.get(each.object());
+                    PastState state = statesByNumber.get(each.object());
                     if (state != null && state.needsLogAt(redo.position())) {
                         state.readCommit(redo.position(), each);
                     }
                 }
-            } else if (record instanceof JournalRecord.OfObject own) {
-                PastState state = numbered.get(own.object());
-                if (state != null && state.needsLogAt(own.position())) {
-                    state.readLog(own, type, data);
+            } else if (record instanceof JournalRecord.OfObject ofObject) {
+                PastState state = statesByNumber.get(ofObject.object());
+                if (state != null && state.needsLogAt(ofObject.position())) {
+                    state.readLog(ofObject, type, data);
                 }
             }
         });

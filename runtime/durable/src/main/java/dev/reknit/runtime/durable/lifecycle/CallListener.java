@@ -48,8 +48,10 @@ final class CallListener implements JournalOwner, CommitTarget {
     private final DurableObject durable;
 
     private final ObjectContext context;
-    private final CallJournal calls;
+    private final CallJournal callJournal;
     private final Checkpointer checkpointer;
+
+    /** Whether calls on the object join the thread's database transaction. */
     private final boolean joinsTransactions;
 
     /** Created on demand, because most applications have no database. A race only creates a second one. */
@@ -58,7 +60,7 @@ final class CallListener implements JournalOwner, CommitTarget {
     CallListener(DurableObject durable) {
         this.durable = durable;
         this.context = durable.context();
-        this.calls = durable.calls();
+        this.callJournal = durable.calls();
         this.checkpointer = durable.checkpointer();
         this.joinsTransactions =
                 context.type().joinsTransactions(context.store().environment());
@@ -68,9 +70,11 @@ final class CallListener implements JournalOwner, CommitTarget {
         return durable;
     }
 
+    // ---- the object
+
     @Override
     public CallJournal calls() {
-        return calls;
+        return callJournal;
     }
 
     /**
@@ -99,7 +103,7 @@ final class CallListener implements JournalOwner, CommitTarget {
     /** Returns the writer of redo records; null if the object logs commands. */
     @Override
     public @Nullable EffectLogging effects() {
-        return calls.effects();
+        return callJournal.effects();
     }
 
     @Override
@@ -113,49 +117,54 @@ final class CallListener implements JournalOwner, CommitTarget {
         return KeyConstructors.of(context.type().type()) == null ? KeyConstructors.MISSING : null;
     }
 
+    // ---- during a call
+
     /** Before a command, logs the changes that were made outside of journaled calls. */
     @Override
     public void beforeCall(UndoLog log, int from) {
-        calls.beforeCall(log, from);
+        callJournal.beforeCall(log, from);
     }
 
     @Override
     public long numberOf(Object argument, UndoLog log) {
-        return calls.numberOf(argument, log);
+        return callJournal.numberOf(argument, log);
     }
 
     /** Notes that a call begins which returns only once its record is durable. */
     @Override
     public void beginsAwaited() {
-        calls.earlyReads().beginsAwaited();
+        callJournal.earlyReads().beginsAwaited();
     }
 
     /** Saves the durable objects among a command's arguments, since its replay needs them. */
     @Override
     public void saveReferred() {
-        calls.referred().save(/* inOrder= */ true);
+        callJournal.referred().save(/* inOrder= */ true);
     }
 
     @Override
     public void forgetReferred() {
-        calls.referred().forget();
+        callJournal.referred().forget();
     }
 
     /** Collects the changes of a running call, before a nested command that may depend on them. */
     @Override
     public void changedSoFar(Consumer<ChangedObjects> changes) {
-        calls.unsaved().calls().readSoFar(changes);
+        callJournal.unsaved().calls().readSoFar(changes);
     }
 
     /** Notes that the caller will wait for the record at a position to be durable, after it has released the lock. */
     @Override
     public void willAwait(long position) {
-        calls.earlyReads().willAwait(position);
+        callJournal.earlyReads().willAwait(position);
     }
 
+    // ---- the end of a call
+
+    /** Ends a journaled call that is nested in another call on the same object. */
     @Override
     public void committedWithin(UndoLog log, int from, boolean settled) {
-        calls.innerCallEnded(log, from, settled);
+        callJournal.innerCallEnded(log, from, settled);
     }
 
     /** Ends an outermost call on the object. If it has changed the object, a checkpoint may become due. */
@@ -165,8 +174,8 @@ final class CallListener implements JournalOwner, CommitTarget {
         if (!settled) {
             context.endedUnsettled(/* hasCompensation= */ log.isCommitted());
         }
-        if (calls.callEnded(log, from, settled)) {
-            calls.earlyReads().changed();
+        if (callJournal.callEnded(log, from, settled)) {
+            callJournal.earlyReads().changed();
             checkpointer.changedByCall();
             // With a connection pool, a database transaction may surround the call. The object has not joined it, so
             // have a rollback of that transaction reported. Reknit's own classes choose for themselves when to join.
@@ -177,6 +186,8 @@ final class CallListener implements JournalOwner, CommitTarget {
             }
         }
     }
+
+    // ---- database transactions
 
     @Override
     public boolean joinsTransactions() {
@@ -200,16 +211,18 @@ final class CallListener implements JournalOwner, CommitTarget {
         return known;
     }
 
+    // ---- after a call
+
     /** Watches an untracked result, such as an array, through which the caller could change the state. */
     @Override
     public void handedOut(Object result) {
-        calls.unsaved().watchList().addResult(result);
+        callJournal.unsaved().watchList().addResult(result);
     }
 
     /** Before the lock is released, checks whether the call has read changes that are not durable yet. */
     @Override
     public void leaving(Answer answer, @Nullable Site site) {
-        calls.earlyReads().leaving(answer, site);
+        callJournal.earlyReads().leaving(answer, site);
     }
 
     @Override
@@ -220,9 +233,11 @@ final class CallListener implements JournalOwner, CommitTarget {
     /** Notes that an enclosing call has rolled back a committed call, which changes the state again. */
     @Override
     public void takenBack() {
-        calls.unsaved().pending().rolledBack();
+        callJournal.unsaved().pending().rolledBack();
         context.measures().changed();
     }
+
+    // ---- queries about the state
 
     /**
      * Returns whether a call must search its arguments for untracked parts, to restore them in a rollback. A command
@@ -230,19 +245,20 @@ final class CallListener implements JournalOwner, CommitTarget {
      */
     @Override
     public boolean restoresArguments() {
-        return calls.unsaved().watchList().mayBeAnyHeld() && !JournalOwner.isInCommand();
+        return callJournal.unsaved().watchList().mayBeAnyHeld() && !JournalOwner.isInCommand();
     }
 
     @Override
     public boolean mayHave(Object part) {
-        return calls.unsaved().watchList().mayBePart(part);
+        return callJournal.unsaved().watchList().mayBePart(part);
     }
 
     @Override
     public StateParts parts() {
-        return calls.unsaved().parts();
+        return callJournal.unsaved().parts();
     }
 
+    /** Returns whether the call has written any object, whether or not that is a part of this one. */
     @Override
     public boolean isChanged(UndoLog log, int from) {
         return !WrittenObjects.since(log, from).isEmpty();
@@ -251,33 +267,37 @@ final class CallListener implements JournalOwner, CommitTarget {
     /** Unlike {@link #isChanged}, counts only writes to the parts of this object. */
     @Override
     public boolean isStateChanged(UndoLog log, int from) {
-        UnsavedState state = calls.unsaved();
+        UnsavedState state = callJournal.unsaved();
         boolean mayHaveNewParts = state.pending().mayHaveNewParts();
         return WrittenObjects.since(log, from).stream()
                 .anyMatch(each -> state.table().isKnown(each) || (mayHaveNewParts && state.has(each)));
     }
 
+    /** Returns whether a change is known that neither the journal nor a durable file has. */
     @Override
     public boolean isChangedOutside() {
-        return calls.unsaved().pending().hasUnlogged();
+        return callJournal.unsaved().pending().hasUnlogged();
     }
 
     /** Returns the hash of the values that a call writes, by which a replay detects divergence. */
     @Override
     public WrittenHash writtenHash() {
-        return calls.unsaved().table().writtenHash();
+        return callJournal.unsaved().table().writtenHash();
     }
 
     @Override
     public Keeper keeper() {
-        return calls.unsaved().table().keeper();
+        return callJournal.unsaved().table().keeper();
     }
+
+    // ---- atomic units
 
     @Override
     public boolean isNewInUnit() {
         return durable.origin().isNewInUnit();
     }
 
+    /** Notes that a transaction has committed a change of the object, or its removal. */
     @Override
     public void changedByUnit() {
         if (context.store().index().isRemovalPending(context.log().number())) {

@@ -81,43 +81,46 @@ public final class Claims {
      * middle of a deletion.
      */
     private @Nullable Identity tryClaim(DurableObject durable) {
-        Identity own = durable.identity();
+        Identity claimed = durable.identity();
+        // The same object may be alive under a former or a newer name.
         for (String each : durable.type().formerNames()) {
-            if (alive(own.named(each)) != null) {
-                return own.named(each);
+            if (alive(claimed.named(each)) != null) {
+                return claimed.named(each);
             }
         }
-        Identity successor = resolver.successor(own); // The same object under a newer class name.
+        Identity successor = resolver.successor(claimed); // The same object under a newer class name.
         if (successor != null && alive(successor) != null) {
             return successor;
         }
+        // Remove the claims of collected objects.
         for (Object each = collected.poll(); each != null; each = collected.poll()) {
             durables.remove(((Claim) each).identity, each);
         }
-        Activation activation = Activation.of(own);
-        WeakReference<DurableObject> mine = new Claim(durable);
-        WeakReference<DurableObject> current = durables.compute(own, (identity, other) -> {
-            DurableObject living = other == null || isGone(other) ? null : other.get();
-            Object front = living == null ? null : living.context().front();
+        // Replace the current claim atomically, if it is free. An activation is a construction by the runtime.
+        Activation activation = Activation.of(claimed);
+        WeakReference<DurableObject> newClaim = new Claim(durable);
+        WeakReference<DurableObject> current = durables.compute(claimed, (identity, other) -> {
+            DurableObject holder = other == null || isGone(other) ? null : other.get();
+            Object applicationObject = holder == null ? null : holder.context().front();
             // The identity is free if the application's object was collected, or if givesWay closes it because it is
             // provisional: constructed by a container or a recovery, and still unused.
-            boolean isFree = living == null
-                    || front == null
+            boolean isFree = holder == null
+                    || applicationObject == null
                     || ((activation == null || activation.replacesProvisional())
-                            && living.origin().givesWay(durable));
-            if (!isFree && activation != null && front != null && !beingDeleted.containsKey(identity)) {
-                activation.lostTo(front);
+                            && holder.origin().givesWay(durable));
+            if (!isFree && activation != null && applicationObject != null && !beingDeleted.containsKey(identity)) {
+                activation.lostTo(applicationObject); // The runtime reuses the holder instead.
             }
             if (!isFree || beingDeleted.containsKey(identity)) {
                 return other;
             }
-            if (living != null) {
-                living.context().holdsIdentity(false);
+            if (holder != null) {
+                holder.context().holdsIdentity(false);
             }
             durable.context().holdsIdentity(true);
-            return mine;
+            return newClaim;
         });
-        return current == mine ? null : own;
+        return current == newClaim ? null : claimed;
     }
 
     /**
@@ -128,6 +131,7 @@ public final class Claims {
         return trySaveAndUnpin(identity) && Collector.hasTaken(() -> isGone(durables.get(identity)));
     }
 
+    /** Returns whether the holder is gone, or is now saved and unpinned. Does not try within a call or lock. */
     private boolean trySaveAndUnpin(Identity identity) {
         DurableObject durable = alive(identity);
         return durable == null

@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
  * construction through recovery to release or deletion; {@link ObjectState} has a diagram of these steps. Calls do not
  * pass through this class, but through the {@link CallListener}.
  *
+ * <p>{@link #listen} and {@link #recover} open the object. Of the ways to close it, only {@link #release} saves it and
+ * frees its identity. {@link #delete} precedes the deletion of its stored state, {@link #close} follows its store, and
+ * {@link #end} serves any other reason.
+ *
  * <p>The application's object refers to this instance through its lock; this instance refers to the object weakly.
  * Thread-safe, unless stated otherwise.
  */
@@ -41,6 +45,7 @@ public final class DurableObject {
     /** The names that the state was stored under before. Guarded by the object's lock. */
     private List<String> formerNames = List.of();
 
+    /** Whether recovery has given values to fields that were added to the classes since the state was saved. */
     private volatile boolean hasInitializedFields;
 
     /**
@@ -55,7 +60,7 @@ public final class DurableObject {
             Function<DurableObject, StateTypes> types,
             CallJournal.Factory journal) {
         this.context = new ObjectContext(
-                object.self(), object.type(), object.identity(), store.context(), types.apply(this), this::stop);
+                object.self(), object.type(), object.identity(), store.context(), types.apply(this), this::stopCheckpointer);
         this.store = store;
         this.origin = new ObjectOrigin(this, object.byContainer());
         this.checkpointer = new Checkpointer(context, journal, store::pruneJournal);
@@ -68,6 +73,8 @@ public final class DurableObject {
                 ? listener.durable()
                 : null;
     }
+
+    // ---- recovery
 
     /**
      * Starts listening to the calls on the object. The caller either holds the object's lock or has not published the
@@ -127,6 +134,8 @@ public final class DurableObject {
         }
     }
 
+    // ---- ways to close the object
+
     /**
      * Saves the object and frees its identity. Later changes are rolled back, and journaled calls are rejected.
      *
@@ -179,9 +188,11 @@ public final class DurableObject {
         context.close(why);
     }
 
-    private void stop() {
+    private void stopCheckpointer() {
         checkpointer.stop();
     }
+
+    // ---- replicas
 
     /** Makes this a standby of another object: it can be recovered in the same way, but never writes. */
     public void standBy(DurableObject primary, String whyClosed) {
@@ -193,13 +204,16 @@ public final class DurableObject {
     public void exchange(DurableObject other) {
         context.exchangeObjects(other.context);
         calls.exchange(other.calls);
-        shareLock();
-        other.shareLock();
+        installLock();
+        other.installLock();
     }
 
-    private void shareLock() {
+    /** Makes the object use this context's lock, through which its calls reach this journal. */
+    private void installLock() {
         ((Tracked) Objects.requireNonNull(context.object())).reknit$lock(context.lock());
     }
+
+    // ---- accessors
 
     /** Returns whether recovery has written the values of added fields, which a shared store still has to commit. */
     public boolean hasInitializedFields() {

@@ -66,6 +66,7 @@ import org.jspecify.annotations.Nullable;
  * object has an instance of this class to itself ({@link #openForOneObject}).
  */
 public final class DurableStore {
+    /** How often a shutdown checkpoints an object that other threads keep changing. */
     private static final int MAX_FINAL_ROUNDS = 3;
 
     /**
@@ -82,6 +83,7 @@ public final class DurableStore {
     /** Knows where each stored object is. The next four fields are its components. */
     private final StoreIndex contents;
 
+    /** The journal records of each object. */
     private final LogIndex index;
     private final CheckpointIndex checkpointIndex;
 
@@ -92,10 +94,15 @@ public final class DurableStore {
     private final OtherStores otherStores;
 
     /** The transactions that this store shares with other stores or databases. */
-    private final SharedUnits units;
+    private final SharedUnits sharedUnits;
 
+    /** Keeps the failure and repair statistics of guarded methods and pools in the journal. */
     private final LoggedLifetimes lifetimes;
+
+    /** The live object of each identity. */
     private final Claims claims;
+
+    /** Reports stored objects whose class is no longer a durable class of the application. */
     private final UnclaimedNames unclaimed;
 
     private final CheckpointWriter writer;
@@ -106,8 +113,9 @@ public final class DurableStore {
     private final AtomicInteger users = new AtomicInteger();
 
     /** The time that indexing the store's objects took. */
-    private long tookNanos;
+    private long loadNanos;
 
+    /** The checkpoints since the journal was last pruned. Confined to the checkpoint writer. */
     private int unprunedCheckpoints;
 
     private DurableStore(String name, Function<DurableStore, StoreContext> creation, OtherStores otherStores) {
@@ -124,9 +132,11 @@ public final class DurableStore {
         this.resolver = contents.resolver();
         this.claims = new Claims(resolver);
         this.unclaimed = new UnclaimedNames(context);
-        this.units = new SharedUnits(name, store, index);
+        this.sharedUnits = new SharedUnits(name, store, index);
         this.lifetimes = new LoggedLifetimes(store, environment);
     }
+
+    // ---- opening
 
     /**
      * Opens a store that belongs to this process: builds its index, and completes interrupted deletions.
@@ -147,7 +157,7 @@ public final class DurableStore {
                         store,
                         environment,
                         new CheckpointWriter(name),
-                        self.monitoring(name, store, environment),
+                        self.createMeters(name, store, environment),
                         /* ofOneObject= */ false),
                 otherStores);
         opened.context.extend(packs.apply(opened));
@@ -162,10 +172,11 @@ public final class DurableStore {
         return opened;
     }
 
-    private StoreContext.Monitoring monitoring(String name, Store store, Environment environment) {
+    private StoreContext.Monitoring createMeters(String name, Store store, Environment environment) {
         return new StoreContext.Monitoring(new StoreMeters(
                 environment.metrics(),
                 name,
+                // The gauges: failed, in an outage, live objects, and changes since their checkpoints.
                 () -> !isClosed() && !store.isStandby() && store.failure() != null ? 1 : 0,
                 () -> !isClosed() && store.outage() != null ? 1 : 0,
                 () -> isClosed() ? 0 : durables().size(),
@@ -182,7 +193,7 @@ public final class DurableStore {
      * @throws StoreException if one of them cannot be opened
      */
     public void resolveInDoubt(@Nullable ClassLoader loader) {
-        units.settle(other -> openDecidingStore(other, loader));
+        sharedUnits.settle(other -> openDecidingStore(other, loader));
         completeRemovals();
     }
 
@@ -191,7 +202,7 @@ public final class DurableStore {
      * keep the outcomes.
      */
     public void resolveInDoubtInMemory(@Nullable ClassLoader loader) {
-        units.resolve(other -> openDecidingStore(other, loader));
+        sharedUnits.resolve(other -> openDecidingStore(other, loader));
     }
 
     private @Nullable StoreContext openDecidingStore(String name, @Nullable ClassLoader loader) {
@@ -199,6 +210,8 @@ public final class DurableStore {
                 ? otherStores.open(name, loader).context()
                 : null;
     }
+
+    // ---- admitting and checkpointing objects
 
     /** Lets the extensions delay a thread that is about to add an object or a tombstone to the index. */
     void throttle() {
@@ -272,23 +285,27 @@ public final class DurableStore {
         return requested.size();
     }
 
+    // ---- loading the index
+
     /** Reports that the application has opened the store, and the stored classes that it has not woven. */
     public void announce(@Nullable ClassLoader loader) {
         unclaimed.reportUnwoven(loader);
         lifetimes.begin();
         if (environment.wants(StoreEvent.Opened.class)) {
             environment.publish(new StoreEvent.Opened(
-                    name, store.toString(), checkpointIndex.objects(), index.entries(), tookNanos));
+                    name, store.toString(), checkpointIndex.objects(), index.entries(), loadNanos));
         }
     }
 
     private void load() {
         long start = environment.clock().nanoTime();
+        // One pass over the files and the journal builds the index, the failure history and the lifetimes.
         contents.build(
                 file -> context.failureHistory().take(file.header(), file.position()), (position, type, data) -> {
                     context.failureHistory().read(position, type, data.duplicate());
                     lifetimes.read(position, type, data);
                 });
+        // A missing pack fails the opening; damaged or missing checkpoint files are only reported.
         List<Flaw> missingPacks = contents.finder().missing();
         if (!missingPacks.isEmpty()) {
             throw new StoreCorruptException(store.toString(), missingPacks.get(0));
@@ -296,20 +313,23 @@ public final class DurableStore {
         contents.damaged()
                 .forEach((number, why) -> environment.publish(new CheckpointEvent.Damaged(name, number, number, why)));
         contents.missingCheckpoints().forEach(this::reportMissing);
-        if (!store.isStandby()) {
-            directory.complete(store, checkpointIndex);
+        if (!store.isStandby()) { // The remaining steps write.
+            directory.complete(store, checkpointIndex); // Enters the files that the journal does not list.
             // The store of a single object records no run, so that loading and releasing the object write nothing.
             if (!context.isOfOneObject()) {
                 context.failureHistory().begin(store);
             }
 
             if (contents.finder().isAny()) { // The store has packs.
+                // Record the newest pack, so that a later reader notices if it is missing.
                 long unused = contents.leases().current().announce(store);
             }
             tryFinishDeletions();
         }
-        tookNanos = environment.clock().nanoTime() - start;
+        loadNanos = environment.clock().nanoTime() - start;
     }
+
+    // ---- deletions and removals
 
     /**
      * Completes deletions that an earlier run has begun. After a failure the objects are still gone, and the next
@@ -338,6 +358,7 @@ public final class DurableStore {
                             + " away",
                     null);
         }
+        // Let the extensions reject the deletion before anything is changed.
         CheckpointWriter.join(
                 submit(() -> context.extensions().forEach(each -> each.checkErasable(Set.copyOf(identities)))));
         List<DurableObject> alive = claims.keep(identities); // Blocks new claims until claims.free.
@@ -436,6 +457,8 @@ public final class DurableStore {
         }
     }
 
+    // ---- the checkpoint writer and pruning
+
     /** Runs a task on the thread that writes checkpoints. */
     public CompletableFuture<@Nullable Void> submit(Runnable task) {
         return writer.submit(task);
@@ -457,9 +480,9 @@ public final class DurableStore {
         long needed = checkpointIndex.neededFrom(index, settled());
         context.extensions().forEach(each -> each.pruning(needed));
         // To carry a record is to append it again, so that it survives the pruning.
-        units.carry(needed, this::contextIfOpen);
+        sharedUnits.carry(needed, this::contextIfOpen);
         lifetimes.carry(needed);
-        store.prune(directory.carriedBefore(store, needed));
+        store.prune(directory.carriedBefore(store, needed)); // The directory may carry its entries, or lower the limit.
     }
 
     private @Nullable StoreContext contextIfOpen(String other) {
@@ -470,7 +493,7 @@ public final class DurableStore {
     /** Prunes the log that packs have replaced, after appending again the records that belong to no object. */
     public void prunePacked(long before) {
         contents.deleteObsolete();
-        units.carry(before, this::contextIfOpen);
+        sharedUnits.carry(before, this::contextIfOpen);
         lifetimes.carry(before);
         directory.carryPast(store, before);
         context.failureHistory().carry(store);
@@ -484,8 +507,8 @@ public final class DurableStore {
     }
 
     /**
-     * Returns the position before which the index is complete. The durable position is read first, because a writer
-     * announces a record before it appends it.
+     * Returns the journal position before which all records are durable and indexed. The durable position is read
+     * first, because a writer marks its log as unsettled before it appends a record.
      */
     public long settled() {
         long end = store.durable() + 1;
@@ -495,6 +518,8 @@ public final class DurableStore {
         }
         return end;
     }
+
+    // ---- shutdown
 
     /**
      * Checkpoints the changed objects at shutdown. The objects stay open, since calls may continue until the process
@@ -529,7 +554,7 @@ public final class DurableStore {
     private void saveChanged() {
         List<DurableObject> changed = durables();
         for (int round = 0; round < MAX_FINAL_ROUNDS && !changed.isEmpty(); round++) {
-            changed = save(changed);
+            changed = saveRound(changed);
         }
     }
 
@@ -542,25 +567,27 @@ public final class DurableStore {
     }
 
     /** Checkpoints the changed objects, and returns those that other threads have changed again meanwhile. */
-    private static List<DurableObject> save(List<DurableObject> objects) {
-        Map<DurableObject, CompletableFuture<Boolean>> last = new LinkedHashMap<>();
+    private static List<DurableObject> saveRound(List<DurableObject> objects) {
+        Map<DurableObject, CompletableFuture<Boolean>> succeeded = new LinkedHashMap<>();
         for (DurableObject each : objects) {
             if (each.context().isReady()) {
-                last.put(
+                succeeded.put(
                         each,
                         each.checkpointer()
                                 .request(CheckpointReason.SHUTDOWN, /* evenIfUnchanged= */ false)
                                 .handle((done, failure) -> failure == null));
             }
         }
-        List<DurableObject> again = new ArrayList<>();
-        last.forEach((each, written) -> {
+        List<DurableObject> changedAgain = new ArrayList<>();
+        succeeded.forEach((each, written) -> {
             if (written.join() && each.context().measures().changes() > 0) {
-                again.add(each);
+                changedAgain.add(each);
             }
         });
-        return again;
+        return changedAgain;
     }
+
+    // ---- queries and accessors
 
     /** Publishes an event about this store, with one value for each field of the code. */
     public void report(StoreCode code, @Nullable Object... values) {
@@ -571,7 +598,7 @@ public final class DurableStore {
         return context.isClosed();
     }
 
-    /** Prevents the store from being closed as unused. */
+    /** Registers a user, which prevents the store from being closed as unused until {@link #leave}. */
     public DurableStore enter() {
         users.incrementAndGet();
         return this;
@@ -602,6 +629,7 @@ public final class DurableStore {
         return context;
     }
 
+    /** Returns the index of all stored objects: in files, in packs and in the journal. */
     public StoreIndex contents() {
         return contents;
     }
@@ -618,6 +646,7 @@ public final class DurableStore {
         return environment;
     }
 
+    /** Returns the index of the journal alone. */
     public LogIndex index() {
         return index;
     }

@@ -30,13 +30,18 @@ import org.jspecify.annotations.Nullable;
  *       it.
  *   <li>{@link #constructedByApplication} redirects the order's reference to the new customer.
  * </ol>
+ *
+ * <p>A <i>unit</i> is a transaction. If the one that constructed the object fails, {@link #constructedInVain} closes
+ * the object and frees its identity, or leaves that to {@link #resolved} if the outcome is in doubt.
  */
 public final class ObjectOrigin {
     private final DurableObject durable;
+
+    /** Whether a container has constructed the object, as an instance of a class that it has generated. */
     private final boolean byContainer;
 
     /** Whether a transaction has constructed the object while it had no saved state. */
-    private boolean inUnit;
+    private boolean constructedInUnit;
 
     /**
      * Whether the transaction that constructed the object has failed. If its outcome is in doubt, the object keeps its
@@ -47,7 +52,7 @@ public final class ObjectOrigin {
     /**
      * Whether the object has adopted a state that was saved with another object, and has no checkpoint of its own yet.
      */
-    private volatile boolean tookOver;
+    private volatile boolean hasAdoptedState;
 
     /** The objects that referred to this object when they were recovered; null if there are none. */
     @GuardedBy("this")
@@ -65,6 +70,7 @@ public final class ObjectOrigin {
         return durable.context().isProvisional();
     }
 
+    /** Notes that {@code Checkpoints.get} has constructed the object. */
     void obtainedByKey() {
         durable.context().obtainedByKey();
         factoryReturned();
@@ -75,6 +81,7 @@ public final class ObjectOrigin {
         if (earlier.isObtainedByKey()) {
             durable.context().obtainedByKey();
         }
+        // Only an object that was constructed to resolve a reference, and is still unused, stays provisional.
         if (earlier.isProvisional()
                 && !earlier.byContainer
                 && !earlier.durable.checkpointer().isUsed()) {
@@ -102,7 +109,7 @@ public final class ObjectOrigin {
             return false;
         }
         try {
-            if (durable.checkpointer().isUsed() || tookOver) {
+            if (durable.checkpointer().isUsed() || hasAdoptedState) {
                 return false;
             }
             referring().forEach(to.origin()::addReferring);
@@ -135,7 +142,7 @@ public final class ObjectOrigin {
 
     /** Notes that the object got a state which an earlier release saved with another object. */
     public void tookOver() {
-        tookOver = true;
+        hasAdoptedState = true;
         durable.context().measures().changed();
     }
 
@@ -159,13 +166,13 @@ public final class ObjectOrigin {
 
     /** Returns whether a unit has constructed the object, and none of the object's state is saved yet. */
     public boolean isNewInUnit() {
-        return inUnit && durable.calls().isOnlyConstructed();
+        return constructedInUnit && durable.calls().isOnlyConstructed();
     }
 
     /** Makes a new object commit with the transaction that constructed it. */
     private void constructedIn(UndoLog log, HeldLocks unit, Object self) {
         if (durable.calls().isOnlyConstructed() && unit instanceof AtomicUnit atomic) {
-            inUnit = true;
+            constructedInUnit = true;
             atomic.lock(self, atomic.site());
         }
         ConstructedUndo.note(log, durable);

@@ -61,7 +61,7 @@ import org.jspecify.annotations.Nullable;
 public final class Recovery implements ReplayListener {
     private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private final CallJournal calls;
+    private final CallJournal journal;
     private final ObjectContext object;
     private final Object self;
     private final StoreContext store;
@@ -77,32 +77,37 @@ public final class Recovery implements ReplayListener {
     private long hash; // The running hash of the commands up to that state.
 
     /** Finds an object of the restored state by its number. */
-    private LongFunction<@Nullable Object> objects = number -> null;
+    private LongFunction<@Nullable Object> partsByNumber = number -> null;
 
-    private long entries; // The number of records to replay, for progress events.
+    private long recordsToReplay; // Only for progress events.
+
+    /** Whether {@link #run} has replayed commands or cluster calls. */
     private boolean replayed;
 
     /** Calls that a cluster had logged after the state in the checkpoint. */
     private final List<ReplicatedStore.TimedCall> clusterCalls = new ArrayList<>();
 
-    /** How many calls were recovered from redo records. */
-    private long redone;
+    /** How many calls were recovered from redo records or from {@link #clusterCalls}. */
+    private long redoneCalls;
 
     /** The checkpoint file that the state was loaded from; null if none. */
-    private @Nullable StoredCheckpoint loaded;
+    private @Nullable StoredCheckpoint loadedFile;
 
     /** Holds the records of the state that is being loaded. */
     private @Nullable GraphDecoding decoding;
 
+    /** Whether the store had any data of the object, even if none of it was usable. */
     private boolean foundAny;
 
-    public Recovery(CallJournal calls, Object self) {
-        this.calls = calls;
-        this.object = calls.object();
+    public Recovery(CallJournal journal, Object self) {
+        this.journal = journal;
+        this.object = journal.object();
         this.self = self;
         this.store = object.store();
         this.environment = store.environment();
     }
+
+    // ---- entry points
 
     /**
      * Recovers the object.
@@ -113,15 +118,16 @@ public final class Recovery implements ReplayListener {
     void run() {
         long start = environment.clock().nanoTime();
         // Note the state that the constructor has left, before it is overwritten.
-        calls.constructed(self);
+        journal.constructed(self);
         object.types().constructed(self);
         try {
             ReplayResult result = loadAndReplay();
             replayed = result.entries() > 0 || !clusterCalls.isEmpty();
+            // Nothing was restored, so the state is still the constructor's.
             if (!isFilled && result.entries() == 0) {
-                calls.unsaved().baseline().constructed();
+                journal.unsaved().baseline().constructed();
             }
-            report(loaded, result, environment.clock().nanoTime() - start);
+            reportDone(loadedFile, result, environment.clock().nanoTime() - start);
         } catch (ReplayException | StateReadException e) {
             throw new StateRecoveryException(
                     object + " in store " + store + " cannot be recovered: " + e.getMessage(), e);
@@ -135,8 +141,8 @@ public final class Recovery implements ReplayListener {
     private ReplayResult loadAndReplay() {
         try (PackLeases.Lease lease = store.contents().leases().acquire()) {
             ObjectSource source = source(lease);
-            loaded = loadSavedState(source);
-            ReplayResult result = replay(source);
+            loadedFile = loadSavedState(source);
+            ReplayResult result = replayFrom(source);
             if (result.entries() > 0) {
                 object.types().checkWoven(self, null);
             }
@@ -150,7 +156,7 @@ public final class Recovery implements ReplayListener {
     /** Performs the first half of a recovery: loads the newest checkpoint into the object. */
     public void load() {
         try (PackLeases.Lease lease = store.contents().leases().acquire()) {
-            loaded = loadSavedState(source(lease));
+            loadedFile = loadSavedState(source(lease));
         }
     }
 
@@ -169,7 +175,7 @@ public final class Recovery implements ReplayListener {
                 throw new StoreException(
                         "The calls on " + object + " were compacted while they were read. Try again.", null);
             }
-            return replay(source);
+            return replayFrom(source);
         }
     }
 
@@ -179,14 +185,14 @@ public final class Recovery implements ReplayListener {
         return packed != null && packed.floor() > position;
     }
 
-    private ReplayResult replay(ObjectSource source) {
+    private ReplayResult replayFrom(ObjectSource source) {
         lastProgressNanos = environment.clock().nanoTime();
         LoggedObject logged = source.logged();
         PackedObject packed = source.packed();
-        entries = (logged == null ? 0 : logged.entries())
+        recordsToReplay = (logged == null ? 0 : logged.entries())
                 + (packed == null ? 0 : packed.records().size());
         ReplayResult result =
-                object.journal().resume(self, source, source.number(), position, hash, object.types(), objects, this);
+                object.journal().resume(self, source, source.number(), position, hash, object.types(), partsByNumber, this);
         position = Math.max(position, object.log().last());
         hash = object.journal().hash();
         return result;
@@ -198,16 +204,19 @@ public final class Recovery implements ReplayListener {
             ObjectSource source = source(lease);
             LoggedObject logged = source.logged();
             return Objects.equals(
-                            loaded,
+                            loadedFile,
                             source.files().isEmpty() ? null : source.files().get(0))
                     && !isCompactedAway(source)
                     && (logged == null || (logged.lastCheckpoint() <= position && logged.isTrueAt(position)));
         }
     }
 
+    // ---- loading the saved state
+
     /** Loads the newest saved state into the object. Returns the checkpoint file that the state builds on, or null. */
     private @Nullable StoredCheckpoint loadSavedState(ObjectSource source) {
         foundAny = !source.files().isEmpty() || source.packed() != null || source.logged() != null;
+        // Select the base. Each chain of files is tested by decoding it, so a selected chain is decoded already.
         RecoveryRule.Base base = source.base(chain -> decodeFiles(source, chain));
         if (!source.isRecoverableFrom(base)) {
             throw new StateRecoveryException(
@@ -220,15 +229,16 @@ public final class Recovery implements ReplayListener {
         }
         PackedObject.Image image = base.image();
         if (base.file() != null) {
-            calls.unsaved().volume().stateBytes(base.files().get(0).snapshot().bytes());
+            journal.unsaved().volume().stateBytes(base.files().get(0).snapshot().bytes());
         } else {
-            clusterCalls.clear();
+            clusterCalls.clear(); // Any calls came from a file that was passed over.
         }
         if (image != null) {
             restartDecoding();
             image.forEach(this::decode);
-            calls.unsaved().volume().stateBytes(image.bytes());
+            journal.unsaved().volume().stateBytes(image.bytes());
         }
+        // Add the states that the journal has after the base, then write the result into the object.
         LoggedCheckpoints newer = readLog(source, base);
         if (base.hasState() || newer.isAny()) {
             long newestBase = Math.max(base.position(), newer.wholePosition());
@@ -286,6 +296,7 @@ public final class Recovery implements ReplayListener {
         return true;
     }
 
+    /** Throws if a journal record builds on a lost state, unless the user has chosen to skip that record. */
     private void checkNoGap(LoggedCheckpoints newer) {
         if (newer.gap() != 0 && !isGivenUp(newer.gap())) {
             throw new StateReadException("the commit at position " + newer.gap()
@@ -313,10 +324,11 @@ public final class Recovery implements ReplayListener {
     private void fill(LoggedCheckpoints newest, @Nullable StoredCheckpoint file, long baseRoot, long baseHash) {
         GraphDecoding decoding = Objects.requireNonNull(this.decoding);
         decoding.fill(self, newest.isAny() ? newest.root() : baseRoot);
-        objects = decoding::find;
+        partsByNumber = decoding::find;
         for (ObjectExtension each : object.extensions()) {
             each.decoded(decoding);
         }
+        // Report or reject what does not fit the current classes.
         checkCollapsedKeys(decoding.collapsed());
         reportUnknownFields(decoding.unknownFields());
         checkFinalFields(decoding.differingFinalFields());
@@ -329,20 +341,21 @@ public final class Recovery implements ReplayListener {
         for (String field : decoding.overwrittenStatics()) {
             reportOnce(StoreCode.RECOVERY_STATIC_OVERWRITTEN, field);
         }
+        // Note where the replay begins, and how much journal the state has needed.
         position = newest.position();
         isFilled = true;
         hash = newest.isAny() ? newest.hash() : baseHash;
-        redone = newest.calls();
-        calls.unsaved().volume().add(newest.calls(), newest.bytes());
-        calls.unsaved().volume().image(newest.wholeBytes());
+        redoneCalls = newest.calls();
+        journal.unsaved().volume().add(newest.calls(), newest.bytes());
+        journal.unsaved().volume().image(newest.wholeBytes());
         if (!clusterCalls.isEmpty()) {
             replayClusterCalls(newest);
-        } else if (decoding.know(calls.unsaved().table())
+        } else if (decoding.know(journal.unsaved().table())
                 && newest.gap() == 0
                 && position > 0
                 && (file == null || !file.isUnderFormerName())) {
             // No class has changed, and the table has the stored part numbers, so the next save can be incremental.
-            calls.resume(decoding, file, position, newest.isAny() || file == null);
+            journal.resume(decoding, file, position, /* inJournal= */ newest.isAny() || file == null);
         }
     }
 
@@ -359,9 +372,12 @@ public final class Recovery implements ReplayListener {
             throw new IllegalStateException(method + " cannot be sent during recovery");
         });
         clusterCalls.forEach(each -> ordered.run(self, each.call(), each.millis(), arguments -> {}));
-        redone += clusterCalls.size();
+        redoneCalls += clusterCalls.size();
     }
 
+    // ---- reports
+
+    /** Rejects or reports maps and sets that have lost entries, because saved keys are now equal. */
     private void checkCollapsedKeys(Set<String> kinds) {
         if (kinds.isEmpty()) {
             return;
@@ -401,7 +417,7 @@ public final class Recovery implements ReplayListener {
         }
     }
 
-    private void report(@Nullable StoredCheckpoint from, ReplayResult result, long nanos) {
+    private void reportDone(@Nullable StoredCheckpoint from, ReplayResult result, long nanos) {
         boolean any = isFilled || result.entries() > 0;
         if (any) {
             object.store().meters().recovered(nanos);
@@ -416,11 +432,13 @@ public final class Recovery implements ReplayListener {
                     object.toString(),
                     store.toString(),
                     from == null ? 0 : from.snapshot().number(),
-                    redone + result.entries(),
+                    redoneCalls + result.entries(),
                     result.diverged(),
                     nanos));
         }
     }
+
+    // ---- callbacks of the replay
 
     @Override
     public void progress(long done) {
@@ -430,7 +448,7 @@ public final class Recovery implements ReplayListener {
         long now = environment.clock().nanoTime();
         if (now - lastProgressNanos >= PROGRESS_INTERVAL_NANOS) {
             lastProgressNanos = now;
-            environment.publish(new RecoveryEvent.GoesOn(object.toString(), store.toString(), done, entries));
+            environment.publish(new RecoveryEvent.GoesOn(object.toString(), store.toString(), done, recordsToReplay));
         }
     }
 
