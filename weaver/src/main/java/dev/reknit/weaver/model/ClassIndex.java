@@ -207,6 +207,8 @@ public final class ClassIndex {
         if (answer != null) {
             return answer;
         }
+        // Search breadth-first through the supertypes and annotations (kin). A hit also answers for each type on the
+        // path to it, and a miss for all visited types.
         Map<String, String> reachedFrom = new HashMap<>();
         Deque<String> pending = new ArrayDeque<>(List.of(name));
         reachedFrom.put(name, "");

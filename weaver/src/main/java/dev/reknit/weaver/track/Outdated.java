@@ -36,6 +36,8 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed, Pre
     /**
      * Returns the problems of the durable class.
      *
+     * @param isWovenNow whether the class is being woven, so that the classes of its state may be outdated; otherwise
+     *     it was woven earlier, and its own allowlist may be outdated
      * @param stored the binary names of the classes whose instances may be stored, separated by commas
      */
     List<Failure> find(boolean isWovenNow, String stored) {
@@ -90,6 +92,7 @@ record Outdated(ClassIndex index, ClassModel type, Predicate<String> passed, Pre
                 found.add(warning(part, transients));
             }
         }
+        // Report nothing if a codec may save these classes, or if they may be Spring beans, which are not saved.
         return found.isEmpty()
                         || mayHoldBeans()
                         || !index.services(StateCodec.class.getName()).isEmpty()

@@ -64,7 +64,7 @@ final class WorkflowBodyCheck {
                         "calls Workflows." + each.use.name()
                                 + " in its body, which blocks the run; move that into a step");
             }
-            // Outside.place is empty unless the call has a known side effect.
+            // Outside.place names the external resource that a JDK call uses, and is empty if there is none.
             if (!each.use.isField()
                     && !Outside.place(each.use.owner(), each.use.name()).isEmpty()) {
                 problems.warning(
