@@ -45,6 +45,7 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
 
     /** The folder of the compiled classes, used to detect skipped classes; null for a jar, or if it is unknown. */
     private final @Nullable Path folder;
+
     private final BuildLogger log;
 
     /** Creates a plugin for an engine that passes it every class of the build. */
@@ -136,7 +137,8 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
     private static boolean mentionsReknit(TypeDescription type) {
         Stream<AnnotationSource> members =
                 Stream.concat(type.getDeclaredFields().stream(), type.getDeclaredMethods().stream());
-        return Stream.concat(Stream.of(type), members).anyMatch(ReknitPlugin::isAnnotated) || hasAnnotatedSuperclass(type);
+        return Stream.concat(Stream.of(type), members).anyMatch(ReknitPlugin::isAnnotated)
+                || hasAnnotatedSuperclass(type);
     }
 
     private static boolean hasAnnotatedSuperclass(TypeDescription type) {

@@ -232,7 +232,8 @@ public final class Weaver {
             report = report.withRoles(tracking.roles(
                     plan.type(),
                     isOwner,
-                    /* isOnlyRolledBack= */ plan.durable() == null && plan.methods().stream().noneMatch(MethodPlan::isAtomic)));
+                    /* isOnlyRolledBack= */ plan.durable() == null
+                            && plan.methods().stream().noneMatch(MethodPlan::isAtomic)));
         }
         return report.withProblems(problems);
     }

@@ -75,6 +75,7 @@ public final class Environment {
     private final AtomicInteger bindings = new AtomicInteger();
     /** The number of attempts that are running or queued on the runtime's threads. */
     private final AtomicInteger strayAttempts = new AtomicInteger();
+
     private final States states;
     /** The components that {@link #switchParts} leaves in place, by type. */
     private final Map<Class<?>, Object> sharedParts = new ConcurrentHashMap<>();

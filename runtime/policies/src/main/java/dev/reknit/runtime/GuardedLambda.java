@@ -195,7 +195,10 @@ final class GuardedLambda implements Guarded, GuardTarget {
     @Override
     public List<Answer> answers(String attribute, String name) {
         PolicySettings.Answer answer = lambda(
-                PolicySettings.Answer.class, attribute, name, "answer(" + asMethodReference(attribute) + ", failure -> ...)");
+                PolicySettings.Answer.class,
+                attribute,
+                name,
+                "answer(" + asMethodReference(attribute) + ", failure -> ...)");
         return List.of(new Answer(
                 Throwable.class, (self, arguments) -> answer.to((Throwable) arguments[arguments.length - 1])));
     }

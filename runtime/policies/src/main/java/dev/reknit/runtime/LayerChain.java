@@ -247,8 +247,9 @@ final class LayerChain {
             // The work that continues after the value, such as the rest of a stream. It keeps the permits, and is
             // cancelled if a layer does not pass the value on.
             CompletableFuture<?> rest = run.rest(run.value());
-            long decision =
-                    rest != null && layers[current].holdsPermit() ? holdPermitUntil(layers[current], rest) : decide(layers[current]);
+            long decision = rest != null && layers[current].holdsPermit()
+                    ? holdPermitUntil(layers[current], rest)
+                    : decide(layers[current]);
             if (rest != null && (decision != Layer.PASS || run.failure() != null)) {
                 rest.cancel(true);
             }

@@ -182,7 +182,8 @@ final class MetaAnnotations {
     }
 
     /** Returns the attribute that an {@code @AliasFor} names; null if it refers to another annotation. */
-    private static @Nullable String aliasedAttribute(Annotation alias, String name, Class<? extends Annotation> carried) {
+    private static @Nullable String aliasedAttribute(
+            Annotation alias, String name, Class<? extends Annotation> carried) {
         Map<String, Object> values = new HashMap<>();
         for (Method each : alias.annotationType().getDeclaredMethods()) {
             values.put(each.getName(), SyntheticAnnotation.read(each, alias));

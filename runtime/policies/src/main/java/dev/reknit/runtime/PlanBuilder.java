@@ -61,7 +61,8 @@ final class PlanBuilder {
      * @param configured the settings that override the annotations; null to use them as written
      * @throws IllegalArgumentException if an annotation has a value that is not allowed
      */
-    static Plan link(Guarded method, @Nullable Class<?> receiverClass, Environment environment, @Nullable Overrides configured) {
+    static Plan link(
+            Guarded method, @Nullable Class<?> receiverClass, Environment environment, @Nullable Overrides configured) {
         return new PlanBuilder(method, receiverClass, environment, configured).build();
     }
 
@@ -269,7 +270,8 @@ final class PlanBuilder {
         // from being a part of @Resilient, and from a retry that was created earlier.
         Map<String, Object> options = configured == null
                 ? Map.of()
-                : configured.options(written, method.isOfMethod(factory.annotation()), new WrittenAttributes(method, written));
+                : configured.options(
+                        written, method.isOfMethod(factory.annotation()), new WrittenAttributes(method, written));
         if (method.mentions(MetaAnnotations.RESILIENT)
                 && new WrittenAttributes(method, written).get().contains(ResilientParts.MARKER)) {
             options = new HashMap<>(options);
@@ -285,7 +287,8 @@ final class PlanBuilder {
     private <A extends Annotation> @Nullable A asConfigured(A written) {
         return configured == null
                 ? written
-                : configured.apply(written, method.isOfMethod(written.annotationType()), new WrittenAttributes(method, written));
+                : configured.apply(
+                        written, method.isOfMethod(written.annotationType()), new WrittenAttributes(method, written));
     }
 
     /** Supplies the names of the attributes that are written in an annotation. */

@@ -135,8 +135,8 @@ public final class FailureLists {
     private boolean coversTimeout(String list) {
         return values().types(list).stream()
                 .map(Type::getInternalName)
-                .anyMatch(
-                        each -> each.endsWith("/TimeoutException") || subject.types().overlap(each, TIMED_OUT));
+                .anyMatch(each ->
+                        each.endsWith("/TimeoutException") || subject.types().overlap(each, TIMED_OUT));
     }
 
     private boolean isAllCovered(List<Type> types, List<Type> by) {

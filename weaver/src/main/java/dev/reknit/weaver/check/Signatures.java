@@ -72,7 +72,8 @@ public final class Signatures {
 
     public static TypeUse result(MethodModel method) {
         String signature = method.signature();
-        return parseOrErase(signature == null ? null : signature.substring(signature.indexOf(')') + 1), method.result());
+        return parseOrErase(
+                signature == null ? null : signature.substring(signature.indexOf(')') + 1), method.result());
     }
 
     /**

@@ -52,7 +52,11 @@ public final class CallGraph {
     private final Map<String, Set<String>> instantiated = new HashMap<>();
 
     private CallGraph(
-            ClassIndex index, CodeUses code, Predicate<String> isInScope, Predicate<ClassModel> mayVisit, int maxMethods) {
+            ClassIndex index,
+            CodeUses code,
+            Predicate<String> isInScope,
+            Predicate<ClassModel> mayVisit,
+            int maxMethods) {
         this.index = index;
         this.code = code;
         this.isInScope = isInScope;
@@ -155,7 +159,9 @@ public final class CallGraph {
         } else if (calls.computeIfAbsent(call.owner(), any -> new LinkedHashSet<>())
                 .add(call)) {
             reachImplementation(call.owner(), call, new HashSet<>());
-            instantiated.getOrDefault(call.owner(), Set.of()).forEach(each -> reachImplementation(each, call, new HashSet<>()));
+            instantiated
+                    .getOrDefault(call.owner(), Set.of())
+                    .forEach(each -> reachImplementation(each, call, new HashSet<>()));
             if (isInScope.test(call.owner())) {
                 index.find(call.owner()).ifPresent(this::instantiateKnownSubclasses);
             }
@@ -181,7 +187,9 @@ public final class CallGraph {
 
     /** Registers a class as an instance of a type and its supertypes, and resolves the calls that name those types. */
     private void registerAs(String type, String supertype) {
-        if (instantiated.computeIfAbsent(supertype, any -> new LinkedHashSet<>()).add(type)) {
+        if (instantiated
+                .computeIfAbsent(supertype, any -> new LinkedHashSet<>())
+                .add(type)) {
             calls.getOrDefault(supertype, Set.of()).forEach(each -> reachImplementation(type, each, new HashSet<>()));
             index.find(supertype).ifPresent(found -> found.supertypes().forEach(each -> registerAs(type, each)));
         }

@@ -32,6 +32,7 @@ public final class ClassModelReader extends ClassVisitor {
     private int access;
     /** The modifiers of a nested class as declared, from its {@code InnerClasses} entry; -1 if it has none. */
     private int nestedAccess = -1;
+
     private String name = "";
     private @Nullable String signature;
     private @Nullable String superName;
@@ -39,6 +40,7 @@ public final class ClassModelReader extends ClassVisitor {
     private final Nesting nesting = new Nesting();
     /** Whether the class is local or anonymous. */
     private boolean isLocal;
+
     private final List<ClassModel.Lambda> lambdas = new ArrayList<>(0);
 
     private ClassModelReader() {

@@ -93,7 +93,9 @@ public final class Declarations {
         Found found = findOnElement(type, null, type.annotations(), descriptor);
         for (int i = 0; found == null && i < supertypes.size(); i++) {
             boolean mayApply = !supertypes.get(i).isInterface() || !isOfObject(method);
-            found = mayApply ? findInSupertype(supertypes.get(i), each -> isImplementedBy(each, method), descriptor) : null;
+            found = mayApply
+                    ? findInSupertype(supertypes.get(i), each -> isImplementedBy(each, method), descriptor)
+                    : null;
         }
         return Optional.ofNullable(found);
     }
@@ -152,7 +154,8 @@ public final class Declarations {
     }
 
     /** Searches the implemented method of a supertype, and then the supertype itself. */
-    private @Nullable Found findInSupertype(ClassModel supertype, Predicate<MethodModel> implemented, String descriptor) {
+    private @Nullable Found findInSupertype(
+            ClassModel supertype, Predicate<MethodModel> implemented, String descriptor) {
         for (MethodModel each : supertype.methods()) {
             if (supertype.isContract(each) && implemented.test(each)) {
                 Found found = findOnElement(supertype, each, each.annotations(), descriptor);

@@ -90,7 +90,8 @@ public final class ProjectWeaver {
         List<RuntimePart> available =
                 Stream.of(RuntimePart.values()).filter(each -> each.isOn(index)).toList();
         String olderRuntime = !wovenClasses.isEmpty() && OlderRuntime.isOn(index) ? classPath.runtimeRelease() : null;
-        return new WovenProject(rewritten, wovenClasses.keySet(), needed, available, olderRuntime, module, report, failures);
+        return new WovenProject(
+                rewritten, wovenClasses.keySet(), needed, available, olderRuntime, module, report, failures);
     }
 
     /** Finds the classes that checkpointed objects contain. Excluded classes may still write their fields. */

@@ -315,8 +315,8 @@ public final class ClassRewriter extends ClassVisitor {
                         bodyName)));
         // Write the tiers between them, which do not depend on the original code.
         if (lockedName != null) {
-            MethodVisitor tier =
-                    super.visitMethod(privateAccess | Opcodes.ACC_SYNCHRONIZED, lockedName, model.descriptor(), null, exceptions);
+            MethodVisitor tier = super.visitMethod(
+                    privateAccess | Opcodes.ACC_SYNCHRONIZED, lockedName, model.descriptor(), null, exceptions);
             tier.visitCode();
             writeScope(method, tier, bodyName, /* hasMonitor= */ true).visitMaxs();
             tier.visitEnd();
@@ -337,7 +337,8 @@ public final class ClassRewriter extends ClassVisitor {
         }
         // SplitMethod sends the original code to the body, and writes the outermost tier in its place.
         Resumption resumption = model.isSuspend() ? new Resumption(body) : null;
-        return new SplitMethod(outermost, resumption == null ? body : resumption, model.isStatic(), model.parameters()) {
+        return new SplitMethod(
+                outermost, resumption == null ? body : resumption, model.isStatic(), model.parameters()) {
             @Override
             Emitter writeReplacement(MethodVisitor code) {
                 if (resumption != null) {

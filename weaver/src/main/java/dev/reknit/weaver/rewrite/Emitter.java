@@ -31,6 +31,7 @@ final class Emitter {
     private final Type[] parameters;
     /** The frame types of the receiver and the parameters, with which every frame begins. */
     private final List<Object> parameterFrame = new ArrayList<>();
+
     private int nextLocal;
 
     /**

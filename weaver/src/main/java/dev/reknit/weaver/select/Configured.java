@@ -57,6 +57,7 @@ public final class Configured {
     private final Map<String, Setting> settings = new LinkedHashMap<>();
     /** The settings that are valid in themselves, with their parsed keys. The others are in {@code problems}. */
     private final List<ConfiguredKey> keys = new ArrayList<>();
+
     private final List<Problem> problems = new ArrayList<>();
 
     private Configured(List<Setting> settings) {
@@ -161,7 +162,8 @@ public final class Configured {
         for (Applied each : plan.applied()) {
             Map<String, Object> changes = new LinkedHashMap<>();
             values(type, plan.method(), each, index).forEach((name, value) -> changes.put(name, value.value()));
-            overrideSettings(type, plan.method(), each).forEach((name, setting) -> applicable.put(setting.key(), setting));
+            overrideSettings(type, plan.method(), each)
+                    .forEach((name, setting) -> applicable.put(setting.key(), setting));
             defaults(type, plan.method(), each, index)
                     .settings()
                     .forEach((name, setting) -> applicable.put(setting.key(), setting));
@@ -208,7 +210,8 @@ public final class Configured {
     }
 
     /** Parses the overrides and defaults of a policy, and repeats the check of its annotation with those values. */
-    private void checkPolicy(ClassModel type, MethodModel method, Applied applied, ClassIndex index, List<Problem> found) {
+    private void checkPolicy(
+            ClassModel type, MethodModel method, Applied applied, ClassIndex index, List<Problem> found) {
         Map<String, Setting> applicable = overrideSettings(type, method, applied);
         Map<String, Object> changes = parseOverrides(
                 applicable,
@@ -337,7 +340,8 @@ public final class Configured {
 
     /** Appends the setting of the problem's attribute to its message, or all settings if that attribute has none. */
     private static Problem withOrigin(Problem problem, Map<String, Setting> applicable) {
-        Setting own = applicable.get(problem.attribute().substring(problem.attribute().indexOf('.') + 1));
+        Setting own =
+                applicable.get(problem.attribute().substring(problem.attribute().indexOf('.') + 1));
         String origins = own != null
                 ? own.toString()
                 : applicable.values().stream().map(Setting::toString).collect(Collectors.joining(", "));

@@ -67,6 +67,7 @@ public final class Selection {
     private final Set<String> rulePlaces = new TreeSet<>();
     /** Finds the annotations that apply to a method, including inherited ones. */
     private final Origins origins;
+
     private final RecordedMethods recorded;
     private final List<MethodPlan> methods = new ArrayList<>();
 
@@ -129,7 +130,8 @@ public final class Selection {
 
     /** Returns the plan as far as it has been selected. */
     private ClassPlan plan() {
-        return new ClassPlan(type, methods, fields, List.copyOf(problems), rulePlaces, durable, refused, replicas, journal);
+        return new ClassPlan(
+                type, methods, fields, List.copyOf(problems), rulePlaces, durable, refused, replicas, journal);
     }
 
     // ---- generated classes
@@ -204,7 +206,8 @@ public final class Selection {
         Problems found = new Problems();
         Subject subject = new Subject(type, null, null, classPolicy.values(), index);
         Checks.check(subject, found);
-        List<String> uncheckpointedMethods = InheritedChanges.of(type, PolicyAnnotation.CHECKPOINTED.descriptor(), index);
+        List<String> uncheckpointedMethods =
+                InheritedChanges.of(type, PolicyAnnotation.CHECKPOINTED.descriptor(), index);
         if (!uncheckpointedMethods.isEmpty()) {
             found.warning(
                     WeaveCode.WRITE_INHERITED,
@@ -521,7 +524,8 @@ public final class Selection {
         List<Rules.Added> added = fromRules(method);
         List<Applied> applied = new ArrayList<>();
         for (PolicyAnnotation guard : PolicyAnnotation.values()) {
-            Applied merged = new RuleMerge(guard, type, method, index, found).merge(fromAnnotations(guard, method), added);
+            Applied merged =
+                    new RuleMerge(guard, type, method, index, found).merge(fromAnnotations(guard, method), added);
             if (merged != null) {
                 applied.add(merged);
             }

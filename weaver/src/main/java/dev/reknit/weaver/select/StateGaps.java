@@ -37,7 +37,8 @@ final class StateGaps {
     private final StateWrites writes;
     private final Problems problems = new Problems();
 
-    private StateGaps(ClassPlan classPlan, MethodPlan methodPlan, Applied statePolicy, ClassIndex index, StateWrites writes) {
+    private StateGaps(
+            ClassPlan classPlan, MethodPlan methodPlan, Applied statePolicy, ClassIndex index, StateWrites writes) {
         this.classPlan = classPlan;
         this.methodPlan = methodPlan;
         this.statePolicy = statePolicy;
@@ -71,7 +72,8 @@ final class StateGaps {
                             + " that one when the value has arrived");
         }
         checkFailedResult();
-        if (statePolicy.guard() == PolicyAnnotation.CHECKPOINTED && (methodPlan.isJournaled() || methodPlan.isAtomic())) {
+        if (statePolicy.guard() == PolicyAnnotation.CHECKPOINTED
+                && (methodPlan.isJournaled() || methodPlan.isAtomic())) {
             return problems.all(); // The other annotation reports the fallback and the alternates.
         }
         Applied fallback = methodPlan.applied(PolicyAnnotation.FALLBACK);
@@ -146,7 +148,8 @@ final class StateGaps {
     private boolean mayTest(MethodModel predicate, String result) {
         return !(Types.boxed(Signatures.parameters(predicate).get(0)) instanceof TypeUse.Named tested)
                 || (!subject.types().is(tested.name(), "java/lang/Throwable")
-                        && (subject.types().is(result, tested.name()) || subject.types().is(tested.name(), result)));
+                        && (subject.types().is(result, tested.name())
+                                || subject.types().is(tested.name(), result)));
     }
 
     /** Returns whether a classifier overrides {@code classifyResult} in a way that may apply to the result type. */
@@ -224,7 +227,9 @@ final class StateGaps {
     private String describeGap(MethodModel alternate) {
         String name = alternate.display();
         String annotation = statePolicy.values().name();
-        if (subject.index().annotation(classPlan.type(), "Ldev/reknit/Replicated;").isPresent()) {
+        if (subject.index()
+                .annotation(classPlan.type(), "Ldev/reknit/Replicated;")
+                .isPresent()) {
             return "does not cover the alternate " + name
                     + " of a replicated object; make its changes in a method with @" + annotation;
         }

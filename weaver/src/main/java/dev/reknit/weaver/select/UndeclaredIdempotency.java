@@ -111,7 +111,10 @@ final class UndeclaredIdempotency {
             Applied retry = each.applied(PolicyAnnotation.RETRY);
             if (retry != null) {
                 check.checkClassifier(
-                        each.method(), retry.values(), retry.source() == Applied.Source.CLASS, check.plannedQualifiers(each));
+                        each.method(),
+                        retry.values(),
+                        retry.source() == Applied.Source.CLASS,
+                        check.plannedQualifiers(each));
             }
         }
         if (plan.type().isInterface()) {
@@ -132,7 +135,9 @@ final class UndeclaredIdempotency {
                     "has no request among its arguments or in its result, so a search of its code would decide whether"
                             + " a call is repeated; add @Idempotent if executing the request twice is safe, as for a GET,"
                             + " and otherwise @Idempotent(false)");
-        } else if (classify != null && repeatingPolicy(method) != null && plannedQualifiers(method).isAssumedIdempotent()) {
+        } else if (classify != null
+                && repeatingPolicy(method) != null
+                && plannedQualifiers(method).isAssumedIdempotent()) {
             problems.warning(
                     WeaveCode.IDEMPOTENCY_UNDECLARED,
                     subject(method, classify.values()),
@@ -178,7 +183,9 @@ final class UndeclaredIdempotency {
         MethodModel method = owner == null
                 ? null
                 : owner.method(call.name(), call.descriptor()).orElse(null);
-        return owner != null && method != null && declaredQualifiers(owner, method).hasClassifier();
+        return owner != null
+                && method != null
+                && declaredQualifiers(owner, method).hasClassifier();
     }
 
     private void checkPool(ClassPlan.FieldPlan pool) {
@@ -226,7 +233,8 @@ final class UndeclaredIdempotency {
 
     private void checkCalls(MethodPlan method) {
         Applied repeating = repeatingPolicy(method);
-        String callee = repeating == null || plannedQualifiers(method).isDeclared() ? null : forbiddingCallee(method.method());
+        String callee =
+                repeating == null || plannedQualifiers(method).isDeclared() ? null : forbiddingCallee(method.method());
         if (repeating != null && callee != null) {
             problems.warning(
                     WeaveCode.REPEAT_MAY_BE_WITHHELD,
@@ -330,8 +338,9 @@ final class UndeclaredIdempotency {
             MethodModel method =
                     declaring.method(call.name(), call.descriptor()).orElse(null);
             if (method != null) {
-                boolean forbids =
-                        pools.isEmpty() && mayForbidRepeats(method, declaredQualifiers(declaring, method)) && mayBeGuarded(declaring, method);
+                boolean forbids = pools.isEmpty()
+                        && mayForbidRepeats(method, declaredQualifiers(declaring, method))
+                        && mayBeGuarded(declaring, method);
                 for (FieldModel each : pools) {
                     forbids |= mayForbidRepeats(method, poolQualifiers(each, owner, method));
                 }

@@ -36,6 +36,7 @@ final class Accesses {
     private final Map<String, Map<MemberReference, MemberReference>> byAccessor = new ConcurrentHashMap<>();
     /** For each declared field, the other classes that access it. */
     private final Map<MemberReference, Set<String>> byField = new ConcurrentHashMap<>();
+
     private volatile boolean isFinished;
 
     Accesses(ClassIndex index) {
@@ -51,7 +52,8 @@ final class Accesses {
         for (MemberReference each : pool.methods()) {
             if (each.name().equals(Names.TOUCH) && !each.owner().equals(name)) {
                 // The barrier's first parameter is the class that declares the field.
-                wovenAccessors.put(each.descriptor().substring(2, each.descriptor().indexOf(';')), name);
+                wovenAccessors.put(
+                        each.descriptor().substring(2, each.descriptor().indexOf(';')), name);
             }
         }
     }

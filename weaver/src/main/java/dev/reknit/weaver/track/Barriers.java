@@ -34,6 +34,7 @@ final class Barriers extends Operands {
     private final TrackedNest nest;
     /** Tells which fields, results and arguments code without barriers can reach. */
     private final Escapes escapes;
+
     private final OpenFields unloggedFields;
     private final Body body;
     /** Tells whether a constructor has called {@code super(...)}; until then, no barrier may receive {@code this}. */
@@ -353,7 +354,8 @@ final class Barriers extends Operands {
         }
         if (any) {
             TouchBarriers code = new TouchBarriers(mv, body.log());
-            localsNeeded = Math.max(localsNeeded, code.before(opcode, owner, name, descriptor, barriers, body.locals()));
+            localsNeeded =
+                    Math.max(localsNeeded, code.before(opcode, owner, name, descriptor, barriers, body.locals()));
             barrierCount++;
         }
     }

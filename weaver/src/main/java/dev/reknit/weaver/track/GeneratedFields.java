@@ -142,7 +142,8 @@ final class GeneratedFields {
         public void visitVarInsn(int opcode, int local) {
             // The lower opcodes load a variable; the others store one, which ends the statement.
             if (opcode < Opcodes.ISTORE) {
-                isStatementGenerated |= generatedLocals.contains(local) || generatedParameters.contains(constructor + local);
+                isStatementGenerated |=
+                        generatedLocals.contains(local) || generatedParameters.contains(constructor + local);
                 if (opcode == Opcodes.ALOAD && declared.contains(local)) {
                     receivers.add(local);
                 }
@@ -158,7 +159,9 @@ final class GeneratedFields {
         public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
             boolean isOwnFieldInConstructor = owner.equals(type.name()) && !constructor.isEmpty();
             if (opcode == Opcodes.GETFIELD || opcode == Opcodes.GETSTATIC) {
-                isStatementGenerated |= isOwnFieldInConstructor ? generatedFields.contains(name) : isSource(new Use(true, owner, name, descriptor));
+                isStatementGenerated |= isOwnFieldInConstructor
+                        ? generatedFields.contains(name)
+                        : isSource(new Use(true, owner, name, descriptor));
             } else if (resetStatement() && isOwnFieldInConstructor) {
                 generatedFields.add(name);
             }
@@ -185,7 +188,8 @@ final class GeneratedFields {
                     produced.add(name.equals("<init>") ? Type.getObjectType(owner) : Type.getReturnType(descriptor));
                 }
             } else if (!owner.startsWith("kotlin/jvm/internal/")) { // Kotlin's null checks occur within expressions.
-                isStatementGenerated |= RawClassFile.isPlatform(owner) && isSource(new Use(false, owner, name, descriptor));
+                isStatementGenerated |=
+                        RawClassFile.isPlatform(owner) && isSource(new Use(false, owner, name, descriptor));
                 endStatement();
             }
         }

@@ -273,7 +273,8 @@ final class Members {
      * subsequent field write throws.
      */
     private void writeTouch() {
-        MethodVisitor code = beginMethod(tracked.calledByWriters(), Names.TOUCH, "(" + ownerDescriptor + Names.LOG_DESCRIPTOR + ")V");
+        MethodVisitor code = beginMethod(
+                tracked.calledByWriters(), Names.TOUCH, "(" + ownerDescriptor + Names.LOG_DESCRIPTOR + ")V");
         Label done = new Label();
         code.visitVarInsn(Opcodes.ALOAD, 0);
         code.visitJumpInsn(Opcodes.IFNULL, done);

@@ -38,9 +38,11 @@ abstract class Operands extends MethodVisitor {
     private final boolean isConstructor;
     /** Whether each jump target has a frame. If not, every label is treated as a jump target. */
     private final boolean framesShowTargets;
+
     private final Map<Integer, Kind> locals = new HashMap<>();
     /** The top {@code size} slots of the operand stack. Any slots below them are unknown. */
     private Kind[] stack = new Kind[16];
+
     private int size;
     private boolean selfHidden;
 

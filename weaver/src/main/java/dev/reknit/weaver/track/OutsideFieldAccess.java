@@ -214,7 +214,8 @@ final class OutsideFieldAccess {
         return null;
     }
 
-    private @Nullable TrackedClass trackedClassOf(ClassModel other, Function<ClassModel, @Nullable TrackedNest> decide) {
+    private @Nullable TrackedClass trackedClassOf(
+            ClassModel other, Function<ClassModel, @Nullable TrackedNest> decide) {
         if (other.isWoven()) {
             return describeWoven(other);
         }

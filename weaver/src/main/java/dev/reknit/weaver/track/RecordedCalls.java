@@ -49,8 +49,10 @@ final class RecordedCalls extends MethodVisitor {
         addStaticReplacement("java/time/ZoneId", "systemDefault", "zoneId", "()Ljava/time/ZoneId;");
         addStaticReplacement("java/util/TimeZone", "getDefault", "timeZone", "()Ljava/util/TimeZone;");
         addStaticReplacement("java/util/Locale", "getDefault", "locale", "()Ljava/util/Locale;");
-        addStaticReplacement("java/util/Locale", "getDefault", "locale", "(Ljava/util/Locale$Category;)Ljava/util/Locale;");
-        addStaticReplacement("java/lang/String", "format", "format", "(Ljava/lang/String;[Ljava/lang/Object;)Ljava/lang/String;");
+        addStaticReplacement(
+                "java/util/Locale", "getDefault", "locale", "(Ljava/util/Locale$Category;)Ljava/util/Locale;");
+        addStaticReplacement(
+                "java/lang/String", "format", "format", "(Ljava/lang/String;[Ljava/lang/Object;)Ljava/lang/String;");
         addStaticReplacement("java/time/Instant", "now", "instantNow", "()Ljava/time/Instant;");
         for (String each : List.of(
                 "LocalDate",
@@ -127,7 +129,8 @@ final class RecordedCalls extends MethodVisitor {
         Creation creation = creation(owner, name, descriptor);
         String virtual = opcode == Opcodes.INVOKEVIRTUAL ? VIRTUAL.get(owner + "." + name + descriptor) : null;
         if (virtual != null) {
-            super.visitMethodInsn(Opcodes.INVOKESTATIC, Names.RECORDED, virtual, withReceiverParameter(owner, descriptor), false);
+            super.visitMethodInsn(
+                    Opcodes.INVOKESTATIC, Names.RECORDED, virtual, withReceiverParameter(owner, descriptor), false);
         } else if (replacementName != null) {
             super.visitMethodInsn(opcode, Names.RECORDED, replacementName, descriptor, false);
         } else if (creation != null) {

@@ -63,6 +63,7 @@ public final class TrackingDecisions {
     private final Set<String> reportedPatterns = ConcurrentHashMap.newKeySet();
     /** The additional decisions for durable state: saved types, helpers and workflow classes. */
     private final Saving saving;
+
     private final OutsideFieldAccess outsideAccess;
 
     /** The set of classes that the decisions cover. */
@@ -230,7 +231,11 @@ public final class TrackingDecisions {
             nest = ownNest == null && decisions.hasPassed(type.name())
                     ? null
                     : outsideAccess.around(
-                            type, classFile, ownNest, plans, each -> decideNestByName(each.name(), plans, new HashSet<>()));
+                            type,
+                            classFile,
+                            ownNest,
+                            plans,
+                            each -> decideNestByName(each.name(), plans, new HashSet<>()));
             isFinal = nest == null || decisions.give(type.name(), nest, ownNest != null, foreignNestCount);
         }
         return nest;
@@ -289,7 +294,8 @@ public final class TrackingDecisions {
     }
 
     /** Chooses the tracked classes of a nest and their logged fields and, for durable state, its saved classes. */
-    private TrackedNest chooseMembersAndFields(NestMembers nestMembers, Roots roots, Plans plans, Set<String> underway) {
+    private TrackedNest chooseMembersAndFields(
+            NestMembers nestMembers, Roots roots, Plans plans, Set<String> underway) {
         Superclasses.Known tracked = (name, subclass) -> isTracked(name, subclass, roots.durable(), plans, underway);
         Superclasses superclasses = new Superclasses(index, tracked);
         boolean usesHandles =

@@ -47,12 +47,14 @@ public final class TrackingRewriter extends ClassVisitor {
     private final @Nullable TrackedClass tracked;
     /** Null unless objects of this class are written to a store. */
     private final @Nullable SavedClass saved;
+
     private final ClassIndex index;
     private final Escapes escapes;
     private final OpenFields unloggedFields;
     private final ReferenceBridges bridges;
     /** The result of a dry run, which tells which methods need barriers. */
     private final Scan scan;
+
     private final PlainCreations plainCreations;
     private final CollectorSites collectors;
     private final @Nullable Long serialVersion;

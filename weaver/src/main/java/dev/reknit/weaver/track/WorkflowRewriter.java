@@ -147,6 +147,7 @@ public final class WorkflowRewriter extends ClassVisitor {
         private final int firstFreeLocal;
         /** Whether this is a record's constructor, whose {@code copyOf} calls go to an {@link OrderedCopy}. */
         private final boolean ordersCopies;
+
         private int usedLocals;
         private int extraStack;
 

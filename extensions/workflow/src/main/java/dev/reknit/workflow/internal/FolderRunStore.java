@@ -67,6 +67,7 @@ public final class FolderRunStore implements RunStore {
 
     /** The key in {@link #queues} of the ended runs, which are due when their retention expires. */
     private static final String ENDED_QUEUE = "";
+
     private static final Comparator<StoredRun> BY_KEY =
             Comparator.comparing(StoredRun::name).thenComparing(StoredRun::key);
     private static final Comparator<StoredRun> BY_DUE = Comparator.comparingLong(StoredRun::due)
@@ -359,7 +360,10 @@ public final class FolderRunStore implements RunStore {
             if (current.state() != state
                     || current.claims() != 0
                     || !current.reason().equals(reason)) {
-                put(shard, changed(current, state, current.due(), current.epoch(), /* claims= */ 0, reason), /* owned= */ true);
+                put(
+                        shard,
+                        changed(current, state, current.due(), current.epoch(), /* claims= */ 0, reason),
+                        /* owned= */ true);
             }
             return current.cancelled();
         });
@@ -376,7 +380,8 @@ public final class FolderRunStore implements RunStore {
             boolean wakes = state == RunState.WAITING
                     && (current.cancelled() || shard.hasUnreceived(id(run), run.id(), reason));
             long next = wakes ? now() : due;
-            return put(shard, changed(current, state, next, current.epoch(), /* claims= */ 0, reason), /* owned= */ false);
+            return put(
+                    shard, changed(current, state, next, current.epoch(), /* claims= */ 0, reason), /* owned= */ false);
         });
     }
 
@@ -427,8 +432,9 @@ public final class FolderRunStore implements RunStore {
      */
     private List<StoredRun> candidates(Set<String> workflows, int limit, boolean oneSuspect) {
         List<StoredRun> oldest = workflows.stream()
-                .flatMap(each ->
-                        dueEntries(each).filter(run -> oneSuspect || !run.isSuspect()).limit(limit))
+                .flatMap(each -> dueEntries(each)
+                        .filter(run -> oneSuspect || !run.isSuspect())
+                        .limit(limit))
                 .sorted(BY_DUE)
                 .limit(limit)
                 .toList();

@@ -242,7 +242,8 @@ public final class Operations implements WorkflowsMXBean {
             default -> throw refusal(run, "Only a waiting, blocked or failed run can be retried.");
         };
         boolean forcesChild = force && ChildFailure.in(store.index().records(run)) != null;
-        resetOrRefuse(run, RunState.WAITING, store.now(), forcesChild ? RunReason.FORCED_RETRY : RunReason.RETRY, records);
+        resetOrRefuse(
+                run, RunState.WAITING, store.now(), forcesChild ? RunReason.FORCED_RETRY : RunReason.RETRY, records);
     }
 
     /** Returns the history of a failed run, or throws if not even a forced retry resumes that run. */
@@ -257,10 +258,12 @@ public final class Operations implements WorkflowsMXBean {
         }
         if (RetryRules.isCompensated(history)) {
             ChildFailure child = ChildFailure.in(history);
-            String orChildren = child == null ? "" : " or its other children cancelled after the failure of " + child.label();
+            String orChildren =
+                    child == null ? "" : " or its other children cancelled after the failure of " + child.label();
             throw refusal(
                     run,
-                    "Its steps were compensated" + orChildren + ", so it cannot continue. Delete it, and start a new run.");
+                    "Its steps were compensated" + orChildren
+                            + ", so it cannot continue. Delete it, and start a new run.");
         }
         return history;
     }
@@ -291,8 +294,8 @@ public final class Operations implements WorkflowsMXBean {
         if (run.state().hasEnded()) {
             throw refusal(run, "An ended run cannot be abandoned.");
         }
-        Runnable end = () ->
-                resetOrRefuse(run, RunState.CANCELLED, store.now() + run.keep(), RunReason.ABANDONED, RetryRules.ALL_RECORDS);
+        Runnable end = () -> resetOrRefuse(
+                run, RunState.CANCELLED, store.now() + run.keep(), RunReason.ABANDONED, RetryRules.ALL_RECORDS);
         ParentLink parent = ParentLink.in(store.index().records(run));
         if (parent == null) {
             end.run();

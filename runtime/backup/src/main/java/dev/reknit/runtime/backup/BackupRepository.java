@@ -309,7 +309,8 @@ public final class BackupRepository implements AutoCloseable {
     public String sourceOf(Folder store) {
         return operation(
                 "identify " + store,
-                () -> identifySource(storage.catalog(), Sources.location(store), store).name());
+                () -> identifySource(storage.catalog(), Sources.location(store), store)
+                        .name());
     }
 
     /** Names a backup, so that retention keeps it. */
@@ -393,7 +394,8 @@ public final class BackupRepository implements AutoCloseable {
      */
     public BackupProgress restore(
             Backup backup, String path, Path to, boolean replace, Consumer<BackupProgress> progress) {
-        return restoreSelection(select(backup, path, to, /* besideStore= */ false), treatmentOfExisting(replace), progress);
+        return restoreSelection(
+                select(backup, path, to, /* besideStore= */ false), treatmentOfExisting(replace), progress);
     }
 
     /**
@@ -417,7 +419,8 @@ public final class BackupRepository implements AutoCloseable {
      * @hidden Internal; not part of the API.
      */
     public BackupProgress restoreBesideStore(Backup backup, Path to, boolean replace) {
-        return restoreSelection(select(backup, "", to, /* besideStore= */ true), treatmentOfExisting(replace), progress -> {});
+        return restoreSelection(
+                select(backup, "", to, /* besideStore= */ true), treatmentOfExisting(replace), progress -> {});
     }
 
     /**

@@ -34,6 +34,7 @@ final class BackupRun {
 
     /** The id of the repository. The first backup chooses it at random, and never as 0, which means none. */
     private final long repository;
+
     private final String host = SharedFiles.thisHost();
 
     /** The earlier backups of the source, newest first. */

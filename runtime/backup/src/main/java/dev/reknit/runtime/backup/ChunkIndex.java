@@ -48,6 +48,7 @@ final class ChunkIndex {
 
         /** The id of the encryption key of each readable pack, by pack number. */
         final Map<Long, String> keyIds = new ConcurrentSkipListMap<>();
+
         final Map<Long, String> damage = new ConcurrentSkipListMap<>();
         final Map<String, RuntimeException> lackingKeys = new ConcurrentHashMap<>();
 

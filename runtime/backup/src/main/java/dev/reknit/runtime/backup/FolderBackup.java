@@ -40,6 +40,7 @@ final class FolderBackup {
 
     /** The files of the earlier backups, whose contents are reused if they are unchanged. */
     private final KnownFiles known;
+
     private final BackupWriter writer;
     private long position;
 

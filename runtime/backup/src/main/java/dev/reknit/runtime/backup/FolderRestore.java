@@ -562,7 +562,11 @@ final class FolderRestore {
             throw e;
         }
         batch.add(new Written(
-                out, file, place, entry, !openFolders.isEmpty() && openFolders.element().givesOwnersOf(entry)));
+                out,
+                file,
+                place,
+                entry,
+                !openFolders.isEmpty() && openFolders.element().givesOwnersOf(entry)));
         batchBytes += entry.size();
         if (batch.size() >= BATCH_FILES || batchBytes >= BATCH_BYTES) {
             flush();
@@ -629,8 +633,9 @@ final class FolderRestore {
 
     /** Restores a hard link. If its first name is not selected, the first selected name gets the content. */
     private void putHardLink(Path place, Entry entry) throws IOException {
-        Path first =
-                isWanted(entry.target()) ? selection.place(entry.target()) : placesOfUnselected.putIfAbsent(entry.target(), place);
+        Path first = isWanted(entry.target())
+                ? selection.place(entry.target())
+                : placesOfUnselected.putIfAbsent(entry.target(), place);
         if (first == null) {
             putFile(place, findUnselected(entry.target()));
             return;

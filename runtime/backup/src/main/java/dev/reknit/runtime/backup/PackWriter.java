@@ -54,6 +54,7 @@ final class PackWriter implements AutoCloseable {
 
     /** The open pack; null until the next new chunk begins one. */
     private @Nullable BackupFileWriter pack;
+
     private int queuedBytes;
     private boolean isDraining;
     private long stored;

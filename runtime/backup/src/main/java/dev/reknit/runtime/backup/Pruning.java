@@ -234,7 +234,8 @@ final class Pruning {
             Set<ChunkId> pieces = manifest.pieces(from);
             BackupVerification verification = new BackupVerification(underCurrentKey, new ArrayList<>());
             if (!manifest.key().equals(underCurrentKey.index().key())) {
-                verification.areWhole(pieces.stream().filter(underCurrentKey.index()::has).toList()); // Drops damaged copies.
+                verification.areWhole(
+                        pieces.stream().filter(underCurrentKey.index()::has).toList()); // Drops damaged copies.
             }
             pieces.removeIf(underCurrentKey.index()::has);
             for (ChunkId each : pieces) {

@@ -42,6 +42,7 @@ final class StoreBackup {
 
     /** The path of the store within the source; empty if the store is the source. */
     private final String path;
+
     private final ChunkReader reader;
     private final @Nullable KeyProvider keys;
 
@@ -50,6 +51,7 @@ final class StoreBackup {
 
     /** The entries of the consistent set that {@link #storeFiles} has last stored, by name. */
     private final SortedMap<String, Entry> files = new TreeMap<>();
+
     private long position;
 
     /** False if the copy could not be checked for missing files, because a key is missing. */

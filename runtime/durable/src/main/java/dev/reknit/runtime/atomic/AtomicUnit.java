@@ -56,6 +56,7 @@ public final class AtomicUnit extends HeldLocks {
 
     /** The name that {@link #nameAfter} has set; null to use that of {@link #site}. */
     private @Nullable String name;
+
     private int objectsChanged;
 
     /** Whether {@link #takeBack} has rolled this unit back. */

@@ -67,9 +67,10 @@ public final class BackupSchedule {
 
     /** An alias of {@link #ON_SHUTDOWN}. */
     private static final String AT_END = "atEnd";
+
     private static final String MAX_RATE = "maxRate";
     /** The names of all backup properties. */
-    private static final Set<String> PROPERTY_NAMES = Set.of(TO, EVERY, KEEP, ON_SHUTDOWN, AT_END, MAX_RATE);
+    private static final Set<String> WORDS = Set.of(TO, EVERY, KEEP, ON_SHUTDOWN, AT_END, MAX_RATE);
 
     private static final int DEFAULT_MIB_PER_SECOND = 6;
 
@@ -94,6 +95,7 @@ public final class BackupSchedule {
 
     /** The period of the schedule; null if backups are made only on request or at shutdown. */
     private final @Nullable Duration every;
+
     private final @Nullable Retention keep;
     private final boolean onShutdown;
     private final long bytesPerSecond;
@@ -101,6 +103,7 @@ public final class BackupSchedule {
 
     /** When the last backup of an undamaged store ended; until one is known, when the store was opened. */
     private volatile Instant lastCompleteBackup;
+
     private volatile String lastFailure = "";
 
     /**
@@ -192,10 +195,9 @@ public final class BackupSchedule {
             Supplier<Store> source,
             boolean backsUpCopies) {
         Stores stores = Stores.of(environment);
-        StoreSettings settings = stores.part(name, PART, PROPERTY_NAMES, loader);
+        StoreSettings settings = stores.part(name, PART, WORDS, loader);
         if (settings.text(TO, "").isEmpty()) {
-            if (PROPERTY_NAMES.stream()
-                    .anyMatch(each -> !settings.text(each, "").isEmpty())) {
+            if (WORDS.stream().anyMatch(each -> !settings.text(each, "").isEmpty())) {
                 environment.publish(
                         StoreCode.BACKUP_TARGET_MISSING.at(name, name, "reknit.store." + name + ".backup.to"));
             }
@@ -222,7 +224,7 @@ public final class BackupSchedule {
      */
     public static long releaseJournal(Folder store, StoreSettings own, @Nullable KeyProvider keys) {
         Environment environment = Environment.current();
-        StoreSettings settings = own.part(PART, PROPERTY_NAMES);
+        StoreSettings settings = own.part(PART, WORDS);
         if (settings.text(TO, "").isEmpty()
                 || settings.duration(EVERY, Duration.ZERO).isZero()) {
             return Long.MAX_VALUE;
@@ -257,7 +259,8 @@ public final class BackupSchedule {
             }
             Duration next = soon(period);
             try {
-                next = period.minus(since(backUpUnlessRecent(BackupOptions.DEFAULTS, period).ended()));
+                next = period.minus(
+                        since(backUpUnlessRecent(BackupOptions.DEFAULTS, period).ended()));
             } catch (RuntimeException | Error failure) {
                 report(failure);
             }

@@ -90,6 +90,7 @@ public final class StoreRestore {
 
     /** Set by {@link #replacing}. */
     private boolean mayReplace;
+
     private boolean alone;
 
     /** Set by {@link #continuing}. */
@@ -108,6 +109,7 @@ public final class StoreRestore {
 
     /** Set by {@link #succeeding}. */
     private boolean succeedsOriginal;
+
     private Safeguard safeguard = (target, next, files) -> {};
 
     /** Preserves the data that a restore is about to replace. */

@@ -167,7 +167,8 @@ public record StateHash(long value, Map<String, Integer> classes) {
                 if (!ignoredFields.isEmpty()) {
                     object.fields().keySet().removeIf(each -> ignoredFields.contains(object.type() + '.' + each));
                 }
-                if (object.type().equals(Descriptor.CONSTRUCTOR_VALUE) && comparatorNames.add(hashFields(object.fields()))) {
+                if (object.type().equals(Descriptor.CONSTRUCTOR_VALUE)
+                        && comparatorNames.add(hashFields(object.fields()))) {
                     // Processes may know one comparator by different names. Their hashes are then not comparable.
                     classes.put(object.type(), comparatorNames.hashCode());
                 }

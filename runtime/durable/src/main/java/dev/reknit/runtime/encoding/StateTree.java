@@ -28,6 +28,7 @@ import java.util.Set;
 public final class StateTree {
     /** Holds the records, and creates only JDK values, since it allows no other class. */
     private final ObjectLoader jdkLoader = new ObjectLoader(StateTypes.of(null, List.of()));
+
     private final StoredGraph stored = jdkLoader.stored();
 
     /**

@@ -185,7 +185,8 @@ public final class WrittenHash implements WrittenValues {
         // One bit is always set, so that no hash equals UNKNOWN.
         return budget < 0
                 ? UNKNOWN
-                : (Digest.mix(1, sum) >>> (Long.SIZE - BITS + COUNT_BITS) | 1) << COUNT_BITS | (writeCount & COUNT_MASK);
+                : (Digest.mix(1, sum) >>> (Long.SIZE - BITS + COUNT_BITS) | 1) << COUNT_BITS
+                        | (writeCount & COUNT_MASK);
     }
 
     /**

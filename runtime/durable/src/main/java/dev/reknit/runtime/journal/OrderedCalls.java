@@ -61,6 +61,7 @@ public final class OrderedCalls {
 
     /** Treats no object as a part of the state, so that all are encoded by value. */
     private static final CallEncoding.Known NO_KNOWN_PARTS = (object, number) -> false;
+
     private static final CallShape RESULT = CallShape.of("result", List.of("result"), List.of("Ljava/lang/Object;"));
 
     /**
@@ -211,7 +212,8 @@ public final class OrderedCalls {
     }
 
     /** Writes the descriptors of the classes, followed by the encoded values. */
-    private void writeClassesAndValues(ClassTable classes, byte[] values, int length, DataOutputStream to) throws IOException {
+    private void writeClassesAndValues(ClassTable classes, byte[] values, int length, DataOutputStream to)
+            throws IOException {
         byte[] described = classes.describe(0);
         FieldNotes notes = classes.size() == 0 ? FieldNotes.NONE : FieldNotes.of(List.of(described), types);
         if (!notes.equals(FieldNotes.NONE)) {
@@ -290,11 +292,12 @@ public final class OrderedCalls {
         return new DeclaredMethod(name, version, signature, parameters);
     }
 
-    private @Nullable Object[] readArguments(byte[] call, DataInputStream from, EntryInvoker invoker) throws IOException {
+    private @Nullable Object[] readArguments(byte[] call, DataInputStream from, EntryInvoker invoker)
+            throws IOException {
         try {
             @Nullable
-            Object[] values =
-                    readValues(lastClasses.read(call, from, this::readClasses), from, invoker.stored(), invoker.today());
+            Object[] values = readValues(
+                    lastClasses.read(call, from, this::readClasses), from, invoker.stored(), invoker.today());
             // Adapt the arguments to the generic types that the parameters have now.
             invoker.generic().convert(values, List.of());
             return values;

@@ -167,7 +167,8 @@ final class GradientLimit {
             peakRunning = Math.max(peakRunning, running);
         }
         // The fast attempts of a burst end first, so a window that may start the limiting must cover two whole bursts.
-        int neededSamples = watching ? 2 * Math.max(WINDOW_ATTEMPTS, isPilingUp(running) ? 0 : peakRunning) : WINDOW_ATTEMPTS;
+        int neededSamples =
+                watching ? 2 * Math.max(WINDOW_ATTEMPTS, isPilingUp(running) ? 0 : peakRunning) : WINDOW_ATTEMPTS;
         if (window.count() < neededSamples || now - windowStartNanos < WINDOW_NANOS) {
             return false;
         }

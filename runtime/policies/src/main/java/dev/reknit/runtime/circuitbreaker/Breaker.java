@@ -258,8 +258,8 @@ public final class Breaker implements Viewed {
             String slowReason = closed.recordSlow(slow, now);
             // Too many failures do not open the breaker while running attempts may still outweigh them. Slow calls do.
             EarlyFailures known = earlyFailures;
-            boolean failuresInconclusive =
-                    known != null && !known.opens(failed, failureReason != null, PackedCounts.marked(closed.failures(now)));
+            boolean failuresInconclusive = known != null
+                    && !known.opens(failed, failureReason != null, PackedCounts.marked(closed.failures(now)));
             String reason = failureReason == null || failuresInconclusive ? slowReason : failureReason;
             if (reason != null) {
                 open(closed, reason, readsClock ? now : clock.nanoTime());

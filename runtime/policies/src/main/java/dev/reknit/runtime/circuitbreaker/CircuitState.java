@@ -254,6 +254,7 @@ abstract sealed class CircuitState {
     static final class HalfOpen extends CircuitState {
         /** How often trials have reopened the breaker since it was last closed. */
         private final int failedTrials;
+
         private final Outcomes outcomes;
 
         /** The running trials. */

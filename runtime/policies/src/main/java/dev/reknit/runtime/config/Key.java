@@ -51,7 +51,7 @@ public record Key(String type, String method, String parameters, String policy, 
     private static final List<String> WITHOUT_POLICY = List.of(ENABLED, ORDER, CONFIGURATION);
 
     /** The fixed keys that apply to the whole application. */
-    private static final List<String> GLOBAL =
+    private static final List<String> OWN =
             List.of(PROGRAM + "/" + ENABLED, PROGRAM + "/" + ORDER, POLL, NON_FALLBACK, Compatibility.KEY);
 
     /** The keys that are read before any configuration, and so work only as system properties. */
@@ -72,7 +72,7 @@ public record Key(String type, String method, String parameters, String policy, 
     public static Key parse(String text, Policies policies) {
         // Keys that concern no policy: fixed keys, and those of storage. Their attribute only identifies the kind of
         // key.
-        if (GLOBAL.contains(text)) {
+        if (OWN.contains(text)) {
             return new Key("", "", "", "", WITHOUT_POLICY.contains(lastPart(text)) ? lastPart(text) : text);
         }
         if (text.startsWith(STORE)) {
@@ -98,14 +98,14 @@ public record Key(String type, String method, String parameters, String policy, 
         }
         if (parts[0].equals(PROGRAM)) {
             List<String> known =
-                    Stream.concat(GLOBAL.stream(), OF_PROCESS.stream()).toList();
-            throw new IllegalArgumentException("not a key" + meant(text, known) + "; allowed: "
-                    + String.join(", ", GLOBAL) + ", " + DEFAULTS_SYNTAX);
+                    Stream.concat(OWN.stream(), OF_PROCESS.stream()).toList();
+            throw new IllegalArgumentException(
+                    "not a key" + meant(text, known) + "; allowed: " + String.join(", ", OWN) + ", " + DEFAULTS_SYNTAX);
         }
         // What remains is [class/[method/]]Policy/attribute, or class/[method/]attribute without a policy.
         if (parts.length < 2 || parts.length > 4 || hasBlank(parts)) {
             throw new IllegalArgumentException(
-                    "not a key" + meant(text, GLOBAL)
+                    "not a key" + meant(text, OWN)
                             + "; allowed: Policy/attribute, com.acme.Foo/Policy/attribute, com.acme.Foo/method/Policy/attribute");
         }
         String attribute = parts[parts.length - 1];
@@ -115,7 +115,9 @@ public record Key(String type, String method, String parameters, String policy, 
                 && WITHOUT_POLICY.contains(attribute)
                 && parts.length < 4
                 && isClassOrMethod(beforeAttribute, type, policies)) {
-            return type.isEmpty() ? new Key(beforeAttribute, "", "", "", attribute) : of(type, beforeAttribute, "", attribute);
+            return type.isEmpty()
+                    ? new Key(beforeAttribute, "", "", "", attribute)
+                    : of(type, beforeAttribute, "", attribute);
         }
         return of(
                 type,
@@ -130,7 +132,11 @@ public record Key(String type, String method, String parameters, String policy, 
         String beforeAttribute = parts[parts.length - 2];
         if (!hasBlank(parts)) {
             if (parts.length == (hasConfigurationName ? 5 : 4)) {
-                return of("", "", checkedPolicy(beforeAttribute, policies), checkedAttribute(beforeAttribute, attribute, policies));
+                return of(
+                        "",
+                        "",
+                        checkedPolicy(beforeAttribute, policies),
+                        checkedAttribute(beforeAttribute, attribute, policies));
             }
             if (hasConfigurationName && parts.length == 4 && (attribute.equals(ENABLED) || attribute.equals(ORDER))) {
                 return of("", "", "", attribute);

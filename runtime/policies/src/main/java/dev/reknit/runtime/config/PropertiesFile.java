@@ -161,7 +161,9 @@ public final class PropertiesFile {
         String escaped = logical.subSequence(value, length).toString();
         boolean hasEscapedPath = escaped.indexOf('\\') >= 0 && LocationKeys.hasPath(Texts.trimmed(key));
         return new Setting(
-                key, unescaped(hasEscapedPath ? markLostBackslashes(escaped) : escaped, firstLine), name + ":" + firstLine);
+                key,
+                unescaped(hasEscapedPath ? markLostBackslashes(escaped) : escaped, firstLine),
+                name + ":" + firstLine);
     }
 
     /**

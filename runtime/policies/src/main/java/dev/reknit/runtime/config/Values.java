@@ -127,7 +127,8 @@ public final class Values {
         return values;
     }
 
-    private static ChronoUnit effectiveUnit(String name, Map<String, Setting> settings, Function<String, ChronoUnit> written) {
+    private static ChronoUnit effectiveUnit(
+            String name, Map<String, Setting> settings, Function<String, ChronoUnit> written) {
         Setting configured = settings.get(name);
         return configured == null ? written.apply(name) : choice(configured, ChronoUnit.class);
     }

@@ -233,8 +233,9 @@ public final class AdmissionStack extends WeakReference<Thread> {
         if (at == 0) {
             return 0;
         }
-        long tally =
-                (stack[at] & SHARED) == 0 ? stack[at + TALLY] : attemptOf(stack, at).end(AdmittedAttempt.ENDED);
+        long tally = (stack[at] & SHARED) == 0
+                ? stack[at + TALLY]
+                : attemptOf(stack, at).end(AdmittedAttempt.ENDED);
         truncate(stack, at - WORDS);
         return tally;
     }

@@ -81,7 +81,8 @@ record LocationParser(Path base, String home, boolean windows) {
         Location location = parse(value);
         if (location instanceof Location.Remote url) {
             throw new LocationException(
-                    value, "a local path is required, not a URL or remote address; " + remedy(url) + localDataHint(value));
+                    value,
+                    "a local path is required, not a URL or remote address; " + remedy(url) + localDataHint(value));
         }
         return ((Location.Local) location).path();
     }

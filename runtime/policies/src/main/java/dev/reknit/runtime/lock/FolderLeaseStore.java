@@ -77,7 +77,9 @@ public final class FolderLeaseStore implements LeaseStore {
     @Override
     public Answer take(String name, long above) {
         return take(
-                name, /* durably= */ true, last -> new Answer(LeaseStore.nextToken(last, above, System.currentTimeMillis()), SELF));
+                name,
+                /* durably= */ true,
+                last -> new Answer(LeaseStore.nextToken(last, above, System.currentTimeMillis()), SELF));
     }
 
     /**

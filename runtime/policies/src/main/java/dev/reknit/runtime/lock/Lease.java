@@ -291,7 +291,9 @@ public final class Lease {
         if (frame == null) {
             return null;
         }
-        return frame.ended == null ? skipEnded(frame.outer) : new Frame(frame.lease, withoutCall(frame.outer), frame.ended);
+        return frame.ended == null
+                ? skipEnded(frame.outer)
+                : new Frame(frame.lease, withoutCall(frame.outer), frame.ended);
     }
 
     /** Holds the lease until all transactions around this thread's call have ended. */

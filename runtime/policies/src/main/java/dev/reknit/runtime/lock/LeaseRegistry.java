@@ -219,7 +219,8 @@ public final class LeaseRegistry implements AutoCloseable {
             });
         }
         Map<String, String> settings = new HashMap<>();
-        configured.forEach((property, setting) -> settings.put(property, setting.value().strip()));
+        configured.forEach(
+                (property, setting) -> settings.put(property, setting.value().strip()));
         if (type == null && folder == null && environment == Environment.system()) {
             return defaultLocation.open(providers, settings, loader);
         }

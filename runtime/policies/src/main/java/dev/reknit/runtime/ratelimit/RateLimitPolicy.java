@@ -234,8 +234,9 @@ final class RateLimitPolicy implements Policy {
     private void rejectUnlessTaken(long wait) {
         if (wait != Limit.TAKEN) {
             RateLimitSettings current = state.settings();
-            String spacing =
-                    current.minSpacingNanos() == 0 ? "" : ", or less than " + Nanos.text(current.minSpacingNanos()) + " apart";
+            String spacing = current.minSpacingNanos() == 0
+                    ? ""
+                    : ", or less than " + Nanos.text(current.minSpacingNanos()) + " apart";
             throw rejection(
                     "more than " + current.value()
                             + (weight.isConstant() && weight.permits() == 1 ? " calls per " : " permits per ")

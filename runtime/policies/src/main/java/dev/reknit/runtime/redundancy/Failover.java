@@ -48,6 +48,7 @@ final class Failover {
     private final Failures failures = new Failures();
     /** The stream and buffer arguments, which must be rewound for another attempt; null if there are none. */
     private final @Nullable Consumables consumables;
+
     private final List<Choice> tried = new ArrayList<>(2);
 
     /** Exceptions that count against their members only if another member succeeds. */

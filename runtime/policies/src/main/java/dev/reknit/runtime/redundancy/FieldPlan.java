@@ -42,6 +42,7 @@ final class FieldPlan {
     private final Site site;
     /** Whether the field is static, so that there is no owner object. */
     private final boolean ofStatic;
+
     private final Strategy strategy;
     private final HealthSettings health;
     private final SuccessRates.@Nullable Settings outliers;
@@ -50,6 +51,7 @@ final class FieldPlan {
     private final InstanceReader reader;
     /** The owner's method that {@code Redundant.accept} names, or null. Likewise {@link #weight} and {@link #id}. */
     private final @Nullable OwnerMethod accept;
+
     private final String acceptName;
     private final @Nullable OwnerMethod weight;
     private final Agreement agreement;
@@ -63,6 +65,7 @@ final class FieldPlan {
     private final boolean rethrows;
     /** False only for {@code FAILOVER} without {@code failBack}, where calls stay with the new primary. */
     private final boolean failsBack;
+
     private final boolean inspectsResults;
     private final @Nullable FirstAttempts firstAttempts;
     private final boolean lendsResources;

@@ -252,13 +252,17 @@ final class GroupHealth {
     void reportPanic(Roster roster) {
         if (plan.health().panicPercent() > 0 && ejections.isNewPanic()) {
             Environment.current()
-                    .publish(new Panicked(plan.site(), roster.size(), plan.health().panicPercent()));
+                    .publish(new Panicked(
+                            plan.site(), roster.size(), plan.health().panicPercent()));
         }
     }
 
     /** Publishes the ejection of a member, or else a demotion that has not been reported yet. */
     private void report(
-            Roster roster, MemberRecord record, OutlierDetector.@Nullable Ejection ejection, @Nullable Throwable failure) {
+            Roster roster,
+            MemberRecord record,
+            OutlierDetector.@Nullable Ejection ejection,
+            @Nullable Throwable failure) {
         if (ejection != null && failure != null) {
             Environment.current()
                     .publish(new InstanceEjected(

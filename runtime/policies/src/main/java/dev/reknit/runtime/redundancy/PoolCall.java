@@ -35,6 +35,7 @@ final class PoolCall implements PooledMethod.Call, Layer {
 
     /** What an asynchronous call awaits before its first attempt: the member list and first probes; or null. */
     private @Nullable CompletableFuture<?> pendingMembers;
+
     private Cancellable deadlineWatch = () -> {};
 
     PoolCall(Failover failover) {

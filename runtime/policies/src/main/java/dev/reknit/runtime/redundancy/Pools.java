@@ -43,6 +43,7 @@ final class Pools implements Managed, PoolMXBean, Viewed, Lifetimes.Observed {
 
     /** The last known size of the largest group. */
     private volatile int size;
+
     private final AtomicBoolean reported = new AtomicBoolean();
 
     private final Map<Fault, Counter> faults = new EnumMap<>(Fault.class);

@@ -77,7 +77,8 @@ final class Prober {
         ProbePlan probe = plan.probe();
         if (probe != null && nextRound == null && !stopped) {
             scheduledIn = environment;
-            nextRound = schedule(new WeakReference<>(this), environment, probe.intervalNanos(), scheduledRoundNumber + 1);
+            nextRound =
+                    schedule(new WeakReference<>(this), environment, probe.intervalNanos(), scheduledRoundNumber + 1);
             scheduledRoundNumber++;
         }
     }
@@ -224,7 +225,8 @@ final class Prober {
         Roster roster = group.present();
         for (int i = 0; roster != null && i < roster.size(); i++) {
             MemberRecord record = roster.record(i);
-            String whyDown = record.pulse(probe).judge(plan.environment().clock().nanoTime(), late);
+            String whyDown =
+                    record.pulse(probe).judge(plan.environment().clock().nanoTime(), late);
             if (whyDown != null) {
                 group.health(plan).down(roster, record);
                 plan.environment().publish(new InstanceEvent.Down(plan.site(), record.name(), whyDown));
@@ -246,8 +248,8 @@ final class Prober {
             } else if (plan.environment().scheduler() == SystemTime.INSTANCE && probe.phi() == 0) {
                 // The queue is not used with phi, because the detector would mistake time spent in the queue for
                 // silence of the member.
-                ProbeQueue.PROBES.add(
-                        Daemons.supervised(() -> prepareProbe(plan, record, pulse).runHere()));
+                ProbeQueue.PROBES.add(Daemons.supervised(
+                        () -> prepareProbe(plan, record, pulse).runHere()));
             } else {
                 prepareProbe(plan, record, pulse).start();
             }

@@ -27,6 +27,7 @@ final class ProxyWriter {
     private static final int JAVA_11 = 55;
     /** The limit on the parameter slots of a method, which keeps the index of each local variable within a byte. */
     private static final int MAX_SLOTS = 200;
+
     private static final MethodType CONSTRUCTOR = MethodType.methodType(void.class, Object.class, Method[].class);
 
     private static final int SIPUSH = 17;
@@ -135,7 +136,11 @@ final class ProxyWriter {
         writeMethod(out, "<init>", CONSTRUCTOR.toMethodDescriptorString(), constructor());
         for (int i = 0; i < methods.length; i++) {
             MethodType shape = MethodType.methodType(methods[i].getReturnType(), methods[i].getParameterTypes());
-            writeMethod(out, methods[i].getName(), shape.toMethodDescriptorString(), new Code(methods[i], i).toCodeAttribute());
+            writeMethod(
+                    out,
+                    methods[i].getName(),
+                    shape.toMethodDescriptorString(),
+                    new Code(methods[i], i).toCodeAttribute());
         }
         out.writeShort(0);
         ByteArrayOutputStream all = new ByteArrayOutputStream();

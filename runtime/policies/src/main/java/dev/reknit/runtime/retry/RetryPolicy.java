@@ -69,6 +69,7 @@ final class RetryPolicy implements Policy {
     private final @Nullable Counter paused;
     /** Whether the method is intercepted, so that the policy follows the MicroProfile specification. */
     private final boolean intercepted;
+
     private final boolean exposesAttempt;
 
     /** The limit of the whole call; 0 for none. */
@@ -123,7 +124,8 @@ final class RetryPolicy implements Policy {
     }
 
     /** Adapts the predicate of another library, which saw a null result, but not an empty publisher. */
-    private static @Nullable ResultTest adaptResultTest(@Nullable Predicate<@Nullable Object> test, PlanContext context) {
+    private static @Nullable ResultTest adaptResultTest(
+            @Nullable Predicate<@Nullable Object> test, PlanContext context) {
         boolean seesNull = context.method().deferred() == null;
         return test == null ? null : (self, result) -> (result != null || seesNull) && test.test(result);
     }

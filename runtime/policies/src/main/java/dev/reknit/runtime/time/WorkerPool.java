@@ -59,6 +59,7 @@ public final class WorkerPool {
 
     /** The number of tasks that {@link #waiting} holds without growing. */
     private int capacity = 16;
+
     private Deque<Runnable> waiting = new ArrayDeque<>(capacity);
     private int threads;
 
@@ -157,7 +158,9 @@ public final class WorkerPool {
             long progress = startedTasks - startedAtLastRelieve;
             startedAtLastRelieve = startedTasks;
             // Double the pool if no task has started; add the core size if the queue drains slowly.
-            int more = progress == 0 ? Math.max(1, threads) : waiting.size() / progress > MAX_DRAIN_INTERVALS ? coreSize : 0;
+            int more = progress == 0
+                    ? Math.max(1, threads)
+                    : waiting.size() / progress > MAX_DRAIN_INTERVALS ? coreSize : 0;
             allHaveThreads = startThreads(Math.min(most, threads + more));
             shortage = allHaveThreads ? NOTHING : shortage();
         } finally {

@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 final class TimeoutPolicy implements Policy {
     /** The time limit of an attempt; 0 for none. */
     private final long nanos;
+
     private final TimeoutMode mode;
     private final boolean asynchronous;
     /** Whether the method is atomic or journaled, so that a late result always counts as a success. */
@@ -55,6 +56,7 @@ final class TimeoutPolicy implements Policy {
     private final Watch watch;
     /** Runs blocking attempts off the caller's thread; null in the mode {@code INTERRUPT}. */
     private final @Nullable AttemptThreads threads;
+
     private final TimeoutMeters meters;
     private final PlanContext context;
 
@@ -189,7 +191,9 @@ final class TimeoutPolicy implements Policy {
      * early at the interrupt, so its first such result is reported.
      */
     boolean keepsLateResult(Run run) {
-        if (keepsLateResults || keepsLateResultIfChanged == null || !KeptChanges.areOf(keepsLateResultIfChanged.method(), run.arguments())) {
+        if (keepsLateResults
+                || keepsLateResultIfChanged == null
+                || !KeptChanges.areOf(keepsLateResultIfChanged.method(), run.arguments())) {
             return keepsLateResults;
         }
         if (isFirstLateReturn()) {

@@ -48,6 +48,7 @@ final class BackupShipper {
     private Terms.@Nullable Term term;
     /** The content of the repository's id file. {@link #upload} is replaced when it or the term changes. */
     private byte[] id = {};
+
     private @Nullable Upload upload;
     /** The generation that the site is confirmed to have; null if the next call must ship again. */
     private Upload.@Nullable Generation shipped;

@@ -52,11 +52,13 @@ final class Shipper {
     private volatile @Nullable Term term;
     /** The generation that the site is confirmed to have, for sweeps; null before the first of a term. */
     private volatile Upload.@Nullable Generation generation;
+
     private @Nullable LossGuard guard;
     private @Nullable Upload upload;
     private LogCursor cursor;
     /** The store's count of erasures in the latest pin that a shipment has used. */
     private long erasures;
+
     private long position;
 
     /** The state that the site has; null if that is unknown. */

@@ -72,6 +72,7 @@ final class Shipping implements ShippingListener {
     private volatile @Nullable Worker renewal;
     /** Whether {@link #resign} has given up the lease, so that calls wait for the site instead. */
     private volatile boolean resigned;
+
     private volatile boolean closed;
     /** Whether {@link #settle} has run, so that the next heartbeat is marked as the last. */
     private volatile boolean isSettled;
@@ -189,7 +190,8 @@ final class Shipping implements ShippingListener {
         if (settings.backups() != null) {
             BackupShipper backups = new BackupShipper(
                     settings.backups(), Objects.requireNonNull(store.files()), site, tenure, settings, this);
-            maintenanceWorkers.add(worker("backups", BACKUP_POLL, () -> shipBackups(backups), StoreCode.SHIPPING_BACKUPS_FAILED));
+            maintenanceWorkers.add(
+                    worker("backups", BACKUP_POLL, () -> shipBackups(backups), StoreCode.SHIPPING_BACKUPS_FAILED));
             Instant started = environment.clock().instant();
             meters.gauge(
                     Catalogue.BACKUP_OFFSITE_AGE,
@@ -319,7 +321,9 @@ final class Shipping implements ShippingListener {
     /** Returns whether the loss limit allows a position to be acknowledged. */
     private boolean isShippedEnough(long position) {
         long limit = resigned ? 0 : settings.maxLossNanos();
-        return limit == Long.MAX_VALUE || position <= backlog.shipped() || hasShippedOnce() && backlog.lagNanos() < limit;
+        return limit == Long.MAX_VALUE
+                || position <= backlog.shipped()
+                || hasShippedOnce() && backlog.lagNanos() < limit;
     }
 
     /** Returns whether this run has completed a shipment. Until then, the age of the unshipped records is unknown. */

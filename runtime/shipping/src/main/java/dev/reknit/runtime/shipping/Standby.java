@@ -241,7 +241,8 @@ public final class Standby implements AutoCloseable {
     }
 
     /** Runs the steps that the class comment lists. {@code fence} begins the takeover's term, and returns it. */
-    private Shipment performTakeover(Folder folder, Consumer<Folder> check, IoThread.Task<Term> fence) throws IOException {
+    private Shipment performTakeover(Folder folder, Consumer<Folder> check, IoThread.Task<Term> fence)
+            throws IOException {
         Manifest checked = fetchNewest(folder);
         check.accept(folder);
         Terms.Guard guard = guard();

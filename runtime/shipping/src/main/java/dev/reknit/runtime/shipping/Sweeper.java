@@ -175,11 +175,12 @@ final class Sweeper {
             Summary each = oldestFirst.get(i);
             Summary next = oldestFirst.get(i + 1);
             boolean endsRun = each.name.token() != next.name.token();
-            boolean isLatestOfItsKind = next.name.equals(current.name) || (endsRun && next.name.token() == current.name.token());
+            boolean isLatestOfItsKind =
+                    next.name.equals(current.name) || (endsRun && next.name.token() == current.name.token());
             if (next.followsErasure) {
                 kept.clear();
                 sampled.clear();
-            // sampled.add is true for the first generation of a quarter, and for the first that ends a run.
+                // sampled.add is true for the first generation of a quarter, and for the first that ends a run.
             } else if (now - next.millis < graceMillis
                     && (sampled.add(List.of(each.millis * SAMPLES / graceMillis, endsRun))
                             || isLatestOfItsKind

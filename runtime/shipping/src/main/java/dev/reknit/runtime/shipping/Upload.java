@@ -325,7 +325,8 @@ final class Upload {
             planned.put(each, new FilePlan(each, bundler).compacting(mustMove).withGrowth());
         }
         bundler.finish();
-        Manifest index = new Manifest(lastObjectName, position, millis, millis, resolved(planned), followsErasure, history);
+        Manifest index =
+                new Manifest(lastObjectName, position, millis, millis, resolved(planned), followsErasure, history);
         check.run();
         objects = new ConcurrentHashMap<>(index.objects());
         write(lastObjectName.toString(), index.bytes());

@@ -24,6 +24,7 @@ final class Capture implements Codec.References {
     private final Set<Object> seen;
     /** The objects that are queued to be saved. */
     private final Deque<Found> found = new ArrayDeque<>(4);
+
     private final List<Saved<?, ?>> saved = new ArrayList<>(2);
     private final List<Unsaved> unsaved = new ArrayList<>(0);
     private final boolean failsIfUncapturable;

@@ -78,6 +78,7 @@ public abstract class HeldLocks {
 
     /** How long a call may wait for a lock; see {@link #setLockTimeoutIfAbsent}. */
     private long limitNanos;
+
     private boolean hasLockTimeout;
     /** Why new calls are rejected; null while they are admitted. Set by {@link #refuseCalls}. */
     private @Nullable String refusal;

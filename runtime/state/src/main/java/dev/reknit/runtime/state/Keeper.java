@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * | WATCHED | REPORTS_EXPOSURE | SHARED | IN_FINAL_STATE | keeper id: 25 bits | number: 35 bits, 0 for none |
  * </pre>
  *
- * <p>A claim with a number is stored {@linkplain #scrambled scrambled} with the identity hash of its object. If
+ * <p>A claim with a number is stored {@linkplain #bound scrambled} with the identity hash of its object. If
  * reflection copies the mark to another object, it decodes to no keeper's number there.
  *
  * <p>A write races with setting the watched flag: a write that happens while the object is being read may go
@@ -135,7 +135,8 @@ public abstract class Keeper {
         long next;
         do {
             next = LAST.incrementAndGet();
-        } while ((next & KEEPERS) == 0 || BY_ID.putIfAbsent(next & KEEPERS, new Reference(this, next & KEEPERS)) != null);
+        } while ((next & KEEPERS) == 0
+                || BY_ID.putIfAbsent(next & KEEPERS, new Reference(this, next & KEEPERS)) != null);
         id = next & KEEPERS;
         if (next > KEEPERS) { // The id is reused, so forget what is known about its earlier keeper.
             Orphans.setSearched(id, false);
@@ -153,7 +154,7 @@ public abstract class Keeper {
     /** Returns the number that this keeper gave to an object, as its owner or a sharer; 0 if it gave none. */
     public final long number(Marked object) {
         long mark = object.reknit$mark();
-        long claim = scrambled(object, mark);
+        long claim = bound(object, mark);
         if (keeperId(claim) == id || !has(mark, SHARED)) {
             return numberIn(claim);
         }
@@ -188,8 +189,7 @@ public abstract class Keeper {
     private boolean assignClaim(Marked object, long number, boolean takesOver) {
         long claim = id << NUMBER_BITS | (number == 0 ? 0 : number ^ salt);
         // A number whose scrambled bits are all 0 would read as "no number".
-        if (number > NUMBER_MASK
-                || (number != 0 && (number == salt || (scrambled(object, claim) & NUMBER_MASK) == 0))) {
+        if (number > NUMBER_MASK || (number != 0 && (number == salt || (bound(object, claim) & NUMBER_MASK) == 0))) {
             return false;
         }
         if (number > highestNumber) {
@@ -203,7 +203,7 @@ public abstract class Keeper {
         }
         synchronized (markLock(object)) {
             long mark = object.reknit$mark();
-            long former = scrambled(object, mark);
+            long former = bound(object, mark);
             boolean isShared = has(mark, SHARED);
             Keeper owner = otherOwner(former);
             // The other keeper stays the owner. This one may only renew the watch, if it is a sharer with this number.
@@ -305,7 +305,7 @@ public abstract class Keeper {
                 List<Keeper> sharers = keeps(object) ? Sharers.of(object) : List.of();
                 if (!sharers.isEmpty()) {
                     long nextOwner = sharers.get(0).id;
-                    mark = (mark & FLAGS & ~IN_FINAL_STATE) | scrambled(object, Sharers.claim(object, nextOwner));
+                    mark = (mark & FLAGS & ~IN_FINAL_STATE) | bound(object, Sharers.claim(object, nextOwner));
                     isShared = Sharers.remove(object, nextOwner);
                 }
                 object.reknit$mark(isShared ? mark : markWithoutSharers(object, mark));
@@ -319,7 +319,7 @@ public abstract class Keeper {
      */
     private static long markWithoutSharers(Marked object, long mark) {
         boolean isAbandoned =
-                (mark & (SHARED | IN_FINAL_STATE)) == SHARED && find(keeperId(scrambled(object, mark))) == null;
+                (mark & (SHARED | IN_FINAL_STATE)) == SHARED && find(keeperId(bound(object, mark))) == null;
         return mark & ~(isAbandoned ? SHARED | WATCHED : SHARED);
     }
 
@@ -415,7 +415,7 @@ public abstract class Keeper {
     }
 
     private static boolean isNumbered(Marked object, long mark) {
-        long claim = scrambled(object, mark);
+        long claim = bound(object, mark);
         Keeper keeper = find(keeperId(claim));
         return keeper != null && keeper.numberIn(claim) != 0;
     }
@@ -499,7 +499,7 @@ public abstract class Keeper {
 
     /** Reports a write to an object whose keeper is gone, unless the object is known to have left the state. */
     private static void reportOrphan(Marked object, long mark) {
-        long claim = scrambled(object, mark);
+        long claim = bound(object, mark);
         // The object was found in the final state, or it has a number and that state was never searched.
         if (wasIssued(claim)
                 && (has(mark, IN_FINAL_STATE)
@@ -600,7 +600,7 @@ public abstract class Keeper {
     /** A quick test: the holder reports exposure, and its owner is not the keeper of the running call. */
     private static boolean mayBelongToOtherState(Marked holder) {
         long mark = holder.reknit$mark();
-        return has(mark, REPORTS_EXPOSURE) && keeperId(scrambled(holder, mark)) != keeperId(UndoLog.newborn());
+        return has(mark, REPORTS_EXPOSURE) && keeperId(bound(holder, mark)) != keeperId(UndoLog.newborn());
     }
 
     private static void reportIfForeign(Marked holder, @Nullable Object part) {
@@ -737,13 +737,13 @@ public abstract class Keeper {
      * Decodes a mark to the claim (keeper id and object number) that it holds, or encodes a claim as a mark; the
      * operation is its own inverse. The result has no flags.
      */
-    private static long scrambled(Marked object, long mark) {
+    private static long bound(Marked object, long mark) {
         long bits = mark & ~FLAGS;
         return (bits & NUMBER_MASK) == 0 ? bits : bits ^ (System.identityHashCode(object) * GOLDEN_RATIO >>> FLAG_BITS);
     }
 
     private static long ownersClaim(Marked object) {
-        return scrambled(object, object.reknit$mark());
+        return bound(object, object.reknit$mark());
     }
 
     private static boolean has(long mark, long flag) {
@@ -752,7 +752,7 @@ public abstract class Keeper {
 
     /** Returns the mark of a watched object with the given owner's claim. */
     private static long watchedMark(Marked object, long claim, boolean isShared) {
-        return WATCHED | REPORTS_EXPOSURE | (isShared ? SHARED : 0) | scrambled(object, claim);
+        return WATCHED | REPORTS_EXPOSURE | (isShared ? SHARED : 0) | bound(object, claim);
     }
 
     private static long ownerId(Marked object) {

@@ -66,6 +66,7 @@ final class KeptParts {
     private final List<StateParts> states;
     /** The queue of the breadth-first search, including the objects that have been visited. */
     private final List<Object> reached = new ArrayList<>();
+
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(MAX_REFERENCES));
     /** How many more references the search may follow. */
     private int budget = MAX_REFERENCES;

@@ -543,7 +543,10 @@ final class LogScope extends CopyingScope {
             withTouches(own -> own.rolledBack(touched));
             if (isCommitPoint()) {
                 // Keep an unreported touch only for an object whose copy handOverRestored() may pass on.
-                touches().all().removeIf(each -> !each.reported && (copiedObjects == null || !copiedObjects.contains(each.object)));
+                touches()
+                        .all()
+                        .removeIf(each ->
+                                !each.reported && (copiedObjects == null || !copiedObjects.contains(each.object)));
             }
         }
         log.rollback().runLogAgainTasks();

@@ -58,6 +58,7 @@ final class Touches {
 
     /** The epoch for which {@code skipped} and {@code searched} are valid; 0 if they are unused. */
     private long skippedEpoch;
+
     private int nextSkipped;
 
     /** The locked durable objects, as of the last touch. */
@@ -404,7 +405,9 @@ final class Touches {
      */
     boolean isInJournaledCall() {
         return log.isInRepeatable()
-                || (log.depth() > 1 && refreshLockedStates() && lockedStates.get(0).isInJournaledCall());
+                || (log.depth() > 1
+                        && refreshLockedStates()
+                        && lockedStates.get(0).isInJournaledCall());
     }
 
     private Object callToken() {

@@ -60,6 +60,7 @@ import org.jspecify.annotations.Nullable;
 public final class UndoLog extends EntryStack {
     /** The placeholder for threads that have no log yet. */
     private static final UndoLog NONE = new UndoLog(ScopeSlot.ofNobody());
+
     private static final ThreadLocal<UndoLog> LOGS = Unloading.threadLocal(() -> NONE);
 
     /** The epoch of the innermost scope. */

@@ -278,7 +278,8 @@ final class FolderAccess implements DirectAccess {
 
     @Override
     public long logBytesFrom(long position) {
-        Map.Entry<Long, CursorPool> from = Objects.requireNonNullElse(segments.floorEntry(position), segments.firstEntry());
+        Map.Entry<Long, CursorPool> from =
+                Objects.requireNonNullElse(segments.floorEntry(position), segments.firstEntry());
         return segments.lastEntry().getValue().bytesUpTo(Long.MAX_VALUE)
                 - from.getValue().bytesUpTo(position);
     }

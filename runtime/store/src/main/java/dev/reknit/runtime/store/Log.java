@@ -40,9 +40,11 @@ public final class Log implements AutoCloseable {
     private final GroupCommitQueue pending;
     /** The threads that wait for records. Its {@code safe()} is the last durable position. */
     private final Waiters waiters;
+
     private final LogWriter writer;
     /** Tells whether the calling thread may commit a batch itself, instead of the writer thread. */
     private final Predicate<Batch> claimable;
+
     private final Thread thread;
     private final FolderAccess access;
     private final JournalBounds bounds;

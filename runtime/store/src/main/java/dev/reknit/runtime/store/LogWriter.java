@@ -39,6 +39,7 @@ final class LogWriter implements Runnable {
     private final StoreEncryption secrets;
     /** The id of the log, which each segment has in its header. */
     private final long id;
+
     private final GroupCommitQueue pending;
     private final Waiters waiters;
     private final JournalBounds bounds;

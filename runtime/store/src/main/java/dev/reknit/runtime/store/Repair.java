@@ -222,7 +222,8 @@ public final class Repair {
      */
     private void startOver(List<SegmentScan> useless, long next) throws IOException {
         // The new segment may get the name of the last old one, which is then copied instead of renamed.
-        boolean overwritesLast = !useless.isEmpty() && useless.get(useless.size() - 1).first() == next;
+        boolean overwritesLast =
+                !useless.isEmpty() && useless.get(useless.size() - 1).first() == next;
         if (overwritesLast) {
             String name = Segments.name(next);
             try (DataFile file = folder.open(name)) {

@@ -79,7 +79,8 @@ public final class StoreFiles {
      * Makes one pass; returns null if a file was created or deleted meanwhile. Once the end of the log is fixed,
      * changes to snapshots no longer matter, since the log before that end is immutable.
      */
-    private static @Nullable List<Part> copyPass(Folder folder, Map<String, Part> taken, Taker taker) throws IOException {
+    private static @Nullable List<Part> copyPass(Folder folder, Map<String, Part> taken, Taker taker)
+            throws IOException {
         List<Part> parts = new ArrayList<>();
         try {
             List<Long> snapshots = Snapshots.numbers(folder);
@@ -87,14 +88,17 @@ public final class StoreFiles {
                 parts.add(copyIfChanged(folder, Snapshot.file(each), /* last= */ null, /* next= */ 0, taken, taker));
             }
             List<Long> segmentStarts = Segments.in(folder);
-            SegmentScan last = segmentStarts.isEmpty() ? null : StoreCopy.last(folder, segmentStarts.get(segmentStarts.size() - 1));
+            SegmentScan last = segmentStarts.isEmpty()
+                    ? null
+                    : StoreCopy.last(folder, segmentStarts.get(segmentStarts.size() - 1));
             if (!Snapshots.numbers(folder).equals(snapshots)) {
                 return null;
             }
             for (int i = 0; i < segmentStarts.size(); i++) {
                 boolean isLast = i == segmentStarts.size() - 1;
                 long next = isLast ? 0 : segmentStarts.get(i + 1);
-                parts.add(copyIfChanged(folder, Segments.name(segmentStarts.get(i)), isLast ? last : null, next, taken, taker));
+                parts.add(copyIfChanged(
+                        folder, Segments.name(segmentStarts.get(i)), isLast ? last : null, next, taken, taker));
             }
             return parts;
         } catch (NoSuchFileException gone) {
@@ -215,8 +219,9 @@ public final class StoreFiles {
     /** Returns whether the last record of a log is the mark of a clean close. */
     public static boolean endsWithClose(Folder folder) throws IOException {
         List<Long> segmentStarts = Segments.in(folder);
-        SegmentScan last =
-                segmentStarts.isEmpty() ? null : SegmentScan.of(folder, segmentStarts.get(segmentStarts.size() - 1), 0, Reading.NOTHING);
+        SegmentScan last = segmentStarts.isEmpty()
+                ? null
+                : SegmentScan.of(folder, segmentStarts.get(segmentStarts.size() - 1), 0, Reading.NOTHING);
         return last != null && last.next() > last.first() && last.closed();
     }
 

@@ -68,6 +68,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
 
     /** The results of {@link #replicated(String, ClassLoader)}, by name; empty for a store that is not replicated. */
     private final Map<String, Optional<ReplicatedStore>> replicated = new HashMap<>();
+
     private final List<Runnable> beforeClosing = new ArrayList<>();
     private final List<Runnable> atEnd = new ArrayList<>();
     /** The names of the open stores that the application has bound. */
@@ -83,6 +84,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     private volatile @Nullable Function<StoreSettings, @Nullable Path> redirection;
     /** The JVM's shutdown hook; null while none is registered. Only the system environment has one. */
     private @Nullable ExitHook hook;
+
     private volatile boolean closedAtEnd;
 
     private Stores(Environment environment) {
@@ -540,7 +542,8 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
             runAndLogFailure(StoreCode.STORE_CLOSE_FAILED, "store " + each.getKey(), each.getValue()::close);
         }
         removeShared().forEach(each -> runAndLogFailure(StoreCode.STORE_CLOSE_FAILED, "shared store", each::close));
-        removeReplicated().forEach(each -> runAndLogFailure(StoreCode.STORE_CLOSE_FAILED, "replicated store", each::close));
+        removeReplicated()
+                .forEach(each -> runAndLogFailure(StoreCode.STORE_CLOSE_FAILED, "replicated store", each::close));
         removeHook();
     }
 

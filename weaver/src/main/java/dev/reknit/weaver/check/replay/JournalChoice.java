@@ -122,7 +122,8 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
                         !type.isWoven());
             }
         }
-        String replayReason = declaredMode(durable) == JournalMode.AUTO ? replayReason(durable, journaled, state) : null;
+        String replayReason =
+                declaredMode(durable) == JournalMode.AUTO ? replayReason(durable, journaled, state) : null;
         if (replayReason != null) {
             return new JournalChoice(replayReason, /* inferred= */ true, /* fallback= */ !type.isWoven(), List.of());
         }
@@ -181,8 +182,11 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
 
         for (ClassModel each : state) {
             boolean isDurableOrSuperclass = durable.types().is(durable.type().name(), each.name());
-            boolean hasSerializedForm = !isDurableOrSuperclass && SerialForms.isOfLibrary(each, durable.type(), durable.index());
-            Set<String> fields = hasSerializedForm ? Set.of() : UnsaveableState.fieldsOf(each, isDurableOrSuperclass, durable.index());
+            boolean hasSerializedForm =
+                    !isDurableOrSuperclass && SerialForms.isOfLibrary(each, durable.type(), durable.index());
+            Set<String> fields = hasSerializedForm
+                    ? Set.of()
+                    : UnsaveableState.fieldsOf(each, isDurableOrSuperclass, durable.index());
             // A codec may be able to save the field, or the class that declares it.
             if (!fields.isEmpty()
                     && durable.index().services(StateCodec.class.getName()).isEmpty()) {

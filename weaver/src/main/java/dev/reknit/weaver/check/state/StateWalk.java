@@ -442,7 +442,9 @@ public final class StateWalk {
                 return;
             }
             pending.add(step.as(supertype.bind(variables))
-                    .hiddenIf(!isPlatform(supertype.name()) && isSavedByForm(type) && !inheritsPlatformState(supertype.name())));
+                    .hiddenIf(!isPlatform(supertype.name())
+                            && isSavedByForm(type)
+                            && !inheritsPlatformState(supertype.name())));
         }
         if (saved && extendsPlatformState(type)) {
             String base = Display.dotted(String.valueOf(type.superName()));

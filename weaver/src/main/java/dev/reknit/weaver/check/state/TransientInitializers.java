@@ -184,6 +184,7 @@ public final class TransientInitializers {
         private final Map<String, Initializer> assigned = new LinkedHashMap<>();
         /** The fields that this constructor accesses outside an initializer; for saved fields, only writes count. */
         private final Set<String> overwritten = new HashSet<>();
+
         private final List<Instruction> code = new ArrayList<>();
         private final Set<Label> jumpTargets = new HashSet<>();
         private final Set<Label> visitedLabels = new HashSet<>();

@@ -78,6 +78,7 @@ public final class Engine implements RunOwner {
 
     /** A permit makes the poller work at once. {@link #upkeepWakeups} does the same for the upkeep thread. */
     private final Semaphore wakeups = new Semaphore(0);
+
     private final Semaphore upkeepWakeups = new Semaphore(0);
     /** The workers by the name of their workflow, without a version. */
     private final Map<String, Workers> workers = new ConcurrentHashMap<>();

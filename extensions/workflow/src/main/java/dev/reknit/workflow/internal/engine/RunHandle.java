@@ -204,7 +204,9 @@ public final class RunHandle implements WorkflowRun {
                 // Give up at the timeout or at a shutdown. The run itself continues.
                 if (current == null || left <= 0 || isStopped()) {
                     WorkflowException unfinished = RunEnding.unfinished(run, RunState.RUNNING, "", null);
-                    throw timeOfTest() == null ? unfinished : new WorkflowException(unfinished.getMessage() + VIRTUAL_TIME_HINT, null);
+                    throw timeOfTest() == null
+                            ? unfinished
+                            : new WorkflowException(unfinished.getMessage() + VIRTUAL_TIME_HINT, null);
                 }
                 // Execute the run here if it is due and can be claimed. Otherwise wait once.
                 Served version = executes ? engine.served.get(current.workflow()) : null;

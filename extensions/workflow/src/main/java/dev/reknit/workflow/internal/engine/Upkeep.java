@@ -60,6 +60,7 @@ final class Upkeep {
 
     /** Set by {@link #expectOtherCounts}, and cleared by the next count. */
     private volatile boolean countsAreStale;
+
     private long nextPurge;
     private long nextIdleCount;
 

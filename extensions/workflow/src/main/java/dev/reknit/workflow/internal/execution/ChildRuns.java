@@ -174,8 +174,8 @@ public final class ChildRuns {
     private <C extends ChildRun<?>> Optional<C> firstEnded(List<C> children) {
         return children.stream()
                 .filter(each -> requireOwnChild(each).report != null)
-                .min(Comparator.comparingInt(
-                        each -> Objects.requireNonNull(requireOwnChild(each).report).index()));
+                .min(Comparator.comparingInt(each ->
+                        Objects.requireNonNull(requireOwnChild(each).report).index()));
     }
 
     /** Returns the child behind a handle. Throws unless this thread executes the body that has started it. */
@@ -189,8 +189,9 @@ public final class ChildRuns {
 
     /** Receives the outcome of any child, and returns false instead at the due time. */
     private boolean receive(long due, Method called, List<? extends ChildRun<?>> awaited) {
-        String labels = RunViews.labels(
-                awaited.stream().map(this::requireOwnChild).map(each -> new RunReader.Awaited(each.workflow.name(), each.key)));
+        String labels = RunViews.labels(awaited.stream()
+                .map(this::requireOwnChild)
+                .map(each -> new RunReader.Awaited(each.workflow.name(), each.key)));
         StoredRecord record = execution.waits.receiveOutcome(due, called, labels);
         if (record.kind() != Kind.MESSAGE) {
             return false;

@@ -241,7 +241,10 @@ public final class Execution {
      */
     private boolean needsOtherOrder() {
         Halt stop = halt;
-        return keepsOrder && stop != null && new RunReason(stop.reason).isMismatch() && receivedValues.hasUnorderedTable();
+        return keepsOrder
+                && stop != null
+                && new RunReason(stop.reason).isMismatch()
+                && receivedValues.hasUnorderedTable();
     }
 
     /** Makes a pass, and repeats it if necessary with sets and maps in the order of earlier releases. */

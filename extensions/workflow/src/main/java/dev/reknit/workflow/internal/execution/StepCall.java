@@ -58,6 +58,7 @@ public final class StepCall implements DurableAttempts {
 
     /** Copies of the arguments from before the step, followed by its result if the undo method takes that. */
     private final List<@Nullable Object> undoArguments = new ArrayList<>();
+
     private final Fingerprint fingerprint;
 
     /** The position of the step in its run. The undo method of step n has the position -n. */

@@ -170,7 +170,8 @@ public final class Waits {
     }
 
     /** Returns the record of a message or timeout. A new message must pass a check before it is recorded. */
-    private StoredRecord replayOrReceive(MessageWait request, long deadline, boolean beginsNow, Consumer<StoredRecord> check) {
+    private StoredRecord replayOrReceive(
+            MessageWait request, long deadline, boolean beginsNow, Consumer<StoredRecord> check) {
         int position = request.position;
         String name = StoredRun.RECEIVING + request.topic;
         long due = deadline;
@@ -280,7 +281,8 @@ public final class Waits {
             boolean canUnwind = Unwinding.isSafe(workflow, request.called);
             boolean keepsThread = canUnwind && execution.now() < keepsThreadUntil && execution.engine.hasSpareThread();
             if (!recorded) {
-                StoredRecord await = execution.record(request.position, Kind.AWAIT, name, 0, null, request.payload(due));
+                StoredRecord await =
+                        execution.record(request.position, Kind.AWAIT, name, 0, null, request.payload(due));
                 execution.noteDurable(
                         keepsThread ? execution.write(await, StoredRun.KEEPS_THREAD) : execution.write(await));
             }
@@ -288,7 +290,8 @@ public final class Waits {
             if (mayHalt && !keepsThread) {
                 throw execution.park(due, name);
             }
-            awaitOnThread(mayHalt ? Math.min(due, keepsThreadUntil) : due, forChild, () -> readMessage(topic, due) != null);
+            awaitOnThread(
+                    mayHalt ? Math.min(due, keepsThreadUntil) : due, forChild, () -> readMessage(topic, due) != null);
             // A loop gives up its thread if an operator has paused the store.
             if (mayHalt && execution.accessStore(execution.engine.store()::isPaused)) {
                 throw execution.park(due, name);

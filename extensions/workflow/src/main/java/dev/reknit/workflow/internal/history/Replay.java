@@ -256,7 +256,8 @@ public final class Replay {
     /** Returns the number of stored records after the latest block whose reason has a prefix; all if there is none. */
     public int sinceBlock(String prefix) {
         int i = stored.size() - 1;
-        while (i >= 0 && !(stored.get(i).kind() == Kind.BLOCK && stored.get(i).name().startsWith(prefix))) {
+        while (i >= 0
+                && !(stored.get(i).kind() == Kind.BLOCK && stored.get(i).name().startsWith(prefix))) {
             i--;
         }
         return stored.size() - 1 - i;

@@ -174,7 +174,8 @@ record FailureReader(Values ofStep, @Nullable Class<?> owner) {
         return (StackTraceElement[]) in.readObject();
     }
 
-    private Class<?> loadOrFindRenamed(String name, Supplier<Stream<Class<?>>> candidates) throws ClassNotFoundException {
+    private Class<?> loadOrFindRenamed(String name, Supplier<Stream<Class<?>>> candidates)
+            throws ClassNotFoundException {
         return load(name)
                 .or(() -> candidates
                         .get()

@@ -146,10 +146,12 @@ public final class JdkFields implements ObjectStreamConstants {
         out.writeByte(TC_OBJECT);
         List<ObjectStreamClass> levels = levels(type);
         // First the descriptors, from the exception's class up to Throwable. The exception gets the next handle.
-        int handles =
-                isPlatform(type) ? 0 : writeDescriptor(ObjectStreamClass.lookup(type), List.of(), /* hasEnd= */ false, out);
+        int handles = isPlatform(type)
+                ? 0
+                : writeDescriptor(ObjectStreamClass.lookup(type), List.of(), /* hasEnd= */ false, out);
         for (int i = levels.size() - 1; i >= 0; i--) {
-            handles += writeDescriptor(levels.get(i), List.of(levels.get(i).getFields()), /* hasEnd= */ i == levels.size() - 1, out);
+            handles += writeDescriptor(
+                    levels.get(i), List.of(levels.get(i).getFields()), /* hasEnd= */ i == levels.size() - 1, out);
         }
         out.writeByte(TC_NULL);
         // Then the values of the fields, from Throwable downwards.

@@ -142,7 +142,8 @@ final class ReflectedWrites {
                 reportDeferred();
                 schedule();
             }
-        } else if (lastAuditWork > (reflectivelyWrittenClass() == null ? MAX_FILE_WORK : MAX_RECORD_WORK) && isSuspect()) {
+        } else if (lastAuditWork > (reflectivelyWrittenClass() == null ? MAX_FILE_WORK : MAX_RECORD_WORK)
+                && isSuspect()) {
             reportCost();
         }
     }
@@ -218,7 +219,10 @@ final class ReflectedWrites {
         if (timer == null && object.isReady()) {
             WeakReference<ReflectedWrites> weak = new WeakReference<>(this);
             try {
-                timer = object.store().environment().scheduler().schedule(delayNanos, () -> beginBackgroundAudit(weak.get()));
+                timer = object.store()
+                        .environment()
+                        .scheduler()
+                        .schedule(delayNanos, () -> beginBackgroundAudit(weak.get()));
             } catch (Throwable noTimer) {
                 object.store().failed(object, noTimer);
             }

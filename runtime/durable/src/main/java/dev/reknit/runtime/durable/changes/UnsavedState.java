@@ -521,10 +521,11 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         verifications.verifyFile(Long.MAX_VALUE, pending.found);
         reflected.beforeFile(last);
         if (table.compares()) {
-            table.takeOutdated(array -> { // Arrays without a valid fingerprint count as changed.
-                pending.changed().changed(array);
-                pending.markFileStale();
-            });
+            table.takeOutdated(
+                    array -> { // Arrays without a valid fingerprint count as changed.
+                        pending.changed().changed(array);
+                        pending.markFileStale();
+                    });
         }
         // An expensive comparison is skipped if the whole state will be written anyway.
         if (!pending.isFileStale() || pending.changed().isKnown() || table.comparesLittle()) {

@@ -534,7 +534,8 @@ public final class WatchList {
             boolean isReplayedOrCopied = binding.mode().replaysCalls()
                     || binding.object().isMovable()
                     || binding.object().hasReplicas();
-            Predicate<Object> skipped = part -> (isReplayedOrCopied || isLarge(part)) && pending.isChangedSinceFile(part);
+            Predicate<Object> skipped =
+                    part -> (isReplayedOrCopied || isLarge(part)) && pending.isChangedSinceFile(part);
             uncomparedBelow = table.compareRange(Math.max(0, end - PARTS_PER_STEP), end, skipped, part -> {
                 // No warning for an array that is known to have changed: its fingerprint may just be outdated.
                 if (!pending.isChangedSinceFile(part) || !part.getClass().isArray()) {
@@ -605,7 +606,8 @@ public final class WatchList {
         int[] additionsBefore = {0};
         return part -> {
             CommitView state = CommitView.of(table.keeper());
-            if (lateReports == MAX_LATE_REPORTS || (state != null && state.parts().isUsedWithoutLock(part))) {
+            if (lateReports == MAX_LATE_REPORTS
+                    || (state != null && state.parts().isUsedWithoutLock(part))) {
                 return;
             }
             // Collect the queued parts only when a change is found, which is rare.

@@ -56,6 +56,7 @@ import org.jspecify.annotations.Nullable;
 public final class RecoveryTrial {
     /** Finds the durable classes that may recover a stored object. */
     private final Claimants claimants;
+
     private final Map<Class<?>, Function<@Nullable Object, ?>> factories;
     private final String storeName;
     private final CheckReport report;

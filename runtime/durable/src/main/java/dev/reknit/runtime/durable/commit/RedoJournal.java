@@ -41,6 +41,7 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
 
     /** Whether the last {@code commit} has written a record; {@link #callEnded} returns it. */
     private boolean lastCallChanged;
+
     private long callCount;
 
     /** The transient fields that the constructor has left unset; known only in the verification mode. */

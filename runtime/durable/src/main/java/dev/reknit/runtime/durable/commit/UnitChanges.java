@@ -262,7 +262,10 @@ public final class UnitChanges implements ChangedObjects {
         if (isImmutableAndForeign(object)) {
             return;
         }
-        reportToOwner(object, each -> each.mayHaveChanged(object), each -> each.calls().changed(object));
+        reportToOwner(
+                object,
+                each -> each.mayHaveChanged(object),
+                each -> each.calls().changed(object));
     }
 
     /**

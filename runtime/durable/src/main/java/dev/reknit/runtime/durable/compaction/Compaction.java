@@ -264,7 +264,11 @@ final class Compaction {
                             ? PackEntry.tombstone(identity)
                             : newEntry(
                                     identity,
-                                    index.source(identity, oldPacks, any -> previousEntry(identity, oldEntry, baseCursor), log)));
+                                    index.source(
+                                            identity,
+                                            oldPacks,
+                                            any -> previousEntry(identity, oldEntry, baseCursor),
+                                            log)));
         }
         for (; next != null; next = mergedCursor.next()) {
             writer.add(next);

@@ -169,7 +169,10 @@ public final class Compactor implements StoreExtension {
     /** Starts a compaction if removed objects occupy too much disk space. */
     @Override
     public void removed() {
-        if (isEnabled() && hasTooManyRemovedBytes() && !store.isClosed() && store.storage().failure() == null) {
+        if (isEnabled()
+                && hasTooManyRemovedBytes()
+                && !store.isClosed()
+                && store.storage().failure() == null) {
             request();
         }
     }

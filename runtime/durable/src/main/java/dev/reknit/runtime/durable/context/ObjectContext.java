@@ -207,7 +207,9 @@ public final class ObjectContext {
 
     /** Returns why the object is not ready, as a clause for messages. */
     public String ending() {
-        return state == ObjectState.WAITING ? NOT_RECOVERED_REASON : state == ObjectState.FAILED ? FAILED_REASON : notReadyReason;
+        return state == ObjectState.WAITING
+                ? NOT_RECOVERED_REASON
+                : state == ObjectState.FAILED ? FAILED_REASON : notReadyReason;
     }
 
     /** Rejects journaled calls until the object is recovered. Does not block. */

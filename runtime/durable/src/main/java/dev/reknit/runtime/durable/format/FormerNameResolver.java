@@ -109,7 +109,9 @@ public final class FormerNameResolver {
             return "remove \"" + unwanted.name() + "\" instead";
         }
         return "give the class @Checkpointed(name = \"" + wanted.name() + "\"), and keep @FormerNames"
-                + (identity.key() == null ? "" : ". That abandons the states of all keys under the name " + identity.name());
+                + (identity.key() == null
+                        ? ""
+                        : ". That abandons the states of all keys under the name " + identity.name());
     }
 
     /**

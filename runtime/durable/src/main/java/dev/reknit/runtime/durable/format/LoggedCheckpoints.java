@@ -35,6 +35,7 @@ public final class LoggedCheckpoints implements RecordReader {
 
     /** Joins the journal records of a logged checkpoint. */
     private final LoggedState.Parts partAssembler = new LoggedState.Parts();
+
     private final EncodedRecords.Taker state;
 
     /** The position of the last record whose effect is in the state. */

@@ -44,6 +44,7 @@ public final class PackSalvage {
 
     /** The layer of the copied tombstones, whose own damage counts as no loss; null if there is none. */
     private final @Nullable PackRemains tombstoneLayer;
+
     private final List<Snapshot> replaced = new ArrayList<>();
 
     /** The objects that have checkpoint files, a directory entry, or journal records after the packs. */
@@ -179,7 +180,9 @@ public final class PackSalvage {
         List<@Nullable PackEntry> heads = new ArrayList<>();
         layers.forEach(each -> cursors.add(each.entries()));
         cursors.forEach(each -> heads.add(each.get()));
-        for (Identity each = nextIdentity(new Identity("", null), heads); each != null; each = nextIdentity(each, heads)) {
+        for (Identity each = nextIdentity(new Identity("", null), heads);
+                each != null;
+                each = nextIdentity(each, heads)) {
             PackEntry newest = null;
             boolean mayBeOutdated = false;
             for (int i = 0; i < layers.size(); i++) {

@@ -49,6 +49,7 @@ public final class StoreIndex {
 
     /** The access to the store's files, which packs need; null if the store offers none. */
     private final @Nullable DirectAccess access;
+
     private final LogIndex log = new LogIndex();
     private final CheckpointIndex files = new CheckpointIndex();
     private final CheckpointDirectory directory = new CheckpointDirectory(log);
@@ -230,7 +231,8 @@ public final class StoreIndex {
             checkpoints.addAll(files.of(each));
             checkpoints.sort(Comparator.comparingLong(StoredCheckpoint::number).reversed());
         }
-        return new ObjectSource(this, identity, checkpoints, entry == null ? null : entry.decode(), packs.position(), ranges);
+        return new ObjectSource(
+                this, identity, checkpoints, entry == null ? null : entry.decode(), packs.position(), ranges);
     }
 
     // ---- listing objects

@@ -103,7 +103,8 @@ public final class ArchiveSearch {
         }
         others.forEach(this::correctStartTimes);
         List<CopyInfo> infos = others.stream().map(JournalCopy::info).toList();
-        List<Candidate> candidates = candidates(historyName == null ? requireUnique(select(infos)) : named(historyName, infos), others);
+        List<Candidate> candidates =
+                candidates(historyName == null ? requireUnique(select(infos)) : named(historyName, infos), others);
         List<Candidate> reaching = candidates.stream().filter(this::reaches).toList();
         // The three steps of the class comment follow. Each applies only if nothing was found yet.
         Archive found = ofBackups(reaching);
@@ -283,7 +284,8 @@ public final class ArchiveSearch {
     private void addCandidate(List<Candidate> candidates, History selected, CopyInfo info, Candidate unlimited) {
         History.Branch branch = info.history().leaving(selected);
         if (branch != null) { // The copy is of a later history.
-            candidates.add(new Candidate(unlimited.history, branch.position(), branch.asOf(), unlimited.backup, unlimited.copy));
+            candidates.add(new Candidate(
+                    unlimited.history, branch.position(), branch.asOf(), unlimited.backup, unlimited.copy));
         } else if (info.history().id() == selected.id()) {
             candidates.add(unlimited);
         } else if (info.leadsTo(selected)) {
@@ -318,7 +320,8 @@ public final class ArchiveSearch {
         Map<Long, Candidate> newest = new LinkedHashMap<>();
         candidates.stream().filter(each -> each.backup != null).forEach(each -> newest.put(each.history.id(), each));
         return Stream.concat(
-                        newest.values().stream(), candidates.stream().filter(each -> each.copy != null && !reaches(each)))
+                        newest.values().stream(),
+                        candidates.stream().filter(each -> each.copy != null && !reaches(each)))
                 .sorted(Comparator.comparingLong(Candidate::limit)
                         .thenComparing(Candidate::asOf)
                         .reversed())

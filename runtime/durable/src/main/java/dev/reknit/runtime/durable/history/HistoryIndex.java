@@ -145,7 +145,9 @@ final class HistoryIndex {
     /** Indexes a record that compaction has copied into the object's pack entry. */
     void noteCarried(ObjectHistory object, JournalRecord record) {
         if (record instanceof JournalRecord.Commit redo) {
-            redo.commit().sections().forEach(each -> object.addCarried(loggedState(redo.position(), redo.commit(), each)));
+            redo.commit()
+                    .sections()
+                    .forEach(each -> object.addCarried(loggedState(redo.position(), redo.commit(), each)));
         } else if (record instanceof JournalRecord.CheckpointPart part) {
             notePart(part, object::addCarried);
         } else if (record instanceof JournalRecord.Abort abort) {
@@ -172,7 +174,8 @@ final class HistoryIndex {
         if (first != null) {
             // A transaction's checkpoint is valid only from its commit, which ObjectHistory.decided fills in.
             long validFrom = part.ofUnit() ? Long.MAX_VALUE : position;
-            completed.accept(new ObjectHistory.Logged(first.first(), position, first.base(), first.isCopy(), validFrom));
+            completed.accept(
+                    new ObjectHistory.Logged(first.first(), position, first.base(), first.isCopy(), validFrom));
         }
     }
 

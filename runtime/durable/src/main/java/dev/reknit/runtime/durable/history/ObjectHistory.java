@@ -440,7 +440,8 @@ public final class ObjectHistory {
             // A new file is missed if it is gone or is not too late, and no copy was logged since the previous file.
             if (number > newest
                     && (file == null || includesFile.test(file.snapshot()))
-                    && logged.subMap(newestListedAt, each.getKey()).values().stream().noneMatch(Logged::isCopy)) {
+                    && logged.subMap(newestListedAt, each.getKey()).values().stream()
+                            .noneMatch(Logged::isCopy)) {
                 return false;
             }
             // An entry without a newer file only repeats an earlier entry, so that the journal can be pruned past the

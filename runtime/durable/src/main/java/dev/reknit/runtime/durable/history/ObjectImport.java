@@ -48,6 +48,7 @@ import org.jspecify.annotations.Nullable;
 public final class ObjectImport {
     /** The method names in the two transaction records that enclose an import. */
     private static final String BEGINS = "reknit.restore";
+
     private static final String ENDS = "reknit.restored";
     private static final Moment NOW = new Moment(Instant.MAX, Long.MAX_VALUE);
     private static final JournaledMethods NO_METHODS = JournaledMethods.of(MethodHandles.lookup());

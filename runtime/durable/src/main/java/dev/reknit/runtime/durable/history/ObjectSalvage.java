@@ -83,8 +83,8 @@ public final class ObjectSalvage {
         List<ObjectHistory.Recipe> withCalls = new ArrayList<>();
         salvage.timeline
                 .identities(each -> !each.records().isEmpty() || !each.isSelfContained())
-                .forEachOrdered(each ->
-                        salvage.checkStates(each, unrecoverable.contains(each), missingFiles.contains(each), withCalls));
+                .forEachOrdered(each -> salvage.checkStates(
+                        each, unrecoverable.contains(each), missingFiles.contains(each), withCalls));
         salvage.forEachState(withCalls, salvage::checkCalls);
         salvage.rollBackPartners();
         return salvage.write();

@@ -89,7 +89,8 @@ public final class Timeline {
     }
 
     /** As the other constructor. If {@code only} is not null, only that object is indexed, which saves memory. */
-    public Timeline(List<Store> stores, Moment moment, Set<String> backupFiles, long backupEnd, @Nullable Identity only) {
+    public Timeline(
+            List<Store> stores, Moment moment, Set<String> backupFiles, long backupEnd, @Nullable Identity only) {
         this(stores, moment, backupFiles, backupEnd, only, Long.MAX_VALUE);
     }
 

@@ -60,7 +60,12 @@ public final class DurableObject {
             Function<DurableObject, StateTypes> types,
             CallJournal.Factory journal) {
         this.context = new ObjectContext(
-                object.self(), object.type(), object.identity(), store.context(), types.apply(this), this::stopCheckpointer);
+                object.self(),
+                object.type(),
+                object.identity(),
+                store.context(),
+                types.apply(this),
+                this::stopCheckpointer);
         this.store = store;
         this.origin = new ObjectOrigin(this, object.byContainer());
         this.checkpointer = new Checkpointer(context, journal, store::pruneJournal);

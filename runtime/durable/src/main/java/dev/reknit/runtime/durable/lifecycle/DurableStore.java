@@ -85,6 +85,7 @@ public final class DurableStore {
 
     /** The journal records of each object. */
     private final LogIndex index;
+
     private final CheckpointIndex checkpointIndex;
 
     /** The journal's record of the checkpoints and deletions; {@code checkpointIndex} has the files that exist. */

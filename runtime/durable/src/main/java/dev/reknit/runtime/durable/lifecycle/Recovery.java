@@ -191,8 +191,8 @@ public final class Recovery implements ReplayListener {
         PackedObject packed = source.packed();
         recordsToReplay = (logged == null ? 0 : logged.entries())
                 + (packed == null ? 0 : packed.records().size());
-        ReplayResult result =
-                object.journal().resume(self, source, source.number(), position, hash, object.types(), partsByNumber, this);
+        ReplayResult result = object.journal()
+                .resume(self, source, source.number(), position, hash, object.types(), partsByNumber, this);
         position = Math.max(position, object.log().last());
         hash = object.journal().hash();
         return result;

@@ -44,6 +44,7 @@ public final class Durables {
     private final Environment environment;
     /** Checks classes for code that may behave differently in a replay. */
     private final ReplayHazards hazards;
+
     private final Homes homes;
     private final Map<Class<?>, KeyedObjects> keyed = new ConcurrentHashMap<>();
     /** The cache of each store, by the name of the store. */

@@ -111,7 +111,9 @@ public final class KeyedObjects {
             }
             Identity identity = identity(key);
             Activation activation = new Activation(
-                    identity, /* replacesProvisional= */ factory != null || registeredFactory != null, /* movable= */ true);
+                    identity,
+                    /* replacesProvisional= */ factory != null || registeredFactory != null,
+                    /* movable= */ true);
             Activation other = loading.putIfAbsent(identity, activation);
             if (other == null) {
                 try {

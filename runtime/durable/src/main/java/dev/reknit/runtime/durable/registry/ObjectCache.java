@@ -46,6 +46,7 @@ final class ObjectCache {
     private final Cache<Entry, Entry> entries;
     /** The highest weight of one entry. A weight is an estimate of heap space in bytes. */
     private final long maxWeight;
+
     private final PinnedObjects pinned;
     /** The entries that {@link #maintain} has to weigh again; each has {@code awaitsReweighing} set. */
     private final Queue<Entry> grown = new ConcurrentLinkedQueue<>();

@@ -59,6 +59,7 @@ final class PinnedObjects {
 
         /** The bytes that the object counts for; 0 while it is not in the queue. */
         private volatile long bytes;
+
         private volatile boolean isUnsaved;
 
         Pin(ObjectCache.Entry entry) {

@@ -68,6 +68,7 @@ final class ReplicaCall {
     private final ReplicaAlignment alignment;
     /** The arguments. When a vote replaces the primary, parts of its state among them become those of the new one. */
     private @Nullable Object[] arguments;
+
     private Round round; // Collects the replicas' outcomes and votes for the pool, which ejects unfit ones.
 
     /** Whether the primary has called the proxy. */
@@ -433,6 +434,7 @@ final class ReplicaCall {
         private final List<Replica> voters;
         /** The arguments for each voter, at its index in {@link #voters}. */
         private final List<@Nullable Object[]> given = new ArrayList<>();
+
         private final List<Attempt> attempts = new ArrayList<>();
         private BitSet majority = new BitSet();
 

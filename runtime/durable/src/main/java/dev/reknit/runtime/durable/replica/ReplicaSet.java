@@ -53,6 +53,7 @@ public final class ReplicaSet implements ObjectExtension {
 
     /** The limit of {@link #isLarge}, for the sum of numbered parts, journaled calls and changes. */
     private static final long MAX_CHEAP_PARTS_AND_CALLS = 1_000;
+
     private static final String STANDBY =
             "this replica is a standby. Call the object that new has returned; do not hand out this, or lambdas that use it";
 
@@ -60,10 +61,12 @@ public final class ReplicaSet implements ObjectExtension {
     private final List<Replica> all;
     /** Whether the standbys are hot, warm or cold. */
     private final Standby standby;
+
     private final boolean votes;
     private final ReplicaPool pool;
     /** The lock of the proxy, which is also that of the primary's place. */
     private final InstanceLock lock;
+
     private volatile Replica primary;
 
     /**

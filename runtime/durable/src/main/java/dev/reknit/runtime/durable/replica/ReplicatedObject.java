@@ -63,14 +63,16 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     /** These methods read the local copy without asking other members. */
     private static final Set<String> LOCAL_METHODS = Set.of("toString()", "hashCode()", "equals(Object)");
 
-    private static final String UNJOURNALED_CHANGE = "the object is replicated, and only journaled calls reach other members;"
-            + " annotate the method with @Journaled";
+    private static final String UNJOURNALED_CHANGE =
+            "the object is replicated, and only journaled calls reach other members;"
+                    + " annotate the method with @Journaled";
     private static final String CALL_HOLDS_MONITOR =
             "it is replicated, and a call must not hold its monitor while it waits for the cluster; remove"
                     + " synchronized from the method. If there is none, weave the class with this version of Reknit";
 
     /** The application's object. */
     private final Object self;
+
     private final InstanceLock lock;
     private final Identity identity;
     private final ReplicatedStore store;
@@ -79,6 +81,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     private final StateTypes types;
     /** Encodes journaled calls for the cluster, and runs those that arrive from its log. */
     private final OrderedCalls calls;
+
     private final DurableClass type;
     private final Member member;
     /** Tracks the objects of the state. Each {@link #load} replaces it. */
@@ -127,7 +130,8 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         this.type = type;
         this.member = identity.member();
         this.parts = new ReplicaParts(self, identity, types);
-        journal.close(CALL_HOLDS_MONITOR); // Calls go to the cluster; one that reaches this journal directly is rejected.
+        journal.close(
+                CALL_HOLDS_MONITOR); // Calls go to the cluster; one that reaches this journal directly is rejected.
     }
 
     /**

@@ -247,8 +247,9 @@ final class CommittedReads {
         boolean isReplaced = copy.image() != fetched.known;
         boolean isCurrent = false;
         try {
-            isCurrent =
-                    copy.hasEnded() || fetched.version.isIn(copy.image()) || (!isReplaced && copy.update(fetched.version));
+            isCurrent = copy.hasEnded()
+                    || fetched.version.isIn(copy.image())
+                    || (!isReplaced && copy.update(fetched.version));
         } finally {
             if (!isCurrent) {
                 lock.unlock();

@@ -189,7 +189,8 @@ final class ConstructedState {
         if (savedClasses.stream()
                 .anyMatch(
                         each -> !each.isInstance(self) && UnsavedFields.of(each).mayHaveCache())) {
-            boolean hasAfterRecovery = hasAfterRecovery(self.getClass()) || savedClasses.stream().anyMatch(ConstructedState::hasAfterRecovery);
+            boolean hasAfterRecovery = hasAfterRecovery(self.getClass())
+                    || savedClasses.stream().anyMatch(ConstructedState::hasAfterRecovery);
             // The parts whose fields the task of captureCaches restores.
             Set<Object> restored = Collections.newSetFromMap(new IdentityHashMap<>());
             captured.forEach(each -> restored.add(each.holder));

@@ -100,6 +100,7 @@ final class ObjectCopy {
 
     /** The key and factory of the lookup; null until {@link #constructedBy} is called. */
     private volatile @Nullable Object key;
+
     private volatile @Nullable Function<Object, ?> factory;
     /** Whether the object is closed permanently, by {@link #end}, {@link #close} or {@link #givesWay}. */
     private volatile boolean ended;
@@ -316,7 +317,8 @@ final class ObjectCopy {
 
             // Keep the live parts, unless the new image does not continue the history of the old one.
             if (next.follows(image)) {
-                replacedState = new Former(foreignChanges(), foreignChanges().takeParts(constructed.keptParts(), returned));
+                replacedState =
+                        new Former(foreignChanges(), foreignChanges().takeParts(constructed.keptParts(), returned));
             }
             // Put the successor in the place of the former DurableObject.
             successor.context().extend(extension);

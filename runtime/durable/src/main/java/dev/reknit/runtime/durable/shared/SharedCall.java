@@ -47,6 +47,7 @@ final class SharedCall implements Residence.Completion {
 
     /** The transaction of the outermost call; null if that call is not atomic. */
     private final @Nullable AtomicUnit unit;
+
     private final List<Rows> stores = new ArrayList<>(1);
     /** Whether any locked object has ever been updated from the database. Only then can a part be out of date. */
     private boolean hasUpdatedObject;

@@ -411,7 +411,8 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
             return CompletableFuture.completedFuture(null);
         }
         if (reason == CheckpointReason.LOG_SIZE
-                && ((lock.isHeldByCurrentThread() && copy.postponesCheckpoint()) || sizeCheckpointRequested.getAndSet(true))) {
+                && ((lock.isHeldByCurrentThread() && copy.postponesCheckpoint())
+                        || sizeCheckpointRequested.getAndSet(true))) {
             return CompletableFuture.completedFuture(null);
         }
         try {

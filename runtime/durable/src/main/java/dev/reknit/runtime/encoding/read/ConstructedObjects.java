@@ -61,6 +61,7 @@ final class ConstructedObjects {
     private final StateReader reader;
     /** Restores the mutable objects inside immutable (<i>fixed</i>) ones. */
     private final FixedParts fixed;
+
     private final AssignedFinals assigned;
 
     /** Null unless all final fields get their saved values. */

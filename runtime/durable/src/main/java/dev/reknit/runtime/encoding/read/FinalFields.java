@@ -76,7 +76,10 @@ final class FinalFields {
      * @param make instantiates one
      */
     static void deepestFirst(
-            StoredGraph stored, int start, java.util.function.IntPredicate isPending, java.util.function.IntConsumer make) {
+            StoredGraph stored,
+            int start,
+            java.util.function.IntPredicate isPending,
+            java.util.function.IntConsumer make) {
         Deque<Integer> stack = new ArrayDeque<>();
         Set<Integer> seen = new HashSet<>();
         stack.push(start);

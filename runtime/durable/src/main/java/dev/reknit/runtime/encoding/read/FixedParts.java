@@ -106,7 +106,10 @@ final class FixedParts {
         for (Object each : contents.subList(Math.min(1, contents.size()), contents.size())) {
             isAligned = isAligned && !in.atEnd() && matches(in, each);
         }
-        pair(saved, isAligned ? referredObjects(to -> Serializers.of(existing).write(existing, to)) : List.of(), existing);
+        pair(
+                saved,
+                isAligned ? referredObjects(to -> Serializers.of(existing).write(existing, to)) : List.of(),
+                existing);
     }
 
     /** Reads a saved value, and returns whether it fits a constructed one. Inline values must be equal. */

@@ -431,8 +431,7 @@ public final class ObjectLoader implements ReadContext {
         }
         // Avoid a stack overflow: create a long chain of final fields from its far end.
         if (depth > MAX_DEPTH / 2) {
-            FinalFields.deepestFirst(
-                    stored, slot, each -> slots.objects[each] == null && !begun.get(each), this::make);
+            FinalFields.deepestFirst(stored, slot, each -> slots.objects[each] == null && !begun.get(each), this::make);
             made = slots.objects[slot];
             return made != null ? made : make(slot);
         }

@@ -47,6 +47,7 @@ public final class StoredGraph {
     private final List<StoredClass> classes = new ArrayList<>();
     /** The further chunks of each object that has any. The keys of this map and the next two are slots. */
     private final Map<Integer, List<Piece>> pieces = new HashMap<>();
+
     private final Map<Integer, EditedCollection> edited = new HashMap<>();
     private final Map<Integer, EditedFields> editedFields = new HashMap<>();
 

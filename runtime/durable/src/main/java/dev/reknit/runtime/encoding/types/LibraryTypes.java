@@ -195,7 +195,8 @@ public final class LibraryTypes {
                 || FieldsSerializer.levels(type).stream()
                         .flatMap(each -> Stream.of(each.getDeclaredFields()))
                         .filter(each -> !Modifier.isStatic(each.getModifiers()))
-                        .allMatch(each -> Modifier.isFinal(each.getModifiers()) && isImmutableFieldType(each.getType(), seen));
+                        .allMatch(each ->
+                                Modifier.isFinal(each.getModifiers()) && isImmutableFieldType(each.getType(), seen));
     }
 
     private static boolean isImmutableFieldType(Class<?> type, Set<Class<?>> seen) {

@@ -48,6 +48,7 @@ public final class EditHistories {
     private final ObjectTable table;
     /** The reused key for lookups. */
     private final Key probe = new Key();
+
     private Map<Key, History> byNumber = new HashMap<>();
 
     /** While the whole graph is encoded, the histories from before that encoding. */

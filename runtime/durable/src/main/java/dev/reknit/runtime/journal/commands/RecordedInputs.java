@@ -42,6 +42,7 @@ public final class RecordedInputs {
 
     /** Whether {@link #nanos} is set. */
     private boolean hasNanos;
+
     private boolean timeRead;
     private long seed;
 
@@ -56,6 +57,7 @@ public final class RecordedInputs {
 
     /** The number of calls of {@link #nanoTime} so far. */
     private long nanoReadings;
+
     private @Nullable RandomGenerator numbers;
     /** The number of seeds that {@link #nextSeed} has returned. */
     private long seedCount;

@@ -155,7 +155,12 @@ public final class Replay implements RecordReader {
         Map<Integer, Long> numbers = entry.returned() ? Identities.read(data) : Map.of();
         try {
             Map<Integer, Object> parts = Identities.find(numbers, partsByNumber, position, invoker);
-            invoke(position, entry, method(position, invoker), decodeArguments(position, invoker, parts, data), parts.values());
+            invoke(
+                    position,
+                    entry,
+                    method(position, invoker),
+                    decodeArguments(position, invoker, parts, data),
+                    parts.values());
         } catch (ReplayException impossible) {
             if (!listener.isGivenUp(position)) { // Only the user may allow an entry to be discarded.
                 throw impossible;
@@ -188,7 +193,8 @@ public final class Replay implements RecordReader {
                     null);
         }
         if (!same) {
-            reportDivergence(lastReplayedPosition, lastInvoker == null ? "nothing" : lastInvoker.called(), entry.before());
+            reportDivergence(
+                    lastReplayedPosition, lastInvoker == null ? "nothing" : lastInvoker.called(), entry.before());
         }
     }
 
