@@ -185,7 +185,7 @@ public final class CallGraph {
         }
     }
 
-    /** Registers a class as an instance of a type and its supertypes, and resolves the calls that name those types. */
+    /** Registers an instantiated class under a type and its supertypes, and resolves the calls that name them. */
     private void registerAs(String type, String supertype) {
         if (instantiated
                 .computeIfAbsent(supertype, any -> new LinkedHashSet<>())

@@ -14,9 +14,9 @@ import net.bytebuddy.jar.asm.Type;
  * equivalent Java code. Stack map frames are written explicitly, so that no other class has to be read.
  */
 final class AttemptsWrapper {
-    // An admission is a policy that must see every call, such as a circuit breaker. It has a numbered slot in the
-    // policy chain (Way), and gives each call a ticket of type long. The generated code enters the admissions, calls
-    // the next tier ("inner"), and leaves them. Only a call that cannot end on this fast path gets a Run.
+    // An admission is the fast path of a policy that must see every call, such as a circuit breaker. It has a numbered
+    // slot in the policy chain (Way), and gives each call a ticket of type long. The generated code enters the
+    // admissions, calls the next tier ("inner"), and leaves them. Only a call that cannot end on this path gets a Run.
 
     private static final String SELF_AND_ARGUMENTS = "Ljava/lang/Object;[Ljava/lang/Object;";
     private static final String CHAIN_AND_TICKETS = "L" + Names.WAY + ";[J";

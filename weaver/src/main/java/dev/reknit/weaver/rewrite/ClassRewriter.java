@@ -69,7 +69,7 @@ public final class ClassRewriter extends ClassVisitor {
      */
     private final Map<String, Set<String>> handledCalls = new LinkedHashMap<>();
 
-    /** Set by {@link #callLoggingBodies}; in an untracked class, no method has such a body. */
+    /** Set by {@link #callLoggingBodies}; until then, no method has such a body. */
     private Function<MethodModel, @Nullable LoggingBody> loggingBodies = method -> null;
     /** The gate through which constructors register their objects; null if the class is not durable. */
     private @Nullable Constant durable;

@@ -258,7 +258,7 @@ public final class Configured {
     /** Returns the name of a method's configuration; empty for none. */
     private String configurationName(ClassModel type, MethodModel method, ClassIndex index) {
         Optional<Declarations.Found> found = new Declarations(type, index).find(method, CONFIGURED_ANNOTATION);
-        // A setting that selects a configuration takes precedence over @Configured.
+        // A setting takes precedence over @Configured, but a key of the class does not replace a method's annotation.
         for (String key : target(type, method)
                 .configurations(found.isPresent() && found.get().on() != null)) {
             Setting setting = settings.get(key);

@@ -49,7 +49,7 @@ public final class Selection {
     // - It is left unchanged: it has no policy, cannot be woven, or has an error but may run unguarded.
     //
     // An Applied is one policy annotation with its values and its origin, and guard() is its kind. A qualifier, such as
-    // @Idempotent or @Classify, only modifies other policies. A recorded method is a workflow method or a step.
+    // @Idempotent or @Classify, only modifies other policies. A recorded method is a workflow, step or undo method.
 
     private static final int GENERATED = Opcodes.ACC_SYNTHETIC;
     private static final String SKIPPED_AS_GENERATED =

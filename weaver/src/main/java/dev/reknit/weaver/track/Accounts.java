@@ -52,7 +52,9 @@ final class Accounts {
         return checkpointed ? account.ofCopied(type, whyNotTracked(type)) : List.of();
     }
 
-    /** Returns the roles of a class's fields that are not state, and of all fields of the unwoven ones among its parts. */
+    /**
+     * Returns the roles of a class's fields that are not state, and of all fields of the unwoven ones among its parts.
+     */
     List<Role> roles(ClassModel type, Set<String> parts, LibraryClasses libraries, boolean isOnlyRolledBack) {
         List<Role> roles = new ArrayList<>();
         type.fields().stream()

@@ -40,7 +40,10 @@ final class AllowedClasses {
         return String.join(",", allowed.names);
     }
 
-    /** Returns the binary names of the classes, and superclasses, that are not internal to the serialized form of a library. */
+    /**
+     * Returns the binary names of the classes, and superclasses, that are not internal to the serialized form of a
+     * library.
+     */
     static Set<String> exposed(ClassModel type, List<MethodModel> journaled, ClassIndex index, Subtypes subtypes) {
         AllowedClasses allowed = new AllowedClasses(index, subtypes, true);
         allowed.add(StateTypes.of(type, journaled, index));

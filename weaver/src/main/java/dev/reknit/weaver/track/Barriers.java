@@ -20,7 +20,7 @@ final class Barriers extends Operands {
     // The barriers, by the instruction that causes them:
     // - Entry of a lambda or checkpointed method: report the object parameters to the undo log (visitCode).
     // - Field write: log the old values. Field read: copy the value if it may be untracked (visitFieldInsn).
-    // - Array store or System.arraycopy: log the elements. Load of a reference: copy it if it is untracked (visitInsn).
+    // - Array store or System.arraycopy: log the elements. Element load: copy an untracked object (visitInsn).
     // - An array escapes, that is, is stored, returned or passed where code without barriers can write to it: save the
     //   whole array (saveEscapingArray).
     // - Call that may change its receiver or arguments without barriers: the "touch" barriers that TouchRules chooses.
@@ -40,7 +40,7 @@ final class Barriers extends Operands {
     /** Tells whether a constructor has called {@code super(...)}; until then, no barrier may receive {@code this}. */
     private final Construction construction;
 
-    /** The number of local variables that the barriers need, including those of the method; 0 if they need none. */
+    /** The number of local variables that the barriers need, including those of the method if they add any. */
     private int localsNeeded;
 
     private int barrierCount;

@@ -20,7 +20,7 @@ final class Decisions {
     /** For each class, the number of other nests for which it needs barriers. */
     private final Map<String, Integer> bound = new HashMap<>();
 
-    /** For each woven class, the nest description with which it was woven. */
+    /** For each class that is woven with barriers, its final nest description. */
     private final Map<String, TrackedNest> given = new HashMap<>();
 
     /** The classes that must read the time and random values through the journal. */

@@ -103,8 +103,8 @@ record FieldChoice(ClassIndex index, boolean handles, BiPredicate<ClassModel, Fi
     }
 
     /**
-     * Returns whether only a class's own, woven code can change its instances. A record is not woven, so it cannot report
-     * that a mutable component was read.
+     * Returns whether only a class's own, woven code can change its instances. A record is not woven, so it cannot
+     * report that a mutable component was read.
      */
     private boolean reportsOwnWrites(ClassModel type, ClassModel holder) {
         if ("java/lang/Record".equals(type.superName())) {

@@ -15,8 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which classes of a state belong to a library or to another module. They are not woven, so the runtime treats them alike under the
- * agent and after a build. Safe for use by several threads.
+ * Decides which classes of a state belong to a library or to another module. They are not woven, so the runtime
+ * treats them alike under the agent and after a build. Safe for use by several threads.
  */
 final class LibraryClasses {
     private final ClassIndex index;
@@ -73,7 +73,9 @@ final class LibraryClasses {
         return origin.kind() != Origin.Kind.OWN && !applications.contains(new Application(index, origin, null));
     }
 
-    /** Returns the value of {@code state} that selects a class which only the package rule has woven; otherwise null. */
+    /**
+     * Returns the value of {@code state} that selects a class which only the package rule has woven; otherwise null.
+     */
     @Nullable
     String assumedPattern(ClassModel type) {
         for (Application each : byPackage) {

@@ -75,7 +75,7 @@ final class SavedMembers {
         if (saved.assumed() != null) {
             addConstant(PackageRule.MARK, "Ljava/lang/String;", saved.assumed());
         }
-        // Objects are created from stored data, rather than by the class's own constructors.
+        // made(): objects are created from stored data, rather than by the class's own constructors.
         if (saved.made()) {
             writeConstructor();
         }

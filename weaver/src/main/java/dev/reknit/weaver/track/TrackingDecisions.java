@@ -39,11 +39,11 @@ public final class TrackingDecisions {
     // Terms:
     // - An owner is a class with checkpointed state, and the types in that state are "owned".
     // - A class has "passed" (letPass) if it was finally left untracked.
-    // - A helper is a class that is rewritten only to read the time and random values through the journal (Helpers).
+    // - A helper is a class that is rewritten to read the time and random values through the journal (Helpers).
     //
-    // Usual order of calls: a build starts with survey. Then each class goes to mayConcern, followed by letPass, by
-    // woven if it is already woven, or by nest, which makes the decision. The other public methods serve the later
-    // passes and the report.
+    // Usual order of calls: a build starts with survey. Then each class goes to letPass if Weaver.mayConcern rejects
+    // it, to woven if it is already woven, and otherwise to nest, which makes the decision. The other public methods
+    // serve the later passes and the report.
 
     /** The class that all code with barriers refers to. */
     private static final String LOG = "dev/reknit/runtime/state/UndoLog";
@@ -266,7 +266,8 @@ public final class TrackingDecisions {
         for (Member each : nestMembers.members().values()) {
             saving.addRecorded(each.type(), types);
         }
-        // The roots are the reasons to track the nest: its checkpointed or owned classes, and their superclasses.
+        // The roots are the reasons to track the nest: its checkpointed or owned classes, and those of its classes
+        // that any such class extends.
         Roots roots = Roots.of(nestMembers, plans, types, saving.types());
         if (roots.isEmpty() || !areAllEligible(nestMembers, plans)) {
             return null;

@@ -43,9 +43,9 @@ public final class TrackingRewriter extends ClassVisitor {
     private final ClassReader classFile;
     private final ClassModel type;
     private final TrackedNest nest;
-    /** The logged fields of this class; null if it has barriers only for the fields of other classes. */
+    /** The logged fields of this class; null if its objects do not log their changes. */
     private final @Nullable TrackedClass tracked;
-    /** Null unless objects of this class are written to a store. */
+    /** The saved fields of this class; null unless it is made saveable. */
     private final @Nullable SavedClass saved;
 
     private final ClassIndex index;

@@ -66,7 +66,10 @@ public final class TransientFields {
         }
     }
 
-    /** Returns the transient fields that a class writes to its serialized form, unless it can rebuild them after recovery. */
+    /**
+     * Returns the transient fields that a class writes to its serialized form, unless it can rebuild them after
+     * recovery.
+     */
     private static Set<String> serialized(ClassModel type, ClassIndex index) {
         Set<String> fields = new TreeSet<>();
         for (MethodModel each : type.methods()) {

@@ -87,7 +87,8 @@ public final class TransientInitializers {
     /**
      * As {@link #ofSaved(ClassModel, ClassIndex)}.
      *
-     * @param defaults receives those initializers, and also the ones whose value some constructors overwrite, but not all
+     * @param defaults receives those initializers, and also the ones whose value some constructors overwrite, but
+     *     not all
      */
     public static Map<String, Initializer> ofSaved(
             ClassModel type, ClassIndex index, Map<String, Initializer> defaults) {

@@ -61,7 +61,10 @@ public final class UnsaveableState extends MethodVisitor {
         return found;
     }
 
-    /** Returns the fields whose initializer creates a lock object, or a lambda or clock that only a woven class can name. */
+    /**
+     * Returns the fields whose initializer creates a lock object, or a lambda or clock that only a woven class can
+     * name.
+     */
     static Set<String> namedByWeaving(ClassModel type, ClassIndex index) {
         Map<String, Initializer> initializers = TransientInitializers.ofSaved(type, index);
         Set<String> named = new TreeSet<>();

@@ -75,7 +75,9 @@ public final class RecordedMethods {
         return method != null && new RecordedMethods(subject.type(), subject.index()).step(method) != null;
     }
 
-    /** Returns whether a call names a step that is neither private nor static, or an abstract method like a known step. */
+    /**
+     * Returns whether a call names a step that is neither private nor static, or an abstract method like a known step.
+     */
     public static boolean mayReachStep(
             String owner, String name, String descriptor, ClassIndex index, Set<String> knownSteps) {
         ClassModel called = RawClassFile.isPlatform(owner) || owner.startsWith("[")
