@@ -70,8 +70,7 @@ public record Key(String type, String method, String parameters, String policy, 
      * @throws IllegalArgumentException if it can have no effect; the message says why, and suggests a spelling
      */
     public static Key parse(String text, Policies policies) {
-        // Keys that concern no policy: fixed keys, and those of storage. Their attribute only identifies the kind of
-        // key.
+        // First the keys that name no policy: the fixed keys, and those of storage.
         if (OWN.contains(text)) {
             return new Key("", "", "", "", WITHOUT_POLICY.contains(lastPart(text)) ? lastPart(text) : text);
         }

@@ -169,8 +169,8 @@ public final class Overrides {
         }
         String policy = written.annotationType().getSimpleName();
         Compatibility library = library();
-        // An instance is the other library's named set of settings. Without a named configuration, its name selects
-        // one.
+        // An instance is the other library's named set of settings. If no named configuration was selected, the name
+        // of the instance selects one.
         String instance = library == null ? "" : instanceName(written);
         String selected = configurationName.isEmpty() ? instance : configurationName;
         Setting enabled = find(target.switches(policy, selected));

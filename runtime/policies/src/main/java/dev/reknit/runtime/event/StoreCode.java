@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The codes of {@link StoreEvent.Noticed}: conditions of stores, backups, shipping and durable objects. */
 public enum StoreCode implements Condition {
-    // The arguments: severity, message, the names of the values, and the fix (empty if there is no fixed one).
     BACKUP_FAILED(ERROR, "backup failed", "store target failure", ""),
     BACKUP_FOUND_DAMAGE(WARN, "backup found damage or a loss of data", "store target reason", ""),
     BACKUP_TARGET_MISSING(

@@ -151,7 +151,10 @@ record LocationParser(Path base, String home, boolean windows) {
                 : "";
     }
 
-    /** Chooses between the interpreted and the literal meaning of a value; the literal one wins if it has data. */
+    /**
+     * Chooses between the interpreted and the literal meaning of a value. The literal one wins if only it has data; the
+     * value is rejected if they are different places that both have data.
+     */
     private Path local(String value, String text, String literal) {
         Path intended;
         try {

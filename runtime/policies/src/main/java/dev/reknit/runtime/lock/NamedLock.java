@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>{@link #request} queues it. Unless the lock is {@link #busy}, {@link #serveNext} follows at once.
- *   <li>{@link #poll} asks the store for the first request. If the store refuses or is unavailable, {@link #pollLater}
- *       repeats that with a growing pause, until the request is granted, fails or is withdrawn.
+ *   <li>{@link #poll} asks the store on behalf of the first request. If the store refuses or is unavailable,
+ *       {@link #pollLater} repeats that with a growing pause, until the request is granted, fails or is withdrawn.
  *   <li>When the lease is released, or the polling request has failed or is withdrawn, {@link #scheduleNext} continues
  *       with the next request.
  * </ol>

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class Metrics {
-    // Policies record into the instruments of a MeterSet, which show registers. A Meter is what exporters see: it
+    // Policies record into the instruments of a MeterSet, which show() registers. A Meter is what exporters see: it
     // combines the instruments that have the same id. Meters are created lazily by the collect methods, at a reading
     // or, while there are subscribers, as soon as a set changes.
 

@@ -111,7 +111,7 @@ final class RateLimitPolicy implements Policy {
 
     @Override
     public Layer around(Run run, long ticket) {
-        // The first attempt got its permit on the fast path, where it has not been counted yet.
+        // With this ticket, the first attempt got its permit on the fast path, but has not been counted yet.
         if (ticket == Admission.QUIET) {
             meters.asked(true);
         }

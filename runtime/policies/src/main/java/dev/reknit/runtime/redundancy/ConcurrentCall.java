@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link #begun} or {@link #await} starts the call. Each {@link Attempt} is <i>settled</i> once: by {@link #ended}
  * if the instance answers, by {@link #hung} if its time is up, by {@link #notStarted} if it gets no thread, or by being
- * <i>left</i>, which means cancelled. The first three lead to {@link #judge}.
+ * <i>left</i>, which means cancelled. The first three normally lead to {@link #judge}.
  */
 final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
     private final Failover failover;

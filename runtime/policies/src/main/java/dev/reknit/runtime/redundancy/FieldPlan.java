@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class FieldPlan {
     private final MethodHandles.Lookup lookup;
     private final Site site;
-    /** Whether the field is static, so that there is no owner object. */
+    /** Whether the methods that the annotation names must be static: for a static field, and for replicas. */
     private final boolean ofStatic;
 
     private final Strategy strategy;

@@ -57,7 +57,7 @@ public abstract class Front {
      * Begins the attempt, and returns the member in the given slot. The prefix of this method's name avoids a clash
      * with a method of the interface.
      *
-     * @throws Detour if the call must leave the fast path, to check first whether it is idempotent; the generated
+     * @throws Detour if the call must leave the fast path, to check the attempt marks first; the generated
      *     method passes the detour to {@link #failed}
      */
     protected final Object reknit$instance(Object slot) {

@@ -365,7 +365,10 @@ final class OutlierDetector {
         return ejection;
     }
 
-    /** Ejects an instance. Returns null if it is already ejected, or the allowed share is used up, which demotes it. */
+    /**
+     * Ejects an instance. Returns null if it is already ejected, or if the allowed share is used up; it is then demoted
+     * instead, unless {@code maxEjectedPercent} is 0.
+     */
     @GuardedBy("this")
     private @Nullable Ejection eject(Entry entry, Object[] group, long now) {
         if (entry.keptAway(now) && !entry.onTrial) {

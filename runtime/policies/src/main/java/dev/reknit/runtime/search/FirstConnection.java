@@ -31,7 +31,7 @@ final class FirstConnection {
                     + "reactor\\.adapter|dev\\.reknit|org\\.aspectj|okhttp3|okio|retrofit2|"
                     + "org\\.springframework\\.(web|http|aop|cglib|util))\\..*");
 
-    /** The methods of {@code HttpURLConnection} whose frames show that a connection may not be the first. */
+    /** The methods behind {@code HttpURLConnection} whose frames show that a connection may not be the first. */
     private static final Pattern SECOND_CONNECTION =
             Pattern.compile("followRedirect0?|parseHTTP(Header)?|writeRequests");
 

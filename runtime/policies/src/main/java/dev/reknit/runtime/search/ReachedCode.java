@@ -229,7 +229,7 @@ record ReachedCode(
 
     /**
      * A breadth-first walk through the application's methods. {@link #enter} queues the <i>uses</i> in a method: its
-     * calls, field accesses and lambdas. {@link #visit} examines one use, and may enter further methods. {@link
+     * calls, field reads and lambdas. {@link #visit} examines one use, and may enter further methods. {@link
      * #finish} empties the queue and returns the result.
      */
     private static final class Walk {
@@ -278,7 +278,7 @@ record ReachedCode(
                             || each.startsWith(method.getName() + "_aroundBody"));
         }
 
-        /** Drops the pending calls of the woven body of a method, which {@link #begin} has already entered. */
+        /** Drops the pending calls to the woven body of a method, which {@link #begin} has already entered. */
         void skipBody(String name) {
             pending.removeIf(
                     each -> each.name().startsWith("reknit$") && each.name().endsWith(name));

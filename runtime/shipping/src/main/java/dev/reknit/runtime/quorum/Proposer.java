@@ -72,7 +72,7 @@ final class Proposer {
      * Creates a proposer that has yet to discover the membership.
      *
      * @param seeds the places to ask for the membership
-     * @param decides tests whether a set of votes is sufficient; any two sufficient sets must intersect
+     * @param isMajorityOf tests whether a set of votes is sufficient; any two sufficient sets must intersect
      */
     Proposer(Rounds rounds, List<String> seeds, BiPredicate<Membership, Set<Long>> isMajorityOf) {
         this.rounds = rounds;

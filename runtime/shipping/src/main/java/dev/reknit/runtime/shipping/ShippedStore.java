@@ -21,7 +21,7 @@ final class ShippedStore extends ForwardingStore {
     private final AtomicLong appended = new AtomicLong();
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** Set by {@link #end}. While it is set, each acknowledgement first lets shipping catch up. */
+    /** Set by {@link #end}. Each acknowledgement then first lets shipping catch up, until that fails. */
     private volatile boolean ending;
 
     ShippedStore(Shipping shipping) {

@@ -44,7 +44,7 @@ final class Shipper {
     private final Clock clock;
     private final ShippingListener listener;
     private final @Nullable KeyProvider keys;
-    /** Set by a failed heartbeat or sweep, so that the next shipment confirms the term first. */
+    /** Set if a heartbeat fails or a sweep finds damage, so that the next shipment confirms the term first. */
     private final AtomicBoolean mustConfirmTerm = new AtomicBoolean();
     /** The objects that sweeps have found missing or damaged, which the next shipment replaces. */
     private final AtomicReference<Set<String>> lost = new AtomicReference<>(Set.of());

@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
  * threads, so that none of them delays the log. Thread-safe.
  *
  * <p>After {@link #start}, calls pass {@link #awaitAcknowledgeable}, which waits for the lease and the loss limit. To
- * close, {@link #settle} makes the final shipment, {@link #resign} gives up the lease, and {@link #stop} ends the
- * threads. A failed round is repeated; only {@link #fail} stops the store for good.
+ * close, {@link #settle} makes the final shipment, and {@link #stop} ends the threads. If the process is about to exit,
+ * {@link #resign} follows {@code settle} instead, and gives up the lease. A failed round is repeated; only
+ * {@link #fail} stops the store for good.
  */
 final class Shipping implements ShippingListener {
     private static final Duration BACKUP_POLL = Duration.ofSeconds(5);

@@ -102,7 +102,7 @@ final class Sweeper {
     }
 
     /**
-     * Returns the objects to read back for the hourly scrub, the least recently verified first; empty if none is due.
+     * Returns a sample of the least recently verified objects for the hourly scrub; empty if none is due.
      */
     private Set<String> scrubSample(Map<String, List<Extent>> needed, long now) {
         Set<String> sample = new HashSet<>();
@@ -177,10 +177,10 @@ final class Sweeper {
             boolean endsRun = each.name.token() != next.name.token();
             boolean isLatestOfItsKind =
                     next.name.equals(current.name) || (endsRun && next.name.token() == current.name.token());
+            // In each quarter, sampled.add is true for the first generation that ends a run, and for the first other.
             if (next.followsErasure) {
                 kept.clear();
                 sampled.clear();
-                // sampled.add is true for the first generation of a quarter, and for the first that ends a run.
             } else if (now - next.millis < graceMillis
                     && (sampled.add(List.of(each.millis * SAMPLES / graceMillis, endsRun))
                             || isLatestOfItsKind

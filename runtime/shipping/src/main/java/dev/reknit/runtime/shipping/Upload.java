@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
  * all files, or a {@link #tail}, which adds their growth. At the site, a file is a list of {@linkplain Extent extents}:
  * ranges of bytes within objects, into which a {@link Bundler} packs the data.
  *
- * <p>A <i>cargo</i> is a store or a backup repository. A <i>segment</i> is a file of the store's log. A {@code Part}
+ * <p>A <i>cargo</i> is a store or a backup repository. A <i>segment</i> is a file of the journal. A {@code Part}
  * describes a file to ship, by its size ({@code bytes}) and the end of its valid content ({@code end}).
  */
 final class Upload {
@@ -214,7 +214,7 @@ final class Upload {
 
     /**
      * Verifies a local file, and compares it with the extents that were sent. If it is damaged, the site's copy is
-     * substituted. If it differs, it is sent again, unless the site can keep records that it has lost.
+     * substituted. If it differs, it is sent again, unless the site can keep the records that were lost locally.
      */
     private void compare(StoreFiles.Part part) throws IOException {
         String name = part.name();
