@@ -187,7 +187,7 @@ public final class ConstructorValues {
         objects.forEach(each -> noteCollections(each, searches));
         List<Descriptor> used =
                 stored.classes().stream().map(each -> each.descriptor).toList();
-        // Check only a store that has whole names, and none of them with a constant as its fallback.
+        // Check only a store that has whole names, and none as the fallback of a constant.
         if (!used.contains(WHOLE.descriptor()) || used.contains(WITH_FALLBACK.descriptor())) {
             return false;
         }

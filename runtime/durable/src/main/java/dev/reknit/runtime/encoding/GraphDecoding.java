@@ -161,8 +161,8 @@ public final class GraphDecoding {
         }
         for (int i = 0; i < slots.count(); i++) {
             Object made = slots.objects[i];
-            // After a change of classes, only a shared object keeps its numbers. It leaves out other durable objects
-            // (isOwner), which do not belong to this graph.
+            // If the state is not as stored, only a shared object keeps its numbers. It leaves out other durable
+            // objects (isOwner), which do not belong to this graph.
             if (made != null
                     && (isUnchanged || (keepsNumbers && (made == filledRoot || !SaveableSerializer.isOwner(made))))) {
                 table.put(made, slots.number(i));

@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The table keeps no list of changes. Its caller collects them from the undo log, the {@link Listener} and {@link
  * #compare}, and passes them to a {@link GraphEncoding}. That numbers the new objects, and {@linkplain #watch(Object,
  * long) watches} the written ones again, since a marked object reports only its first write. If the bytes are not
- * committed, the caller takes the encoding back: by {@link GraphEncoding#discard}, or by {@link #forget(List, long)}
+ * committed, the caller rolls the encoding back: by {@link GraphEncoding#discard}, or by {@link #forget(List, long)}
  * and {@link #forgetEdits(List)}.
  *
  * @hidden Internal; not part of the API.

@@ -127,7 +127,6 @@ public final class WrittenHash implements WrittenValues {
     /** Whether this call is a replay, and the hash has omitted none of its writes so far. */
     private boolean coversAllWrites;
 
-    /** Set by {@link #metUnsteadyOrder}, and cleared by {@link #takeUnsteadyOrder}. */
     private boolean unsteadyOrder;
     /** Whether {@link #COPIED_FIELDS_WEIGHT} was added for this call. */
     private boolean anyCopiedFields;

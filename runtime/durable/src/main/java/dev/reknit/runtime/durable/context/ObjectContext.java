@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>The state starts as {@code WAITING}. {@link #recovered} makes it {@code READY}, and {@link #recoveryFailed}
- * {@code FAILED}. {@link #setInDoubt} moves between {@code READY} and {@code IN_DOUBT}, and {@link #close} ends each
- * state. {@link #fence} leaves the state alone, and only rejects changes.
+ * {@code FAILED}. {@link #setInDoubt} moves between {@code READY} and {@code IN_DOUBT}, and {@link #close} leads from
+ * any state to {@code CLOSED}. {@link #fence} leaves the state alone, and only rejects changes.
  *
  * <p>Any thread may read it. Changes need the object's lock, unless a method says otherwise.
  */

@@ -131,7 +131,7 @@ public final class Claims {
         return trySaveAndUnpin(identity) && Collector.hasTaken(() -> isGone(durables.get(identity)));
     }
 
-    /** Returns whether the holder is gone, or is now saved and unpinned. Does not try within a call or lock. */
+    /** Returns whether the holder is gone, or is now saved and unpinned. Saves nothing during a call. */
     private boolean trySaveAndUnpin(Identity identity) {
         DurableObject durable = alive(identity);
         return durable == null

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * pass through this class, but through the {@link CallListener}.
  *
  * <p>{@link #listen} and {@link #recover} open the object. Of the ways to close it, only {@link #release} saves it and
- * frees its identity. {@link #delete} precedes the deletion of its stored state, {@link #close} follows its store, and
- * {@link #end} serves any other reason.
+ * frees its identity. {@link #delete} precedes the deletion of its stored state, {@link #close} is called when its
+ * store closes, and {@link #end} for any other reason.
  *
  * <p>The application's object refers to this instance through its lock; this instance refers to the object weakly.
  * Thread-safe, unless stated otherwise.

@@ -70,7 +70,7 @@ public final class ObjectOrigin {
         return durable.context().isProvisional();
     }
 
-    /** Notes that {@code Checkpoints.get} has constructed the object. */
+    /** Notes that {@code Checkpoints.get} has constructed or reused the object. */
     void obtainedByKey() {
         durable.context().obtainedByKey();
         factoryReturned();

@@ -121,7 +121,7 @@ final class ReplicaCall {
     /** Executes the call with hot standbys, and returns the attempt whose outcome the caller gets. */
     private Attempt runOnAll() throws Throwable {
         ReplicaArguments copies = new ReplicaArguments(replicas, arguments);
-        // An argument that is a part of the state exists only in the primary. Only a vote copies the state with it.
+        // An argument that is a part of the state exists only in the primary, so only a vote repeats such a call.
         if (!copies.canBeCopied() || (copies.hasParts() && !replicas.votes())) {
             replicas.findStrays(); // Marks the standbys that may differ from the primary as behind.
             return finishUnreplicated(

@@ -559,7 +559,7 @@ final class ObjectCopy {
         return requests.get();
     }
 
-    /** Notes that the database was consulted after the given number of lookups. */
+    /** Notes that a query which followed the given number of lookups has confirmed or updated the copy. */
     void confirmed(long earlierRequests) {
         if (earlierRequests > confirmedRequests.get()) {
             confirmedRequests.accumulateAndGet(earlierRequests, Math::max);

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *       application's ({@code outer}) transaction, {@code willWrite} announces the writes, {@code write} sends them,
  *       and {@code committed} reports that the outer transaction has committed. If that commit gets no answer,
  *       {@code hasCommitted} asks for its outcome.
- *   <li>{@code close} ends the transaction in either case.
+ *   <li>{@code close} follows in either case. It does not unlock the rows of the application's transaction.
  * </ol>
  *
  * <p>To deliver an outbox message, a process reserves it by {@link #claim}, and records the result by

@@ -43,7 +43,7 @@ public final class GraphPatch {
     /** The keys of {@link #objects}, for lookups without boxing. */
     private NumberSet numbers = new NumberSet();
 
-    /** Detects keys whose hash code or order a patch has changed. */
+    /** Detects the keys of hash tables whose hash code a patch has changed. */
     private MutableKeys keys = new MutableKeys();
 
     /** Null until a collection may have to be copied. */

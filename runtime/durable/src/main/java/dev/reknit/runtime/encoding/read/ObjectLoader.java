@@ -54,9 +54,9 @@ import org.jspecify.annotations.Nullable;
  * by {@link LoadOrder}, so cycles and long chains need no recursion. Collections that hash or compare incomplete
  * objects wait in {@link DeferredContents}. Finally, {@link #finish} runs all queued work, and completes the objects.
  *
- * <p>A slot is first {@link #begun}, and finally {@link #restored}. Its object is created from its record, is {@link
- * #given} by a constructor of the application, or is a live one that {@link PartReuse} keeps. An <i>eager</i> object
- * needs its parts complete when it is created; see {@link EagerObjects}. A <i>lenient</i> read accepts unknown classes.
+ * <p>The object of a slot is created from its record, is {@link #given} by a constructor of the application, or is a
+ * live one that {@link PartReuse} keeps. An <i>eager</i> object needs its parts complete when it is created; see {@link
+ * EagerObjects}. A <i>lenient</i> read accepts unknown classes.
  */
 public final class ObjectLoader implements ReadContext {
     private final StateTypes types;
@@ -399,7 +399,7 @@ public final class ObjectLoader implements ReadContext {
         return serializer;
     }
 
-    /** Like {@link #object}, for a field. Within {@link #loadWithoutEager}, null stands for a missing eager object. */
+    /** Like {@link #object}, but in {@link #loadWithoutEager} returns null instead of creating an eager object. */
     @Override
     public @Nullable Object referred(long number) {
         if (conversions != null) {

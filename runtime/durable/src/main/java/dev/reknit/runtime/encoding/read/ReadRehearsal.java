@@ -136,7 +136,7 @@ public final class ReadRehearsal {
             return;
         }
         in.at -= saved.letter() == 'L' ? 1 : 0; // Steps back over the tag.
-        // The field keeps the constructor's value. Report that, except for a key, or a final field saved as null.
+        // Report a field that keeps the constructor's value, except for a key, or a final field saved as null.
         if (!getsSavedValue && !field.isAnnotationPresent(Key.class) && !(isNull && saved.isFinal())) {
             reportConstructed(field, saved);
         }

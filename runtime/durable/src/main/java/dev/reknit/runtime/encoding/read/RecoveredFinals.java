@@ -386,7 +386,7 @@ final class RecoveredFinals {
         Instances.set(field, holder, value);
     }
 
-    /** Copies the final transient fields of woven classes, and the fields that are left to the application. */
+    /** Copies the fields of woven classes that are left to the application, except non-final transient ones. */
     private static void copyUnsaved(Object from, Object to) {
         for (Class<?> level : FieldsSerializer.levels(from.getClass())) {
             for (Field each : Shape.isWoven(level) ? Instances.fieldsOf(level) : List.<Field>of()) {

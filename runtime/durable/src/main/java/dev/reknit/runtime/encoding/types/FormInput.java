@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link #play} creates one for each class in an object's hierarchy. Its recording has three separate parts: the
  * fields by name, the primitive data of calls such as {@code writeInt}, and the objects of {@code writeObject}. A
- * <i>known</i> class is one of a library that {@link LibraryTypes} supports; changes of its fields are not reported.
+ * <i>known</i> class is in one of the packages that {@link LibraryTypes} lists; changes of its fields are not reported.
  */
 final class FormInput extends ObjectInputStream {
     /** The stored fields that their classes no longer read, so that each is reported once. */
