@@ -175,7 +175,7 @@ public final class Declared {
         }
         // With a record of the weaver, the method or its body has every call policy that applies.
         boolean isRecorded = guards != null && isOurs(type) && !isStatePolicy(type);
-        // Otherwise search for an unwoven method, and look only at the class for a woven one.
+        // Otherwise, search the hierarchy if the method is not woven, and only its class if it is.
         return own != null || isRecorded ? own : body == null ? search(type) : legacyClassAnnotation(type);
     }
 

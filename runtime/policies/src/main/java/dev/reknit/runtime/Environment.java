@@ -47,7 +47,7 @@ public final class Environment {
     // - Attempts are "followed" while a listener or tracer needs the start and end of each.
     //
     // Gates cache the policies of the system environment only. So bind() disables these fast paths, and
-    // updateFastPaths() tells them whether successful calls must be seen.
+    // updateFastPaths() notifies them whether successful calls must be seen.
 
     private static final Environment SYSTEM = new Environment(
             SystemTime.INSTANCE,

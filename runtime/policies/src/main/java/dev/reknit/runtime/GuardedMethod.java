@@ -488,7 +488,7 @@ public final class GuardedMethod implements Guarded {
                 || lookup.lookupClass().isAnnotationPresent(Replicated.class)) {
             return plain;
         }
-        // The alternate is a transaction of its own. For a checkpointed method, only note that changes were kept.
+        // The alternate is a transaction of its own. For a checkpointed method, only note that it has committed.
         if (ofAlternate.annotation(Atomic.class) != null) {
             return annotation(Checkpointed.class) == null
                     ? plain

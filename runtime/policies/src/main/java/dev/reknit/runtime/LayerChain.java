@@ -239,7 +239,7 @@ final class LayerChain {
         while (current >= 0) {
             Throwable before = run.failure();
             innermostEntered = current - 1;
-            // No layer may act on such a failure; each only releases what it holds.
+            // This layer must not act on the failure, so it only releases what it holds.
             if (before instanceof UnguardedFailure || mustPassOn(before)) {
                 leaveWithoutOutcome(layers[current--]);
                 continue;

@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * <p>For the second condition, a non-idempotent call <i>marks</i> the attempts that enclose it ({@link CallMarks}). It
  * does so before it runs, and retracts the mark if it turns out to be safe to repeat.
  *
- * <p>Each attempt calls {@code beginAttempt}, which sets the mark. Before another attempt, a policy asks
- * {@link #permits}. Finally, {@link #end} keeps or retracts the mark. The <i>condition</i> is the {@link Repeat} of the
- * outcome's verdict; {@code ALWAYS} claims that the call was not executed, which is checked here against redirects and
- * the client's retries.
+ * <p>If the mark is needed, {@code beginAttempt} sets it, or {@link FirstAttempts} does on the fast path. Before
+ * another attempt, a policy asks {@link #permits}. Finally, {@link #end} keeps or retracts the mark. The parameter
+ * {@code condition} is the {@link Repeat} of the outcome's verdict; {@code ALWAYS} claims that the call was not
+ * executed, which is checked here against redirects and the client's retries.
  */
 final class Repeats {
     private static final String DECLARE_IDEMPOTENT = "declare @Idempotent if executing the call twice is safe";

@@ -153,7 +153,7 @@ public final class Run {
     public Verdict verdict() {
         if (verdict == null) {
             verdict = classification().verdict(self, value, failure);
-            // As in Resilience4j, a retry does not wait for the rate limit's next permit.
+            // If the settings follow Resilience4j, a retry does not wait for the rate limit's next permit.
             if (!way.plan().awaitsPermits()
                     && failure != null
                     && FailureMatcher.isCausedBy(failure, RateLimitException.class)) {

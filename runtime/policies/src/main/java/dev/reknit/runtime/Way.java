@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * that succeed at once, a <i>followed</i> one publishes every attempt, and a <i>marked</i> one tracks non-idempotent
  * calls during first attempts ({@link FirstAttempts}).
  *
- * <p>A <i>slot</i> is a field that holds one admission. A call that takes the <i>detour</i> skips the admissions and
- * gets a {@link Run} before its first attempt. A <i>mark</i> tells enclosing retries that a non-idempotent call may
+ * <p>A <i>slot</i> is a field that holds one admission. A call that takes the <i>detour</i> leaves the fast path and
+ * gets a {@link Run} before its first attempt. A <i>mark</i> shows enclosing retries that a non-idempotent call may
  * have been executed; see {@link Repeats}. The counted and followed variants exclude each other, and both keep the
  * marks.
  *

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The resolved policy chains ({@link Way}s) of one method in one environment, by receiver class. Each is built on first
- * use. If that fails, a placeholder lets the method run unguarded until the set-up is retried. Thread-safe.
+ * use. If that fails, a placeholder usually lets the method run unguarded until the set-up is retried. Thread-safe.
  */
 final class WayCache {
     /** The plan of a way whose set-up failed and will be retried. */
@@ -115,8 +115,8 @@ final class WayCache {
     }
 
     /**
-     * Builds and activates a way. On failure, returns a placeholder, or throws for a workflow or step, which must not
-     * run unguarded.
+     * Builds and activates a way. On failure, returns a placeholder. Throws instead after a transient error, if the
+     * runtime is incomplete, or for a workflow or step, which must not run unguarded.
      */
     private Way build(@Nullable Class<?> type) {
         try {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * same bulkhead uses that permit, as unfinished work of the enclosing attempt. Attempts that are asynchronous or can
  * be abandoned borrow it one at a time; the others take a free permit, or wait for whichever permit comes first.
  *
- * <p>An admitted attempt is in one of four states, which {@link #endAttempt} resets:
+ * <p>An attempt is in one of four states, which {@link #endAttempt} resets:
  *
  * <ul>
  *   <li>It has its own permit: {@link #ticket} is set.
@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>The attempt ends in {@link #after} or {@link #abandoned}. Its permit then <i>lingers</i> until its
- * {@link UnfinishedWork} has ended, at most for the <i>grace period</i>.
+ * {@link UnfinishedWork} has ended, at most for the <i>grace period</i>. For a stream, that period begins when the
+ * stream ends.
  */
 final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier {
     private static final long NO_TICKET = Admission.QUIET;

@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits the number of concurrent attempts. Its {@link Permits} outlive the plan.
  *
- * <p>Without a free permit, a blocking attempt {@linkplain #park parks} its thread, and an asynchronous one takes the
- * detour to its {@link BulkheadLayer}, which {@linkplain #queue queues} it. A <i>nested</i> attempt, one within an
- * attempt of the same bulkhead, uses that attempt's permit. If it may run beside others, it must <i>borrow</i> the
- * permit, which only one can do at a time.
+ * <p>Without a free permit, a blocking attempt {@linkplain #park parks} its thread if {@code maxWait} is set, and is
+ * otherwise rejected. An asynchronous one takes the detour to its {@link BulkheadLayer}, which {@linkplain #queue
+ * queues} it. A <i>nested</i> attempt, one within an attempt of the same bulkhead, uses that attempt's permit. If it
+ * may run beside others, it must <i>borrow</i> the permit, which only one can do at a time.
  */
 final class BulkheadPolicy implements Policy {
     private final Bulkhead bulkhead;

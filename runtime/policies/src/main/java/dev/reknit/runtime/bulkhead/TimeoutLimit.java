@@ -50,7 +50,7 @@ final class TimeoutLimit {
     /** When the limit was imposed. */
     private long sinceNanos;
 
-    /** When the latest attempt was admitted. */
+    /** The latest time at which the limit was imposed, admitted an attempt, or was raised by {@link #exhausted}. */
     private long admittedNanos;
 
     /** When a timeout last lowered the limit. */

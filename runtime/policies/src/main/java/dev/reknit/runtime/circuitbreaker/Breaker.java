@@ -45,8 +45,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>A closed breaker opens when failures or slow calls reach their ratio, or when a {@link FailureSeries} (outermost
- * calls that fail in a row) would fill the window. The first call after the delay makes it half-open, and the trials
- * then close or reopen it. The manual transitions apply in any state.
+ * calls that fail in a row, and whose inner calls count in their place) would fill the window. The first call after the
+ * delay makes it half-open, and the trials then close or reopen it. The manual transitions apply in any state.
  *
  * <p>One race is accepted. Between recording the outcome that opens the breaker and replacing the state, other calls
  * may still pass; their outcomes are discarded with the old window.
@@ -239,7 +239,7 @@ public final class Breaker implements Viewed {
     /** Records the outcome of an admitted call. Each ticket of {@link #enter} must be ended once. */
     void ended(long ticket, boolean failed, Clock clock) {
         CircuitState current = phase;
-        // A call that was admitted while the breaker was forced closed affects only the counters.
+        // A call that was admitted while the breaker was forced closed or disabled affects at most the counters.
         if (ticket == Ticket.UNWATCHED) {
             if (failed && current.state == BreakerState.FORCED_CLOSED) {
                 counters.failed();

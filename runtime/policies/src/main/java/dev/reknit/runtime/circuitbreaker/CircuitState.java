@@ -78,7 +78,7 @@ abstract sealed class CircuitState {
         /** Null unless slow calls are detected. */
         private final @Nullable Timing timing;
 
-        /** The outermost calls that have failed in a row; holds null after a success. */
+        /** The current series of failures; holds null if there is none. */
         private final AtomicReference<@Nullable FailureSeries> series = new AtomicReference<>();
 
         /** The state for detecting slow calls: their window, the running calls, and the time of step 0. */

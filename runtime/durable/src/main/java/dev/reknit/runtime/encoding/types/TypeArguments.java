@@ -99,7 +99,10 @@ public final class TypeArguments {
         });
     }
 
-    /** Returns the fields with a type argument that {@code isChecked} accepts, with their resolved types. */
+    /**
+     * Returns the fields in whose types an application class has a type argument that {@code isChecked} accepts, with
+     * their resolved types.
+     */
     private static Map<Field, ResolvedType> checkedFields(Class<?> type, Predicate<Class<?>> isChecked) {
         List<Field> fields = GENERIC_FIELDS.get(type);
         if (fields.isEmpty()) {

@@ -268,7 +268,7 @@ public final class WholeComparators {
         });
     }
 
-    /** Returns a text that is equal for comparators with the same wrapper classes and data; empty for a bare lambda. */
+    /** Returns a string that is equal for comparators with the same wrappers and data; empty for a bare lambda. */
     private static String describeWrappers(Object order) {
         if (Serializers.of(order.getClass()) instanceof RefusedSerializer) {
             return "";
