@@ -222,9 +222,8 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
     public void close() {}
 
     /**
-     * Puts the rewriters into Byte Buddy's chain of visitors. The class passes those for tracking, policies, helpers
-     * and workflows in this order, each only if it needs it. {@code steps} is null if it needs no {@link
-     * WorkflowRewriter}.
+     * Puts the rewriters into Byte Buddy's chain of visitors. The class passes through those that it needs, in this
+     * order: tracking, policies, helpers, workflows. {@code steps} is null if it needs no {@link WorkflowRewriter}.
      */
     @SuppressWarnings("ArrayRecordComponent") // the array is only passed on, never compared
     private record Rewrite(

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>{@link Selection} finds the members to guard and validates their annotations. A class that is already woven is
- *       only registered and reported.
+ *       not rewritten again.
  *   <li>{@link TrackingDecisions} decides whether the class's nest is <i>tracked</i>, that is, records its changes in
  *       an undo log. Durability is removed from the plan if the objects cannot be saved.
  *   <li>{@link TrackingRewriter} and {@link ClassRewriter} change the bytecode.

@@ -16,9 +16,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Traverses a method and the methods that it calls in its own class and nest, including lambdas. It finds their fields,
- * their calls of the JDK, and the other durable objects that a journaled method uses. {@code StaticInputs} searches
- * further.
+ * Traverses a method and the methods that it calls in its own class and nest, including lambdas. It finds the fields
+ * and JDK methods that they use, and the other durable objects that a journaled method uses. {@code StaticInputs}
+ * searches further.
  */
 public final class Surroundings {
     private static final String CHECKPOINTED = "Ldev/reknit/Checkpointed;";

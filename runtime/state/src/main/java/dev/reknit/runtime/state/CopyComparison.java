@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * match too. {@link #ofRestart} compares a live state with a decoded one, which must share objects in the same way and
  * lose no transient field. The third compares the contents of two live objects, or of one at two times.
  *
- * <p>Each pair in the queue is a {@link NodePair}. Its flags pass down the path, and {@code NodePair.differs} uses them to
- * ignore the expected differences. Throughout, a result of null means that the walk continues.
+ * <p>Each pair in the queue is a {@link NodePair}. Its flags pass down the path, and {@code NodePair.differs} uses them
+ * to ignore the expected differences. Throughout, a result of null means that the walk continues.
  */
 final class CopyComparison {
 

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * <p>An object that cannot be copied rejects the call only while the outermost scope is opening, when nothing has
  * changed yet. Later it is only recorded, and a rollback reports it as not restored.
  *
- * <p>An object is <i>tracked</i> if it is woven, and so logs its own changes. A <i>part</i> is an object within the
- * state of a durable object, which the {@link CommitListener} of that object recognizes.
+ * <p>An object is <i>tracked</i> if it logs its own changes. A <i>part</i> is an object within the state of a durable
+ * object; the {@link CommitListener} of that object reports whether an object may be one.
  */
 abstract class CopyingScope extends Scope {
     final UndoLog log;
@@ -90,7 +90,7 @@ abstract class CopyingScope extends Scope {
         }
     }
 
-    /** Copies those arguments, or objects that they wrap, that are parts of the given durable object. */
+    /** Copies those arguments, or objects that they wrap, that may be parts of the given durable object. */
     private void copyPartsOf(@Nullable Object object, @Nullable Object[] arguments) {
         CommitListener owner = InstanceLock.listenerOf(object);
         if (owner != null && owner.restoresArguments()) {

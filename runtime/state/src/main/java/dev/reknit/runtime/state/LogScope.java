@@ -591,7 +591,7 @@ final class LogScope extends CopyingScope {
         close();
     }
 
-    /** The part of {@link #end} that may need heap: notifies the listeners, and updates the enclosing scope. */
+    /** Notifies the listeners, and updates the enclosing scope. May fail for lack of heap. */
     private void reportAndHandOver() {
         if (plan != null && plan.timed() != null) {
             TimedScopes.ending(plan.timed(), this, undone);
@@ -639,7 +639,7 @@ final class LogScope extends CopyingScope {
         }
     }
 
-    /** Resets this scope, and releases its lock. Needs no heap. */
+    /** Resets this scope, and releases its lock before the work that needs heap, such as the deferred tasks. */
     private void close() {
         InstanceLock held = lock;
         touches = null;

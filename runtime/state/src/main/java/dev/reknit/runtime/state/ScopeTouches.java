@@ -50,7 +50,7 @@ final class ScopeTouches {
 
     private int coveredStateCount;
 
-    /** The number of references that this scope's traversals have followed. */
+    /** The total of {@link #addWork} since the last nested replayable call. */
     private long referencesFollowed;
 
     private @Nullable Wrappers wrappers;

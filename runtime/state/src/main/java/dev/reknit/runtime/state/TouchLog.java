@@ -50,7 +50,7 @@ public final class TouchLog {
 
     private TouchLog() {}
 
-    /** Returns whether a class and all its superclasses outside the JDK have the marker field. */
+    /** Returns whether a class and its superclasses outside the JDK are marked; throws if one lacks the field. */
     private static boolean hasMarker(Class<?> type) throws NoSuchFieldException {
         Class<?> parent = GeneratedClasses.bean(type).getSuperclass();
         return GeneratedClasses.bean(type).getDeclaredField(MARKER).isSynthetic()

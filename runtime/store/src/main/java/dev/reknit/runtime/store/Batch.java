@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records that are written together, already in their on-disk format. {@link #begin} empties the batch, {@link #add}
- * fills it, and {@link #beginWriting} seals it. {@link #cut} then returns its bytes in pieces, until {@link
- * #isWritten}. The number of a record is its position in the log. Not thread-safe.
+ * fills it, and {@link #beginWriting} seals it. {@link #cut} then returns its bytes in chunks, until {@link
+ * #isWritten}. The number of a record is its position in the log or snapshot. Not thread-safe.
  */
 final class Batch {
     private static final int INITIAL_BYTES = 8 << 10;
@@ -179,7 +179,7 @@ final class Batch {
      * buffer is empty if no record fits, or all have been written.
      */
     ByteBuffer cut(long room) {
-        // The buffer's limit is the end of the previous piece.
+        // The buffer's limit is the end of the previous chunk.
         int from = buffer.limit();
         buffer.limit(end);
         int to = from;

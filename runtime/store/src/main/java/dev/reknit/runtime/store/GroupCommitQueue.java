@@ -58,7 +58,7 @@ final class GroupCommitQueue {
     private final Condition workAvailable = lock.newCondition();
     private final Condition roomAvailable = lock.newCondition();
     private final int maxBytes;
-    /** Tells whether the remote storage is unavailable. */
+    /** Reports whether the remote storage is unavailable. */
     private final BooleanSupplier outage;
 
     /** Whether {@link #due} is 0. The polling writer reads this flag without the lock. */

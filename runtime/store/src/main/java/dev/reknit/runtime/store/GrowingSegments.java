@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GrowingSegments {
     private static final int SMALLEST = 4 << 10;
-    /** The size of new segments doubles after every four segments, at most this often. */
+    /** The size of new segments doubles after every four segments, at most this many times. */
     private static final int DOUBLINGS = 8;
 
     /** The read-ahead for the records of another process, which are usually few and small. */

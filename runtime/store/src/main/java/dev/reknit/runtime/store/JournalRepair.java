@@ -86,7 +86,7 @@ final class JournalRepair {
             if (!StoreLayout.isSegment(Segments.name(trial.present.last())) || hasLaterFormat(folder)) {
                 return false;
             }
-            // Try the repair first, and accept it only if packs cover all that it rewrites or loses.
+            // Try the repair first. Packs must cover all lost records, and the start of each rewritten segment.
             trial.run(0);
             if (trial.rewritten.isEmpty()
                     || trial.rewritten.last() > packed

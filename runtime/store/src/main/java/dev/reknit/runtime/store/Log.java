@@ -42,7 +42,7 @@ public final class Log implements AutoCloseable {
     private final Waiters waiters;
 
     private final LogWriter writer;
-    /** Tells whether the calling thread may commit a batch itself, instead of the writer thread. */
+    /** Tests whether the calling thread may commit a batch itself, instead of the writer thread. */
     private final Predicate<Batch> claimable;
 
     private final Thread thread;

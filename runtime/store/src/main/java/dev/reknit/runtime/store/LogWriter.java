@@ -229,7 +229,7 @@ final class LogWriter implements Runnable {
         batch.beginWriting();
         while (!batch.isWritten()) {
             long before = batch.written();
-            // Write the records that fit. A requested new segment counts as no room in this one.
+            // Write the records that fit. A requested new segment is treated as if this one were full.
             segment.write(batch.cut(mayBeginSegment && takeNewSegmentRequest() ? 0 : segment.room()));
             written = batch.written();
             if (written > before) {

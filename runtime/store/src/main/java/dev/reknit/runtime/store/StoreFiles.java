@@ -38,7 +38,7 @@ public final class StoreFiles {
      * @param next the number after that of its last record; 0 for a snapshot
      */
     public record Part(String name, long bytes, long end, long next) {
-        /** Returns whether the records fill the file, so that it cannot grow. */
+        /** Returns whether the part covers the whole file, so that later passes can skip that file. */
         private boolean isComplete() {
             return end == bytes;
         }

@@ -356,7 +356,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         return new Opening(provider, settings, onFailure);
     }
 
-    /** Opens a store. If that fails and {@code onFailure} allows it, opens the store for reading only. */
+    /** Opens a store. If that fails, {@code onFailure} may allow a read-only one, unless it is locked or damaged. */
     private Store openPrepared(String name, Opening opening) {
         StoreProvider provider = opening.provider;
         StoreSettings settings = opening.settings;

@@ -53,7 +53,7 @@ final class UnusedSettings {
         }
     }
 
-    /** Notes that a store opens, and makes or schedules the report. */
+    /** Notes that a store opens, and may schedule the report. Reports at once if the store has no settings. */
     void opening(String name, @Nullable ClassLoader loader) {
         List<String> configured = environment.configuration().storeKeys(loader);
         boolean hasSettings =

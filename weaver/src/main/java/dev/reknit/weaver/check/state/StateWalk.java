@@ -61,7 +61,7 @@ public final class StateWalk {
     /** The uses that were inspected in hidden steps. They are inspected again if another step reaches them. */
     private final Set<TypeUse> seenHidden = new HashSet<>();
 
-    /** The declared type and remedy of each obstacle. The remedy names the field, so each is reported once. */
+    /** The declared type and remedy of each obstacle, so that each such pair is reported once. */
     private final Set<String> reported = new HashSet<>();
     // The results; see their getters.
     private final List<Obstacle> obstacles = new ArrayList<>();
@@ -259,7 +259,7 @@ public final class StateWalk {
                 return;
             }
             // Then the rules for capture. A JDK type that passes them may still lack a serializer, which is noted
-            // apart.
+            // separately.
             Verdict verdict = verdict(use.name());
             if (saved
                     && !recorded

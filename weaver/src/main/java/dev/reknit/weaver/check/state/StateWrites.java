@@ -82,7 +82,7 @@ public final class StateWrites {
                         : Integer.valueOf(0).equals(access.origin));
     }
 
-    /** Returns whether a member yields a part of its receiver, as a getter does, and not a copy or a builder. */
+    /** Returns whether a member yields a part of its receiver, not a copy or builder. JDK methods are assumed to. */
     private boolean yieldsPart(Use member, Set<Use> getters) {
         if (member.isField() || RawClassFile.isPlatform(member.owner()) || !getters.add(member)) {
             return true;

@@ -98,7 +98,6 @@ public final class TrackedTreeSet<E> extends TreeSet<E> implements TrackedCollec
         return super.floor(element);
     }
 
-    /** Writes an undo entry with two references, the set and the element, and one number, the size of the set. */
     private void log(@Nullable E element, Undo how, UndoLog log) {
         log.begin(2, 1);
         log.put(this);
