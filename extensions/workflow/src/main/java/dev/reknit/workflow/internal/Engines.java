@@ -165,7 +165,7 @@ public final class Engines {
             closesWithStores = true;
             stores.drainFirst(this::close);
         }
-        // A store that only this process uses is a folder store. Any other kind needs a provider.
+        // FolderRunStore also serves an unshared database. A replicated or shared store needs a provider.
         if (stores.replicated(name, loader) == null && stores.shared(name, loader) == null) {
             stores.named(name, loader); // Opens the store, with the application's class loader.
             return new FolderRunStore(name);

@@ -300,7 +300,7 @@ public final class Operations implements WorkflowsMXBean {
         if (parent == null) {
             end.run();
         } else {
-            // Tell the parent in the same commit, since it may be waiting for this child.
+            // Notify the parent in the same commit, since it may be waiting for this child.
             parent.end(store, run, RunState.CANCELLED, new byte[0], end);
         }
         UnreadMessages.reportEnded(UnreadMessages.of(store, run.name(), run.key()), Environment.current());

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * #read}. A {@code String id} combines the workflow's name and the run's key, and a {@code UUID run} is the {@link
  * StoredRun#id}.
  *
- * <p>A <em>letter</em> is a stored message. It stays after the run has received it; only the run's records tell which
+ * <p>A <em>letter</em> is a stored message. It stays after the run has received it; only the run's records show which
  * letters are unread. A letter is <em>early</em> while its key has no run.
  */
 @Checkpointed(name = "reknit.runs", journal = JournalMode.EFFECTS)

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The location of each chunk. Chunks are deduplicated only among the chunks under the same key, so that a backup needs
- * only its own key and never depends on unencrypted data. An instance is the view for one encryption key. One thread changes it;
- * other threads may read it.
+ * only its own key and never depends on unencrypted data. An instance is the view for one encryption key. One
+ * thread changes it; other threads may read it.
  */
 final class ChunkIndex {
     /** The size of an entry in a pack's index record: the id, the offset, the stored size and the original length. */
@@ -55,7 +55,7 @@ final class ChunkIndex {
         /** The numbers of the packs that the folder had when the index was read. */
         List<Long> listedPacks = List.of();
 
-        /** The highest pack number in use. */
+        /** The highest pack number that has been used, even if that pack is gone. */
         long last;
 
         /** Whether this process has begun a pack. It is then the only writer, so the index needs no refresh. */

@@ -15,7 +15,8 @@ import java.util.List;
  * @param modified the modification time, in nanoseconds since the epoch
  * @param changed the time of the last change to content or metadata (ctime), in nanoseconds since the epoch; 0 forces
  *     the next backup to read the file
- * @param file the inode number; for a journal segment of a store, the position that follows its last record
+ * @param file the inode number; for a journal segment of a store, the position that follows its last record; for a
+ *     snapshot, an identifying checksum
  * @param target the target of a symbolic link, or the first path of a hard link; otherwise empty
  * @param pieces the chunks of a file's content
  */

@@ -51,7 +51,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Mark the intact stores as finished, set the attributes of the folders, and fsync the folders.
  * </ol>
  *
- * <p>A file whose backup is damaged is skipped, and reported at the end. An {@code IOException} ends the restore.
+ * <p>A file whose backup is damaged is skipped, and reported at the end, unless {@link #verifyReplacedStores} finds the
+ * damage first. That ends the restore, as does an {@code IOException}.
  */
 final class FolderRestore {
     private static final String TEMPORARY = ".reknit-restore";
@@ -120,7 +121,7 @@ final class FolderRestore {
     /**
      * A folder that is being restored.
      *
-     * @param names the names that the backup has in it; its other files are deleted
+     * @param names the names that the backup has in it; its other files are deleted, unless they are spared
      * @param created its attributes if the restore has created it; otherwise null
      */
     private record OpenFolder(Path path, Entry entry, Set<Path> names, FileAttributes.@Nullable Found created) {

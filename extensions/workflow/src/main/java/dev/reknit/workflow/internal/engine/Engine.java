@@ -201,7 +201,6 @@ public final class Engine implements RunOwner {
      */
     private void dispatch() {
         startClaimed();
-        // Repeat the failed releases, and then group the versions that accept runs by their workers.
         unreleased.forEach(this::release);
         Map<Workers, Map<String, Served>> ready = new HashMap<>();
         served.forEach((version, each) -> {
@@ -211,7 +210,6 @@ public final class Engine implements RunOwner {
         });
         boolean isPollDue = System.nanoTime() - lastPoll >= POLL_NANOS;
         Map<String, Served> withoutBacklog = new HashMap<>();
-        // Claim separately for each workflow that may have a backlog.
         ready.forEach((pool, versions) -> {
             int free = pool.free();
             if (free == 0) {
@@ -289,7 +287,6 @@ public final class Engine implements RunOwner {
         suspect.compareAndSet(run, null);
     }
 
-    /** Returns how often a run that waits on its thread rereads the store: less often if many runs wait. */
     @Override
     public long refreshMillis() {
         return Math.max(

@@ -38,7 +38,7 @@ final class Upkeep {
     /** How long after the latest registration the application is assumed to serve all its workflows. */
     private static final long STARTUP_MILLIS = 2000;
 
-    /** How long a run of an unserved workflow may be overdue before it is reported. */
+    /** After the startup, how long a run of an unserved workflow may be overdue before it is reported. */
     private static final long LATE_MILLIS = 60_000;
 
     /** While this process is idle, each retained run delays the next count by this much, up to a maximum. */

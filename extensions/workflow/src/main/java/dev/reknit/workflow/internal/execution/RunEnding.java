@@ -194,7 +194,7 @@ public final class RunEnding {
         if (cause instanceof InterruptedException && !execution.background) {
             Thread.currentThread().interrupt();
         }
-        // After an ordinary wait or a change of owner, the caller reads the outcome from the store.
+        // If the halt has no cause, or the run has another owner, the caller reads the outcome from the store.
         if (cause == null || cause instanceof FencedException) {
             return null;
         }

@@ -102,7 +102,7 @@ public record Fingerprint(long value, int classes, int fields) {
 
     /** One traversal of the arguments, which hashes their contents and notes their classes. */
     private static final class Walk {
-        /** For each class that was met, the hash of its field names or the version of its codec. */
+        /** By name, the hash of the field names of each class whose fields were read, and each codec's version. */
         final Map<String, Integer> classes = new HashMap<>();
 
         /**

@@ -67,7 +67,7 @@ public final class JdkFields implements ObjectStreamConstants {
         return module.startsWith("java.") || module.startsWith("jdk.");
     }
 
-    /** Returns the JDK's classes in the hierarchy of an exception, from {@link Throwable} downwards: its <em>levels</em>. */
+    /** Returns an exception's <em>levels</em>: the JDK's classes in its hierarchy, from {@link Throwable} down. */
     private static List<ObjectStreamClass> levels(Class<?> type) {
         List<ObjectStreamClass> levels = new ArrayList<>();
         for (Class<?> each = type; each != null && each != Object.class; each = each.getSuperclass()) {

@@ -41,7 +41,7 @@ public final class ChangedParts implements ChangedObjects {
     /** The parts and their keys; null if the set stands for all parts. */
     private @Nullable Map<Object, Set<@Nullable Object>> objects;
 
-    /** The number of whole parts and single keys, apart from those in {@link #few}. */
+    /** An upper bound on the number of whole parts and single keys, apart from those in {@link #few}. */
     private int size;
 
     /**

@@ -123,7 +123,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         }
         if (!hasCheckpoint()) {
             table.beginAnew(); // Marks all parts as unsaved again.
-            encoding.written().forEach(table::expect); // Takes their fingerprints.
+            encoding.written().forEach(table::expect); // Takes the fingerprints of the woven ones.
         } else {
             table.forget(encoding.written(), last); // Marks the newly numbered parts as unsaved again.
         }

@@ -280,7 +280,7 @@ final class CheckpointTask {
         encoded = file;
         unsaved.encodeFile(file, self, base == null ? null : parts, base == null ? 0 : base.position(), logsFirst);
         Takeovers.reportShared(journal.forCommit());
-        journal.referred().save(/* inOrder= */ false); // The durable objects that this state refers to.
+        journal.referred().save(/* inOrder= */ false); // The never-saved durable objects that this state refers to.
         if (!logsFirst) {
             if (log.last() == 0
                     && store.storage().durable() == 0

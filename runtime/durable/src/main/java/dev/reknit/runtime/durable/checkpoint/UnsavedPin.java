@@ -180,7 +180,7 @@ final class UnsavedPin {
     /** Compares the parts that the watch list has evicted. Returns false if calls have kept the lock busy. */
     private boolean compareEvicted() {
         boolean[] isDone = {false};
-        // Each step takes the lock anew. The loop ends after the last step, or when the lock is not obtained.
+        // Each step takes the lock again. The loop ends after the last step, or when the lock is not obtained.
         while (journal.betweenCalls(() -> {
             isDone[0] = !object.isReady() || !journal.forCheckpoint().compareDroppedStep();
             return !isDone[0];

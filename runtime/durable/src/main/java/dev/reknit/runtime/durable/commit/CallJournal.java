@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Guarded by the object's lock, unless stated otherwise.
  *
  * <p>A parameter {@code from} is the index of a call's first entry in the undo log. The <i>referred</i> objects are the
- * durable objects that the state refers to and that were never saved; they are saved before this state.
+ * durable objects that the state refers to and that were never saved; see {@link ReferredObjects}.
  */
 public abstract class CallJournal implements JournalMode {
     private final ObjectContext object;

@@ -161,7 +161,7 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
 
     /**
      * Writes the pending changes as a record, and returns false if none was needed. With {@code savesReferred}, it
-     * first saves the durable objects that the state refers to.
+     * first saves the never-saved durable objects that the state refers to.
      */
     private boolean write(int flags, byte[] label, byte[] arguments, boolean savesReferred) {
         try {

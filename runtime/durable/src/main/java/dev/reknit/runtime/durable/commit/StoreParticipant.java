@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>In each role, {@link #takeBack} follows a failure before the decision.
  *
- * <p>The <i>decider</i> is the participant whose commit decides the outcome for all. To <i>take back</i> is to abort.
+ * <p>The <i>decider</i> is the participant whose commit decides the outcome for all. To <i>take back</i> is to roll
+ * back.
  */
 final class StoreParticipant implements LogParticipant, StagedParticipant {
     private final StoreContext store;
@@ -230,7 +231,7 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
         return ObjectLog.withContext(unit + " had no effect, since it cannot be written to the journal: ", why);
     }
 
-    /** Tells the objects that their changes are in the journal and committed. */
+    /** Notifies the objects that their changes are in the journal and committed. */
     private void committed() {
         commit.appended();
         objects.forEach(CommitTarget::changedByUnit);

@@ -142,7 +142,10 @@ public final class TransactionUnit implements PendingUnit {
         }
     }
 
-    /** Reads the clock, if a listener wants the duration. Does not throw, because only the commit releases the locks. */
+    /**
+     * Reads the clock, if a listener wants the duration. Tolerates an exhausted heap or stack, because only the commit
+     * releases the locks.
+     */
     private static long startOfCommit(Environment environment) {
         try {
             return environment.wants(AtomicEvent.Committed.class)

@@ -124,7 +124,7 @@ public final class UnitChanges implements ChangedObjects {
         MovableObject movable = MovableObject.of(object.lock());
         StoreParticipant participant = new StoreParticipant(object.store());
         if (movable == null) {
-            unit.enlist(participant).add(target); // Returns the existing participant of the store, if any.
+            unit.enlist(participant).add(target); // The unit may already have a participant for this store.
         } else {
             participant.add(target);
             unit.enlist(movable.participant(participant));

@@ -62,7 +62,7 @@ public final class Compactor implements StoreExtension {
     /** Completes when the requested compaction ends; null if there is none. Further requests are ignored meanwhile. */
     private final AtomicReference<@Nullable CompletableFuture<@Nullable Void>> running = new AtomicReference<>();
 
-    /** The file deletions outstanding since the last switch of packs. Confined to the checkpoint writer. */
+    /** The deletions that are outstanding since the last switch of packs. Confined to the checkpoint writer. */
     private final List<Runnable> pendingCleanup = new ArrayList<>();
 
     private final RemovedBytes removedBytes;
