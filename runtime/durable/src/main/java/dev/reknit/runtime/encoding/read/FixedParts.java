@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FixedParts {
     /** The largest set whose elements are paired; pairing takes quadratic time. */
-    private static final int MAX_SET_SIZE = 256;
+    private static final int MAX_OF_SET = 256;
 
     private final ObjectLoader loader;
     private final StoredGraph stored;
@@ -126,7 +126,7 @@ final class FixedParts {
      * classes and the values of their final fields, such as a name.
      */
     private List<Object> matchingElements(long saved, List<Object> elements) {
-        if (elements.size() > MAX_SET_SIZE) {
+        if (elements.size() > MAX_OF_SET) {
             return List.of();
         }
         int slot = stored.slot(saved);
