@@ -157,7 +157,7 @@ final class PlanBuilder {
     private List<String> dropped(Resilient resilient, Retry retry) {
         List<String> dropped = new ArrayList<>(ResilientParts.OF_WHOLE_CALL);
         dropped.retainAll(SyntheticAnnotation.explicit(resilient));
-        dropped.removeAll(new WrittenAttributes(method, retry).get());
+        dropped.removeAll(new Explicit(method, retry).get());
         return dropped;
     }
 
@@ -270,10 +270,9 @@ final class PlanBuilder {
         // from being a part of @Resilient, and from a retry that was created earlier.
         Map<String, Object> options = configured == null
                 ? Map.of()
-                : configured.options(
-                        written, method.isOfMethod(factory.annotation()), new WrittenAttributes(method, written));
+                : configured.options(written, method.isOfMethod(factory.annotation()), new Explicit(method, written));
         if (method.mentions(MetaAnnotations.RESILIENT)
-                && new WrittenAttributes(method, written).get().contains(ResilientParts.MARKER)) {
+                && new Explicit(method, written).get().contains(ResilientParts.MARKER)) {
             options = new HashMap<>(options);
             options.put(ResilientParts.MARKER, true);
         }
@@ -287,12 +286,11 @@ final class PlanBuilder {
     private <A extends Annotation> @Nullable A asConfigured(A written) {
         return configured == null
                 ? written
-                : configured.apply(
-                        written, method.isOfMethod(written.annotationType()), new WrittenAttributes(method, written));
+                : configured.apply(written, method.isOfMethod(written.annotationType()), new Explicit(method, written));
     }
 
     /** Supplies the names of the attributes that are written in an annotation. */
-    private record WrittenAttributes(Guarded method, Annotation written) implements Supplier<Set<String>> {
+    private record Explicit(Guarded method, Annotation written) implements Supplier<Set<String>> {
         @Override
         public Set<String> get() {
             return method instanceof GuardedMethod

@@ -69,7 +69,7 @@ public final class Overrides {
     /** By policy, the name of the imported settings that {@link #importAs} has chosen. */
     private final Map<String, String> importedNames = new HashMap<>();
 
-    private final List<AnnotationOverrides> applied = new ArrayList<>();
+    private final List<Applied> applied = new ArrayList<>();
     private boolean changesLists;
 
     /** The name of the method's configuration; empty for none. */
@@ -178,7 +178,7 @@ public final class Overrides {
             return null;
         }
         // First apply the overrides.
-        AnnotationOverrides overriding = new AnnotationOverrides(written, explicit);
+        Applied overriding = new Applied(written, explicit);
         Map<String, Object> changes = overriding.override(/* onClass= */ !onMethod, /* onlyNamed= */ false);
         applied.add(overriding);
         A overridden = changes.isEmpty() ? written : SyntheticAnnotation.of(written, changes);
@@ -342,7 +342,7 @@ public final class Overrides {
             return null;
         }
         Map<String, Object> changes =
-                new AnnotationOverrides(annotation, Set::of).override(/* onClass= */ true, /* onlyNamed= */ true);
+                new Applied(annotation, Set::of).override(/* onClass= */ true, /* onlyNamed= */ true);
         return changes.isEmpty() ? annotation : SyntheticAnnotation.of(annotation, changes);
     }
 
@@ -392,7 +392,7 @@ public final class Overrides {
     /** Returns the written values that {@link #apply} has replaced so far. */
     public List<Overridden> overridden() {
         List<Overridden> all = new ArrayList<>();
-        for (AnnotationOverrides each : applied) {
+        for (Applied each : applied) {
             each.changes.forEach((name, value) -> {
                 if (each.explicit.get().contains(name)) {
                     ifChanged(each.written, name, value).ifPresent(all::add);
@@ -416,13 +416,13 @@ public final class Overrides {
     }
 
     /** The overrides of one annotation. Tests whether an attribute is written or overridden. */
-    private final class AnnotationOverrides implements Predicate<String> {
+    private final class Applied implements Predicate<String> {
         private final Annotation written;
         private final String policy;
         private final Supplier<Set<String>> explicit;
         private Map<String, Object> changes = Map.of();
 
-        AnnotationOverrides(Annotation written, Supplier<Set<String>> explicit) {
+        Applied(Annotation written, Supplier<Set<String>> explicit) {
             this.written = written;
             this.policy = written.annotationType().getSimpleName();
             this.explicit = explicit;
