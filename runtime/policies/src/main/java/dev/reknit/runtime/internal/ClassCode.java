@@ -21,8 +21,13 @@ import org.jspecify.annotations.Nullable;
  * Reads from a class file the methods and fields that each method uses, and the attributes of annotations. The class
  * file layout is defined in the JVM specification, chapters 4 and 6. The runtime rather than the weaver reads the file,
  * because pool members, lambdas, the helper methods of workflows and classes under an aspect are not woven.
+ *
+ * <p>Each request parses the file into a new instance ({@link #parse}), which keeps the constant pool and the raw
+ * instructions. {@link #uses} then decodes the instructions. A <i>member</i> is identified by its name followed by its
+ * descriptor.
  */
 public final class ClassCode {
+    // Opcodes (JVMS 6.5).
     private static final int GETSTATIC = 178;
     private static final int GETFIELD = 180;
     private static final int INVOKEVIRTUAL = 182;
@@ -34,8 +39,27 @@ public final class ClassCode {
     private static final int LOOKUPSWITCH = 171;
     private static final int WIDE = 196;
     private static final int IINC = 132;
+
+    // Tags of the constant pool (JVMS 4.4).
+    private static final int UTF8 = 1;
+    private static final int INTEGER = 3;
+    private static final int FLOAT = 4;
+    private static final int LONG = 5;
+    private static final int DOUBLE = 6;
     private static final int CLASS = 7;
+    private static final int STRING = 8;
+    private static final int FIELD_REF = 9;
+    private static final int METHOD_REF = 10;
+    private static final int INTERFACE_METHOD_REF = 11;
+    private static final int NAME_AND_TYPE = 12;
     private static final int METHOD_HANDLE = 15;
+    private static final int METHOD_TYPE = 16;
+    private static final int DYNAMIC = 17;
+    private static final int DYNAMIC_CALL_SITE = 18;
+    private static final int MODULE = 19;
+    private static final int PACKAGE = 20;
+
+    /** The lowest kind of method handle that refers to a method or constructor, and not to a field. */
     private static final int REF_INVOKE_VIRTUAL = 5;
 
     /** The length of each instruction by its opcode, 20 to a line; 0 where it varies. */
@@ -68,7 +92,17 @@ public final class ClassCode {
      */
     public record Use(Kind kind, String owner, String name, String descriptor, String factory) {}
 
-    /** An entry of the constant pool, whose tag determines the meaning of its two operands (JVMS 4.4). */
+    /**
+     * An entry of the constant pool, whose tag determines the meaning of its two operands. This class reads these:
+     *
+     * <ul>
+     *   <li>a class: the index of its name;
+     *   <li>a reference to a field or method: the indexes of its class, and of its name and type;
+     *   <li>a name and type: the indexes of the name and of the descriptor;
+     *   <li>a method handle: its kind, and the index of the reference;
+     *   <li>a dynamic call site: the number of its bootstrap method, and the index of its name and type.
+     * </ul>
+     */
     private record Constant(int tag, int first, int second) {}
 
     private final DataInputStream in;
@@ -81,6 +115,7 @@ public final class ClassCode {
     /** For each method, the offsets of the instructions whose errors a handler or a {@code finally} block sees. */
     private final Map<String, BitSet> handled = new HashMap<>();
 
+    /** See {@link #annotationAttributes}. */
     private final Map<String, Set<String>> annotations = new HashMap<>();
 
     /** For each bootstrap method, the constant pool indexes of its arguments. */
@@ -126,6 +161,8 @@ public final class ClassCode {
         return read(type).annotations;
     }
 
+    // ---- parsing the file
+
     private static ClassCode read(Class<?> type) throws IOException {
         try (InputStream file = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
             if (file == null) {
@@ -142,32 +179,10 @@ public final class ClassCode {
         readConstants();
         in.skipNBytes(6); // flags, class, superclass
         in.skipNBytes(2L * readU2()); // interfaces
-        for (int table = 0; table < 2; table++) { // fields, methods
-            for (int left = readU2(); left > 0; left--) {
-                boolean isSynchronized = Modifier.isSynchronized(readU2());
-                String member = string(readU2()) + string(readU2());
-                readAttributes(member);
-                // The monitor of a synchronized method covers all of its code.
-                if (isSynchronized && code.containsKey(member)) {
-                    Objects.requireNonNull(handled.get(member)).set(0, code.get(member).length);
-                }
-            }
-        }
+        readMembers(); // fields
+        readMembers(); // methods
         readAttributes("");
         return this;
-    }
-
-    private Map<String, List<Use>> uses(boolean onlyHandled) throws IOException {
-        Map<String, List<Use>> uses = new HashMap<>();
-        try {
-            for (Map.Entry<String, byte[]> each : code.entrySet()) {
-                BitSet offsets = onlyHandled ? handled.get(each.getKey()) : null;
-                uses.put(each.getKey(), usesInMethod(ByteBuffer.wrap(each.getValue()), offsets));
-            }
-        } catch (IndexOutOfBoundsException malformed) {
-            throw new IOException("malformed code", malformed);
-        }
-        return uses;
     }
 
     private void readConstants() throws IOException {
@@ -175,40 +190,60 @@ public final class ClassCode {
         for (int i = 1; i < count; i++) {
             int tag = in.readUnsignedByte();
             switch (tag) {
-                // 1 is Utf8. The other tags are grouped by the sizes of their operands.
-                case 1 -> strings.put(i, in.readUTF());
-                case CLASS, 8, 16, 19, 20 -> constants.put(i, new Constant(tag, readU2(), 0));
+                case UTF8 -> strings.put(i, in.readUTF());
+                case CLASS, STRING, METHOD_TYPE, MODULE, PACKAGE -> constants.put(i, new Constant(tag, readU2(), 0));
                 case METHOD_HANDLE -> constants.put(i, new Constant(tag, in.readUnsignedByte(), readU2()));
-                case 3, 4, 9, 10, 11, 12, 17, 18 -> constants.put(i, new Constant(tag, readU2(), readU2()));
-                case 5, 6 -> constants.put(i++, new Constant(tag, in.readInt(), in.readInt())); // two entries
+                case INTEGER,
+                        FLOAT,
+                        FIELD_REF,
+                        METHOD_REF,
+                        INTERFACE_METHOD_REF,
+                        NAME_AND_TYPE,
+                        DYNAMIC,
+                        DYNAMIC_CALL_SITE -> constants.put(i, new Constant(tag, readU2(), readU2()));
+                case LONG, DOUBLE -> {
+                    constants.put(i, new Constant(tag, in.readInt(), in.readInt()));
+                    i++; // These take two entries.
+                }
                 default -> throw new IOException("unknown constant pool tag " + tag);
             }
         }
     }
 
+    private void readMembers() throws IOException {
+        for (int left = readU2(); left > 0; left--) {
+            boolean isSynchronized = Modifier.isSynchronized(readU2());
+            String member = string(readU2()) + string(readU2());
+            readAttributes(member);
+            // The monitor of a synchronized method covers all of its code.
+            if (isSynchronized && code.containsKey(member)) {
+                Objects.requireNonNull(handled.get(member)).set(0, code.get(member).length);
+            }
+        }
+    }
+
+    /** Reads the class file attributes of a member, or those of the class if the member is empty. */
     private void readAttributes(String member) throws IOException {
         for (int left = readU2(); left > 0; left--) {
             String name = string(readU2());
             int length = in.readInt();
-            if (name.equals("Code")) {
-                in.skipNBytes(4); // stack, locals
-                byte[] instructions = in.readNBytes(in.readInt());
-                code.put(member, instructions);
-                int handlers = readU2();
-                handled.put(member, readHandlers(handlers));
-                // Skip the nested attributes. Read so far: 10 bytes of sizes and counts, the code, and 8 for each
-                // handler.
-                in.skipNBytes(length - 10L - instructions.length - 8L * handlers);
-            } else if (name.equals("RuntimeVisibleAnnotations")) {
-                for (int count = readU2(); count > 0; count--) {
-                    annotations.put(member + string(readU2()), readAttributeNames());
-                }
-            } else if (name.equals("BootstrapMethods")) {
-                readBootstrapMethods();
-            } else {
-                in.skipNBytes(length);
+            switch (name) {
+                case "Code" -> readCode(member, length);
+                case "RuntimeVisibleAnnotations" -> readAnnotations(member);
+                case "BootstrapMethods" -> readBootstrapMethods();
+                default -> in.skipNBytes(length);
             }
         }
+    }
+
+    private void readCode(String member, int length) throws IOException {
+        in.skipNBytes(4); // stack, locals
+        byte[] instructions = in.readNBytes(in.readInt());
+        code.put(member, instructions);
+        int handlers = readU2();
+        handled.put(member, readHandlers(handlers));
+        // Skip the nested attributes. Read so far: 10 bytes of sizes and counts, the code, and 8 for each handler.
+        in.skipNBytes(length - 10L - instructions.length - 8L * handlers);
     }
 
     private BitSet readHandlers(int count) throws IOException {
@@ -216,7 +251,7 @@ public final class ClassCode {
         for (int left = count; left > 0; left--) {
             int start = readU2();
             int end = readU2();
-            in.skipNBytes(2);
+            in.skipNBytes(2); // offset of the handler
             int type = readU2();
             // Type 0 catches everything, as for a finally block.
             if (type == 0 || string(constant(type).first).matches("java/lang/(Error|Throwable)")) {
@@ -224,6 +259,12 @@ public final class ClassCode {
             }
         }
         return offsets;
+    }
+
+    private void readAnnotations(String member) throws IOException {
+        for (int left = readU2(); left > 0; left--) {
+            annotations.put(member + string(readU2()), readAttributeNames());
+        }
     }
 
     private Set<String> readAttributeNames() throws IOException {
@@ -254,13 +295,28 @@ public final class ClassCode {
 
     private void readBootstrapMethods() throws IOException {
         for (int left = readU2(); left > 0; left--) {
-            in.skipNBytes(2);
+            in.skipNBytes(2); // the bootstrap method itself
             List<Integer> arguments = new ArrayList<>();
             for (int count = readU2(); count > 0; count--) {
                 arguments.add(readU2());
             }
             bootstrapArguments.add(arguments);
         }
+    }
+
+    // ---- decoding instructions
+
+    private Map<String, List<Use>> uses(boolean onlyHandled) throws IOException {
+        Map<String, List<Use>> uses = new HashMap<>();
+        try {
+            for (Map.Entry<String, byte[]> each : code.entrySet()) {
+                BitSet offsets = onlyHandled ? handled.get(each.getKey()) : null;
+                uses.put(each.getKey(), usesInMethod(ByteBuffer.wrap(each.getValue()), offsets));
+            }
+        } catch (IndexOutOfBoundsException malformed) {
+            throw new IOException("malformed code", malformed);
+        }
+        return uses;
     }
 
     /**
@@ -304,12 +360,15 @@ public final class ClassCode {
         }
     }
 
+    /** Returns the length in bytes of the instruction at an offset. */
     private static int length(ByteBuffer instructions, int at) {
         int opcode = Byte.toUnsignedInt(instructions.get(at));
-        // The operands of a switch start at the next multiple of four.
+        // The operands of a switch start at the next multiple of four, with the default target.
         int table = (at + 4) & ~3;
         return switch (opcode) {
+            // Then follow the lowest and the highest key, and a target for each key in that range.
             case TABLESWITCH -> table - at + 16 + 4 * (instructions.getInt(table + 8) - instructions.getInt(table + 4));
+            // Then follow a count, and that many pairs of a key and a target.
             case LOOKUPSWITCH -> table - at + 8 + 8 * instructions.getInt(table + 4);
             case WIDE -> Byte.toUnsignedInt(instructions.get(at + 1)) == IINC ? 6 : 4;
             default -> LENGTHS.charAt(opcode) - '0';

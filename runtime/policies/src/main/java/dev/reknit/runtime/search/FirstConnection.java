@@ -1,15 +1,7 @@
 package dev.reknit.runtime.search;
 
 import dev.reknit.runtime.client.Getter;
-import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
-import java.lang.reflect.Proxy;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The stack traces show which libraries lie between the application and the socket. Each library must be known to
  * open no additional connection. {@code HttpURLConnection} shows a second connection in its frames. The JDK's
- * {@code HttpClient} and OkHttp do not, so the client is looked up in the fields that the call can reach, and its
- * settings are read. The nearest clients decide; if no client is found, nothing is proven. The same search shows
- * whether a response may have followed a redirect.
+ * {@code HttpClient} and OkHttp do not, so a {@link ClientSearch} finds the client and reads its settings. The nearest
+ * clients decide; if no client is found, nothing is proven. The same search shows whether a response may have followed
+ * a redirect.
  */
 final class FirstConnection {
     /** The packages that forward each request only once. */
@@ -34,34 +26,6 @@ final class FirstConnection {
     /** The methods behind {@code HttpURLConnection} whose frames show that a connection may not be the first. */
     private static final Pattern SECOND_CONNECTION =
             Pattern.compile("followRedirect0?|parseHTTP(Header)?|writeRequests");
-
-    private static final Getter OK_RECONNECTS = Getter.of("retryOnConnectionFailure", "okhttp3.OkHttpClient");
-
-    /**
-     * The maximum depth of the search for clients. It suffices to get from the proxy of an HTTP interface through its
-     * adapter and client to their request factories.
-     */
-    private static final int MAX_DEPTH = 20;
-
-    private static final int MAX_OBJECTS = 2_000;
-    private static final int MAX_ELEMENTS = 16;
-
-    private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
-        @Override
-        protected List<Field> computeValue(Class<?> type) {
-            try {
-                return Stream.of(type.getDeclaredFields())
-                        .filter(each -> !each.getType().isPrimitive() && !isInfrastructure(each.getType()))
-                        .filter(Field::trySetAccessible)
-                        .toList();
-            } catch (LinkageError optionalDependency) {
-                return List.of();
-            }
-        }
-    };
-
-    private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-    private final List<Object> toVisit = new ArrayList<>();
 
     private FirstConnection() {}
 
@@ -79,8 +43,8 @@ final class FirstConnection {
             @Nullable Object self,
             @Nullable Object[] arguments) {
         List<StackTraceElement> frames = libraryFrames(chain, callers);
-        if (chain.stream().allMatch(each -> each.getStackTrace().length == 0)
-                || !frames.stream().allMatch(FirstConnection::connectsOnce)) {
+        boolean hasNoStackTrace = chain.stream().allMatch(each -> each.getStackTrace().length == 0);
+        if (hasNoStackTrace || !frames.stream().allMatch(FirstConnection::connectsOnce)) {
             return false;
         }
         try {
@@ -99,7 +63,8 @@ final class FirstConnection {
      */
     static boolean followsNoRedirects(ReachedCode code, @Nullable Object self, @Nullable Object[] arguments) {
         try {
-            return !code.configuresClient() && from(code, self, arguments).noneRedirects();
+            return !code.configuresClient()
+                    && ClientSearch.from(code, self, arguments).noneRedirects();
         } catch (ReflectiveOperationException | RuntimeException | LinkageError unknown) {
             return false;
         }
@@ -133,108 +98,7 @@ final class FirstConnection {
         if (frames.stream().noneMatch(each -> each.getClassName().startsWith(library))) {
             return true;
         }
-        return !code.configuresClient() && from(code, self, arguments).nearestConnectOnce(redirects);
-    }
-
-    /** Starts a search at the receiver, the arguments, and the static fields that the code reads. */
-    private static FirstConnection from(ReachedCode code, @Nullable Object self, @Nullable Object[] arguments)
-            throws IllegalAccessException {
-        FirstConnection search = new FirstConnection();
-        for (Field each : code.staticFields()) {
-            search.add(each.get(null));
-        }
-        search.add(self);
-        Stream.of(arguments).forEach(search::add);
-        return search;
-    }
-
-    private boolean noneRedirects() throws ReflectiveOperationException {
-        boolean found = false;
-        // The list of objects to visit grows during this loop, up to MAX_OBJECTS.
-        for (int i = 0; i < toVisit.size(); i++) {
-            Boolean follows = Redirects.areFollowedBy(toVisit.get(i));
-            if (follows == null) {
-                addReferencedObjects(toVisit.get(i));
-            } else if (follows) {
-                return false;
-            } else {
-                found = true;
-            }
-        }
-        return found;
-    }
-
-    /** Returns whether a client is found, and the nearest ones neither follow redirects nor reconnect. */
-    private boolean nearestConnectOnce(Getter redirects) throws IllegalAccessException {
-        boolean found = false;
-        // Stop at the nearest level that has a client. Static fields, arguments and their fields all count as equally
-        // near, so the first two levels are always searched.
-        for (int depth = 0; depth < MAX_DEPTH && !(found && depth > 1); depth++) {
-            List<Object> level = List.copyOf(toVisit);
-            toVisit.clear();
-            for (Object each : level) {
-                Object follows = redirects.read(each);
-                if (follows == null) {
-                    addReferencedObjects(each);
-                } else if (follows.toString().matches("NEVER|false")
-                        && !Boolean.TRUE.equals(OK_RECONNECTS.read(each))) {
-                    found = true;
-                } else {
-                    return false;
-                }
-            }
-        }
-        return found;
-    }
-
-    private void addReferencedObjects(Object object) throws IllegalAccessException {
-        // Read only the JDK's collections, because those of libraries may load their elements lazily.
-        boolean ofJdk = object.getClass().getClassLoader() == null;
-        if (Proxy.isProxyClass(object.getClass())) {
-            add(Proxy.getInvocationHandler(object));
-        } else if (object instanceof Object[] array) {
-            Stream.of(array).limit(MAX_ELEMENTS).forEach(this::add);
-        } else if (ofJdk && object instanceof List<?> list && (list instanceof ArrayList || isImmutable(list))) {
-            list.stream().limit(MAX_ELEMENTS).forEach(this::add);
-        } else if (ofJdk && object instanceof HashMap<?, ?> map) {
-            map.values().stream().limit(MAX_ELEMENTS).forEach(this::add);
-        } else {
-            if (object.getClass().isHidden()) {
-                // A lambda uses the static fields of its class without capturing them.
-                addFields(object.getClass().getNestHost(), null);
-            }
-            addFields(object.getClass(), object);
-        }
-    }
-
-    private static boolean isImmutable(List<?> list) {
-        return list.getClass().getName().startsWith("java.util.ImmutableCollections");
-    }
-
-    /** Adds the values of an object's fields, or of the static fields if {@code object} is null. */
-    private void addFields(Class<?> of, @Nullable Object object) throws IllegalAccessException {
-        for (Class<?> type = of; type != null && type.getClassLoader() != null; type = type.getSuperclass()) {
-            for (Field each : FIELDS.get(type)) {
-                if (Modifier.isStatic(each.getModifiers()) == (object == null)) {
-                    add(each.get(object));
-                }
-            }
-        }
-    }
-
-    private void add(@Nullable Object object) {
-        if (object != null && !(object instanceof String) && seen.size() < MAX_OBJECTS && seen.add(object)) {
-            toVisit.add(object);
-        }
-    }
-
-    /**
-     * Returns whether a type is infrastructure that the search skips, because every object in the process is reachable
-     * from it.
-     */
-    private static boolean isInfrastructure(Class<?> type) {
-        return type.getName()
-                .matches(
-                        "dev\\.reknit\\.runtime\\..*|.*(ClassLoader|BeanFactory|ApplicationContext|Registry|Log|Logger)");
+        return !code.configuresClient()
+                && ClientSearch.from(code, self, arguments).nearestConnectOnce(redirects);
     }
 }
