@@ -1,13 +1,9 @@
 package dev.reknit.runtime;
 
 import dev.reknit.Atomic;
-import dev.reknit.Checkpointed;
-import dev.reknit.Hedge;
 import dev.reknit.Journaled;
 import dev.reknit.Key;
-import dev.reknit.Replicated;
 import dev.reknit.Timeout;
-import dev.reknit.TimeoutMode;
 import dev.reknit.runtime.config.Overrides;
 import dev.reknit.runtime.config.SettingException;
 import dev.reknit.runtime.config.Target;
@@ -17,7 +13,6 @@ import dev.reknit.runtime.internal.IncompleteRuntimeException;
 import dev.reknit.runtime.internal.Internal;
 import dev.reknit.runtime.internal.KeptChanges;
 import dev.reknit.runtime.internal.PolicyOptions;
-import dev.reknit.runtime.internal.TransientErrors;
 import java.lang.annotation.Annotation;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -34,7 +29,6 @@ import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
-import java.util.regex.Matcher;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,12 +37,12 @@ import org.jspecify.annotations.Nullable;
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class GuardedMethod implements Guarded {
-    // find() creates an instance. It has four jobs:
-    // - It describes the method: its annotations, key parameter and kind of result.
-    // - body() calls the original body, which the weaver has moved to another method.
-    // - refusal(), configured() and overridden() build a trial plan, to see the effect of the configuration.
-    // - It resolves the methods that annotations name: alternates (which run in place of this method), fallbacks and
-    //   predicates.
+    // find() creates an instance. The sections below have one job each:
+    // - Describing the method: its annotations, key parameter and kind of result.
+    // - Calling the original body, which the weaver has moved to another method.
+    // - Building a trial plan, which is never activated, to see the effect of the configuration.
+    // - Resolving the methods that annotations name: alternates (which run in place of this method), fallbacks and
+    //   predicates. AlternateMethods and FallbackMethods have the rules for the first two.
     //
     // A method "returns later" if its result is a JDK future, or is "deferred": of a type that a DeferredResult
     // adapts, such as a publisher or the result of a Kotlin suspend function.
@@ -98,20 +92,6 @@ public final class GuardedMethod implements Guarded {
                     site + " is a suspend function. Put dev.reknit:reknit-kotlin on the class path", null);
         }
         this.readsOnce = method.getParameterCount() > 0 && ReadOnce.isAnyReadOnce(method.getParameterTypes());
-    }
-
-    /** Returns whether the class declares a lambda within a method of this name. */
-    boolean hasLambdas() {
-        Boolean known = hasLambdas;
-        if (known == null) {
-            known = false;
-            String prefix = "lambda$" + name() + "$";
-            for (Method each : method.getDeclaringClass().getDeclaredMethods()) {
-                known |= each.getName().startsWith(prefix);
-            }
-            hasLambdas = known;
-        }
-        return known;
     }
 
     /**
@@ -196,10 +176,29 @@ public final class GuardedMethod implements Guarded {
         return site;
     }
 
+    MethodHandles.Lookup lookup() {
+        return lookup;
+    }
+
+    Declared declared() {
+        return declared;
+    }
+
     /** Returns the index of the parameter that is marked as the {@link Key}; -1 if there is none. */
     @Override
     public int keyParameter() {
         return keyParameter;
+    }
+
+    /** Returns the index of the first parameter that is marked as the {@link Key}; -1 if there is none. */
+    static int findKey(Method method) {
+        Parameter[] parameters = method.getParameters();
+        for (int i = 0; i < parameters.length; i++) {
+            if (parameters[i].isAnnotationPresent(Key.class)) {
+                return i;
+            }
+        }
+        return -1;
     }
 
     @Override
@@ -222,17 +221,6 @@ public final class GuardedMethod implements Guarded {
         return returnsLater;
     }
 
-    /** Returns the index of the first parameter that is marked as the {@link Key}; -1 if there is none. */
-    static int findKey(Method method) {
-        Parameter[] parameters = method.getParameters();
-        for (int i = 0; i < parameters.length; i++) {
-            if (parameters[i].isAnnotationPresent(Key.class)) {
-                return i;
-            }
-        }
-        return -1;
-    }
-
     /**
      * Returns whether a type is one of the JDK's three types of future. Does not load {@link CompletableFuture} for a
      * type that is no future.
@@ -252,17 +240,29 @@ public final class GuardedMethod implements Guarded {
         return deferred == null ? this : new GuardedMethod(lookup, method, /* deferred= */ null, blocking);
     }
 
-    /**
-     * Returns whether the body can be called on its own. It cannot if the class was woven after loading, or by another
-     * engine.
-     */
     @Override
-    public boolean hasBody() {
-        try {
-            return body() != null;
-        } catch (IllegalStateException none) {
-            return false;
+    public Class<?> valueType() {
+        return valueType(method, returnsLater());
+    }
+
+    static Class<?> valueType(Method method, boolean asynchronous) {
+        if (!asynchronous) {
+            return boxed(method.getReturnType());
         }
+        if (DeferredResults.isSuspend(method)) {
+            return SuspendFunction.valueType(method);
+        }
+        Type value = method.getGenericReturnType() instanceof ParameterizedType stage
+                ? stage.getActualTypeArguments()[0]
+                : Object.class;
+        Type raw = value instanceof ParameterizedType generic ? generic.getRawType() : value;
+        return raw instanceof Class<?> type ? type : Object.class;
+    }
+
+    /** Returns the box of a primitive type, and any other type itself. */
+    @Internal
+    public static Class<?> boxed(Class<?> type) {
+        return MethodType.methodType(type).wrap().returnType();
     }
 
     @Override
@@ -273,6 +273,20 @@ public final class GuardedMethod implements Guarded {
     @Override
     public boolean readsOnce() {
         return readsOnce;
+    }
+
+    /** Returns whether the class declares a lambda within a method of this name. */
+    boolean hasLambdas() {
+        Boolean known = hasLambdas;
+        if (known == null) {
+            known = false;
+            String prefix = "lambda$" + name() + "$";
+            for (Method each : method.getDeclaringClass().getDeclaredMethods()) {
+                known |= each.getName().startsWith(prefix);
+            }
+            hasLambdas = known;
+        }
+        return known;
     }
 
     @Override
@@ -315,6 +329,19 @@ public final class GuardedMethod implements Guarded {
 
     // ---- the body
 
+    /**
+     * Returns whether the body can be called on its own. It cannot if the class was woven after loading, or by another
+     * engine.
+     */
+    @Override
+    public boolean hasBody() {
+        try {
+            return body() != null;
+        } catch (IllegalStateException none) {
+            return false;
+        }
+    }
+
     @Override
     public Invoker body() {
         Invoker known = body;
@@ -338,7 +365,7 @@ public final class GuardedMethod implements Guarded {
 
     /** Validates the configuration for a receiver class, without activating a plan. Returns the error, or null. */
     public @Nullable SettingException refusal(Class<?> type, Environment environment) {
-        Overrides configured = environment.configuration().overrides(configuredAs(type), method, bean(type));
+        Overrides configured = overrides(type, environment);
         try {
             PlanBuilder.link(this, type, environment, configured);
             return null;
@@ -354,7 +381,7 @@ public final class GuardedMethod implements Guarded {
 
     /** Returns a policy as an environment configures it; null if it is absent, or the method has no valid plan. */
     public <A extends Annotation> @Nullable A configured(Class<A> policy, Class<?> type, Environment environment) {
-        Overrides configured = environment.configuration().overrides(configuredAs(type), method, bean(type));
+        Overrides configured = overrides(type, environment);
         try {
             return policy.cast(
                     PlanBuilder.link(this, type, environment, configured).annotation(policy.getSimpleName()));
@@ -365,7 +392,7 @@ public final class GuardedMethod implements Guarded {
 
     /** Returns the annotation values that an environment's settings replace; empty if the method has no valid plan. */
     public List<Overrides.Overridden> overridden(Class<?> type, Environment environment) {
-        Overrides configured = environment.configuration().overrides(configuredAs(type), method, bean(type));
+        Overrides configured = overrides(type, environment);
         try {
             PlanBuilder.link(this, type, environment, configured);
             return configured.overridden();
@@ -387,7 +414,7 @@ public final class GuardedMethod implements Guarded {
         if (annotation(Atomic.class) != null || annotation(Journaled.class) != null) {
             return true;
         }
-        Overrides configured = environment.configuration().overrides(configuredAs(type), method, bean(type));
+        Overrides configured = overrides(type, environment);
         try {
             PlanBuilder.link(this, type, environment, configured); // Selects the named configuration.
             return !Boolean.TRUE.equals(configured
@@ -398,7 +425,68 @@ public final class GuardedMethod implements Guarded {
         }
     }
 
+    private Overrides overrides(@Nullable Class<?> type, Environment environment) {
+        return environment.configuration().overrides(configuredAs(type), method, bean(type));
+    }
+
     // ---- methods that annotations name
+
+    /**
+     * Resolves an alternate. It has the same parameters, the same result type or a subtype, and is static if this
+     * method is.
+     */
+    @Override
+    public Invoker alternate(String attribute, String name) {
+        Method found = AlternateMethods.find(attribute, name, this);
+        Invoker plain = invoker(found);
+        if (blocking) {
+            return (self, arguments) -> Stages.await(plain.invoke(self, arguments));
+        }
+        return AlternateMethods.inStateScope(found, plain, this);
+    }
+
+    @Override
+    public List<Answer> answers(String attribute, String name) {
+        return FallbackMethods.answers(attribute, name, this);
+    }
+
+    /** Among overloads, selects the one that Java would call for the declared result type. */
+    @Override
+    public ResultTest resultTest(String attribute, String name) {
+        List<Method> tests = named(name).stream()
+                .filter(each -> each.getParameterCount() == 1 && each.getReturnType() == boolean.class)
+                .filter(this::canCall)
+                .toList();
+        if (tests.isEmpty()) {
+            throw new IllegalArgumentException(attribute + " = \"" + name + "\" on " + site + ": no " + requiredKind()
+                    + "boolean " + name + "(result) in " + site.owner().getName());
+        }
+        Class<?> result = valueType();
+        Method test = tests.stream()
+                .filter(each -> boxedParameter(each).isAssignableFrom(result))
+                .reduce((one, other) -> boxedParameter(one).isAssignableFrom(boxedParameter(other)) ? other : one)
+                .orElse(tests.get(0));
+        Invoker invoker = invoker(test);
+        return (self, tested) -> Boolean.TRUE.equals(invoker.invoke(self, new Object[] {tested}));
+    }
+
+    private static Class<?> boxedParameter(Method test) {
+        return boxed(test.getParameterTypes()[0]);
+    }
+
+    List<OutcomePredicate.Overload> predicates(String name) {
+        return OutcomePredicate.link(lookup, named(name), Modifier.isStatic(method.getModifiers()));
+    }
+
+    /** Returns whether another method can be called on this one's receiver. */
+    boolean canCall(Method other) {
+        return !Modifier.isStatic(method.getModifiers()) || Modifier.isStatic(other.getModifiers());
+    }
+
+    /** Describes for messages the methods that {@link #canCall} accepts. Ends with a space. */
+    String requiredKind() {
+        return Modifier.isStatic(method.getModifiers()) ? "static method " : "method ";
+    }
 
     /** Returns an invoker for a method that {@link #named} has found. */
     Invoker invoker(Method target) {
@@ -445,149 +533,5 @@ public final class GuardedMethod implements Guarded {
                 found.add(each);
             }
         }
-    }
-
-    /**
-     * Resolves an alternate. It has the same parameters, the same result type or a subtype, and is static if this
-     * method is.
-     */
-    @Override
-    public Invoker alternate(String attribute, String name) {
-        Method found = named(name).stream()
-                .filter(each -> Arrays.equals(
-                        Supertypes.parameters(each, method.getDeclaringClass()), method.getParameterTypes()))
-                .filter(each ->
-                        method.getReturnType().isAssignableFrom(Supertypes.result(each, method.getDeclaringClass())))
-                .filter(this::canCall)
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(attribute + " = \"" + name + "\" on " + site
-                        + ": no " + requiredKind() + method.getReturnType().getSimpleName() + " "
-                        + describe(method).replaceFirst("^[^(]*", Matcher.quoteReplacement(name)) + " in "
-                        + site.owner().getName()));
-        if (found.equals(method)) {
-            throw new IllegalArgumentException(
-                    attribute + " = \"" + name + "\" on " + site + ": names the method itself; name another");
-        }
-        if (blocking) {
-            Invoker alternate = invoker(found);
-            return (self, arguments) -> Stages.await(alternate.invoke(self, arguments));
-        }
-        return inStateScope(found, invoker(found));
-    }
-
-    /**
-     * Runs an alternate under this method's state annotation. No scope encloses an alternate that would wait for the
-     * object's lock on another thread or machine, or one that is a transaction.
-     */
-    private Invoker inStateScope(Method alternate, Invoker plain) {
-        Declared ofAlternate = Declared.of(alternate);
-        Timeout timeout = ofAlternate.annotation(Timeout.class);
-        if (asynchronous()
-                || ofAlternate.annotation(Hedge.class) != null
-                || (timeout != null && timeout.mode() != TimeoutMode.INTERRUPT)
-                || lookup.lookupClass().isAnnotationPresent(Replicated.class)) {
-            return plain;
-        }
-        // The alternate is a transaction of its own. For a checkpointed method, only note that it has committed.
-        if (ofAlternate.annotation(Atomic.class) != null) {
-            return annotation(Checkpointed.class) == null
-                    ? plain
-                    : (self, arguments) -> {
-                        Object result = plain.invoke(self, arguments);
-                        KeptChanges.add(method);
-                        return result;
-                    };
-        }
-        boolean atomic = annotation(Atomic.class) != null;
-        // A durable method lends its scope to an alternate that has no state annotation.
-        if ((atomic || annotation(Journaled.class) != null)
-                && ofAlternate.annotation(Journaled.class) == null
-                && MetaAnnotations.by(alternate, Checkpointed.class) == null) {
-            return declared.needsLocks(alternate)
-                    ? durableScope().around(lookup, method, plain)
-                    : durableScope().aroundLockFree(lookup, method, plain);
-        }
-        // A checkpointed method gets its scope from the state module, which is loaded by name.
-        return atomic || annotation(Checkpointed.class) == null
-                ? plain
-                : Parts.own(StandInScope.class, "state.AlternateScope").around(lookup, method, plain);
-    }
-
-    /** Asks the durable module, which depends on this one, for the scope of a journaled or atomic alternate. */
-    private static StandInScope durableScope() {
-        String name = GuardedMethod.class.getPackageName() + ".durable.DurableGate";
-        try {
-            return (StandInScope) Class.forName(name).getMethod("alternates").invoke(null);
-        } catch (ReflectiveOperationException missing) {
-            TransientErrors.throwIfCauseOf(missing);
-            throw IncompleteRuntimeException.missing(name, missing);
-        }
-    }
-
-    /** Returns whether another method can be called on this one's receiver. */
-    private boolean canCall(Method other) {
-        return !Modifier.isStatic(method.getModifiers()) || Modifier.isStatic(other.getModifiers());
-    }
-
-    @Override
-    public List<Answer> answers(String attribute, String name) {
-        return FallbackMethods.answers(attribute, name, this);
-    }
-
-    private String requiredKind() {
-        return Modifier.isStatic(method.getModifiers()) ? "static method " : "method ";
-    }
-
-    /** Among overloads, selects the one that Java would call for the declared result type. */
-    @Override
-    public ResultTest resultTest(String attribute, String name) {
-        List<Method> tests = named(name).stream()
-                .filter(each -> each.getParameterCount() == 1 && each.getReturnType() == boolean.class)
-                .filter(this::canCall)
-                .toList();
-        if (tests.isEmpty()) {
-            throw new IllegalArgumentException(attribute + " = \"" + name + "\" on " + site + ": no " + requiredKind()
-                    + "boolean " + name + "(result) in " + site.owner().getName());
-        }
-        Class<?> result = valueType();
-        Method test = tests.stream()
-                .filter(each -> boxedParameter(each).isAssignableFrom(result))
-                .reduce((one, other) -> boxedParameter(one).isAssignableFrom(boxedParameter(other)) ? other : one)
-                .orElse(tests.get(0));
-        Invoker invoker = invoker(test);
-        return (self, tested) -> Boolean.TRUE.equals(invoker.invoke(self, new Object[] {tested}));
-    }
-
-    List<OutcomePredicate.Overload> predicates(String name) {
-        return OutcomePredicate.link(lookup, named(name), Modifier.isStatic(method.getModifiers()));
-    }
-
-    @Override
-    public Class<?> valueType() {
-        return valueType(method, returnsLater());
-    }
-
-    static Class<?> valueType(Method method, boolean asynchronous) {
-        if (!asynchronous) {
-            return boxed(method.getReturnType());
-        }
-        if (DeferredResults.isSuspend(method)) {
-            return SuspendFunction.valueType(method);
-        }
-        Type value = method.getGenericReturnType() instanceof ParameterizedType stage
-                ? stage.getActualTypeArguments()[0]
-                : Object.class;
-        Type raw = value instanceof ParameterizedType generic ? generic.getRawType() : value;
-        return raw instanceof Class<?> type ? type : Object.class;
-    }
-
-    private static Class<?> boxedParameter(Method test) {
-        return boxed(test.getParameterTypes()[0]);
-    }
-
-    /** Returns the box of a primitive type, and any other type itself. */
-    @Internal
-    public static Class<?> boxed(Class<?> type) {
-        return MethodType.methodType(type).wrap().returnType();
     }
 }

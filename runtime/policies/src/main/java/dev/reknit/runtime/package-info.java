@@ -14,7 +14,7 @@
  *       {@code SuperCalls}, {@code Guards}, {@code Generated}, {@code Woven}.
  *   <li>Reading annotations: {@code Declared}, {@code MetaAnnotations}, {@code WrittenAttributes}, {@code Supertypes},
  *       {@code Guarded}, {@code GuardedMethod}, {@code GuardedField}, {@code PooledMethod}, {@code FallbackMethods},
- *       {@code Invoker}, {@code Violation}, {@code ConfiguredFailures}, {@code IdlePolicies},
+ *       {@code AlternateMethods}, {@code Invoker}, {@code Violation}, {@code ConfiguredFailures}, {@code IdlePolicies},
  *       {@code ResilientPolicies}.
  *   <li>Plans: {@code Plan}, {@code PlanBuilder}, {@code PlanContext}, {@code PlanListener}, {@code Policy},
  *       {@code PolicyFactory}, {@code PolicyFactories}, {@code Position}, {@code Way}, {@code WayCache},
