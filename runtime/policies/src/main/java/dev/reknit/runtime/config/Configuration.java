@@ -33,12 +33,12 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class Configuration {
-    // Reading: overrides returns the settings of a method, and named those of a component such as a store.
-    // Changing: set, remove, supply, reload and poll all go through change, which compares the values before and after,
-    //   and notifies the listener of a difference.
-    // Polling: watchedBy provides the scheduler. The first call of overrides schedules the first poll, unless
-    //   deferFirstPoll has left that to watchNow.
-    // Reporting: inspect finds the keys that have no effect on a class. A problem is published once, and again after
+    // Reading: overrides() returns the settings of a method, and named() those of a component such as a store.
+    // Changing: set(), remove(), supply(), reload() and poll() all go through change(), which compares the values
+    //   before and after, and notifies the listener of a difference.
+    // Polling: watchedBy() provides the scheduler. The first call of overrides() schedules the first poll, unless
+    //   deferFirstPoll() has left that to watchNow().
+    // Reporting: inspect() finds the keys that have no effect on a class. A problem is published once, and again after
     //   one of its keys has changed.
 
     private final Supplier<Policies> policies;
@@ -101,46 +101,6 @@ public final class Configuration {
                 .addAll(policies);
     }
 
-    // ---- start-up
-
-    /**
-     * Enables polling of the file in the working directory, every two seconds unless {@code reknit/config/poll} is set.
-     * It begins with the first request for {@link #overrides}.
-     *
-     * @hidden Internal; not part of the API.
-     */
-    public Configuration watchedBy(Scheduler scheduler) {
-        pendingPollScheduler.set(scheduler);
-        return this;
-    }
-
-    /**
-     * Leaves the first poll to the caller, which calls {@link #watchNow} after the returned time.
-     *
-     * @return the interval of the polls in nanoseconds; 0 if polling is off, or has begun
-     * @hidden Internal; not part of the API.
-     */
-    public long deferFirstPoll() {
-        long wait = pendingPollScheduler.get() == null ? 0 : pollNanos();
-        publishSourceEvents();
-        if (wait > 0) {
-            firstPollDeferred = true;
-        }
-        return wait;
-    }
-
-    /**
-     * Starts polling the file now, unless polling has already started or no scheduler was {@linkplain #watchedBy set}.
-     *
-     * @hidden Internal; not part of the API.
-     */
-    public void watchNow() {
-        Scheduler scheduler = pendingPollScheduler.getAndSet(null);
-        if (scheduler != null) {
-            Daemons.supervised(scheduler, () -> pollAndRepeat(scheduler)).run();
-        }
-    }
-
     /**
      * Starts from empty sources, because plans were built without settings before this object existed. A setting that
      * has appeared since then counts as a change when it is read, so those plans are rebuilt.
@@ -150,6 +110,26 @@ public final class Configuration {
      */
     public void assumeEmpty(Collection<ClassLoader> loaders) {
         sources.assumeEmpty(loaders);
+    }
+
+    /**
+     * Returns the configurable annotations.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public Policies policies() {
+        return policies.get();
+    }
+
+    /**
+     * Returns a configuration that has one setting and reads no other source.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public Configuration only(String key, String value) {
+        Configuration only = new Configuration(Inputs.ofProgram(), policies, events, change -> {});
+        only.sources.fix(new Setting(key, value, "set by the program"));
+        return only;
     }
 
     // ---- reading settings
@@ -185,26 +165,13 @@ public final class Configuration {
         Settings settings = sources.of(bean.getClassLoader());
         publishSourceEvents();
         if (!settings.isEmpty()) {
-            for (Class<?> each = bean; each != null && each.getClassLoader() != null; each = each.getSuperclass()) {
-                if (inspected.add(each)) {
-                    inspect(each, settings);
-                }
-            }
+            inspectOnce(bean, settings);
         }
         Scheduler scheduler = firstPollDeferred ? null : pendingPollScheduler.getAndSet(null);
         if (scheduler != null) {
             schedulePoll(scheduler);
         }
         return new Overrides(settings, target, method, bean, policies.get(), this);
-    }
-
-    /** Reports a setting that loses against a more specific one from a source of lower priority. */
-    void shadowed(Setting setting, Setting by, Class<?> bean, Target target) {
-        reportUnmatched(
-                bean.getClassLoader(),
-                setting.key(),
-                setting + ": has no effect on " + bean.getName() + "." + target.method() + ", because " + by
-                        + " is more specific; set " + by.key());
     }
 
     /**
@@ -227,8 +194,11 @@ public final class Configuration {
             }
         }
         for (Setting each : settings.all()) {
-            // A property with a dot is not of this component; "." stands for a key without the prefix.
-            String property = each.key().startsWith(prefix) ? each.key().substring(prefix.length()) : ".";
+            if (!each.key().startsWith(prefix)) {
+                continue;
+            }
+            String property = each.key().substring(prefix.length());
+            // A property with a dot is not of this component.
             if (property.indexOf('.') < 0 && !properties.contains(property) && !found.containsValue(each)) {
                 reportUnmatched(
                         loader,
@@ -308,6 +278,13 @@ public final class Configuration {
         change(() -> sources.set(settings));
     }
 
+    /** Removes a value that the application has {@linkplain #set set}, if there is one. */
+    public void remove(String key) {
+        Map<String, @Nullable Setting> removed = new HashMap<>();
+        removed.put(key, null);
+        change(() -> sources.set(removed));
+    }
+
     /**
      * Replaces the settings that a framework has read from its own files. They take precedence over
      * {@code reknit.properties}, but not over system properties and environment variables.
@@ -368,33 +345,6 @@ public final class Configuration {
     }
 
     /**
-     * Returns the configurable annotations.
-     *
-     * @hidden Internal; not part of the API.
-     */
-    public Policies policies() {
-        return policies.get();
-    }
-
-    /**
-     * Returns a configuration that has one setting and reads no other source.
-     *
-     * @hidden Internal; not part of the API.
-     */
-    public Configuration only(String key, String value) {
-        Configuration only = new Configuration(Inputs.ofProgram(), policies, events, change -> {});
-        only.sources.fix(new Setting(key, value, "set by the program"));
-        return only;
-    }
-
-    /** Removes a value that the application has {@linkplain #set set}, if there is one. */
-    public void remove(String key) {
-        Map<String, @Nullable Setting> removed = new HashMap<>();
-        removed.put(key, null);
-        change(() -> sources.set(removed));
-    }
-
-    /**
      * Reloads files and system properties. If the file in the working directory cannot be read or parsed, its previous
      * values remain.
      */
@@ -402,12 +352,71 @@ public final class Configuration {
         change(sources::reload);
     }
 
+    private void change(Runnable edit) {
+        change(edit, /* announced= */ true);
+    }
+
+    private void change(Runnable edit, boolean announced) {
+        synchronized (changeLock) {
+            Set<ClassLoader> loaders = sources.loaders();
+            Map<ClassLoader, Map<String, String>> before = sources.values(loaders);
+            edit.run();
+            Set<String> changed = Sources.difference(before, sources.values(loaders));
+            publishSourceEvents();
+            if (changed.isEmpty()) {
+                return;
+            }
+            // A problem that remains after its keys have changed is reported again.
+            reports.values().removeIf(each -> !Collections.disjoint(each, changed));
+            for (Class<?> each : List.copyOf(inspected)) {
+                inspect(each, sources.of(each.getClassLoader()));
+            }
+            listener.accept(new Change(changed, policies.get()));
+            // Publish the event last, so that listeners find the change in effect.
+            if (announced) {
+                events.accept(new ConfigurationEvent.Changed(changed));
+            }
+        }
+    }
+
+    // ---- polling the file
+
     /**
-     * Reloads the file in the working directory if it has changed since it was last read, and has stayed unchanged
-     * since the previous poll.
+     * Enables polling of the file in the working directory, every two seconds unless {@code reknit/config/poll} is set.
+     * It begins with the first request for {@link #overrides}.
+     *
+     * @hidden Internal; not part of the API.
      */
-    void poll() {
-        change(sources::poll);
+    public Configuration watchedBy(Scheduler scheduler) {
+        pendingPollScheduler.set(scheduler);
+        return this;
+    }
+
+    /**
+     * Leaves the first poll to the caller, which calls {@link #watchNow} after the returned time.
+     *
+     * @return the interval of the polls in nanoseconds; 0 if polling is off, or has begun
+     * @hidden Internal; not part of the API.
+     */
+    public long deferFirstPoll() {
+        long wait = pendingPollScheduler.get() == null ? 0 : pollNanos();
+        publishSourceEvents();
+        if (wait > 0) {
+            firstPollDeferred = true;
+        }
+        return wait;
+    }
+
+    /**
+     * Starts polling the file now, unless polling has already started or no scheduler was {@linkplain #watchedBy set}.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public void watchNow() {
+        Scheduler scheduler = pendingPollScheduler.getAndSet(null);
+        if (scheduler != null) {
+            Daemons.supervised(scheduler, () -> pollAndRepeat(scheduler)).run();
+        }
     }
 
     private void schedulePoll(Scheduler scheduler) {
@@ -422,6 +431,14 @@ public final class Configuration {
         schedulePoll(scheduler);
     }
 
+    /**
+     * Reloads the file in the working directory if it has changed since it was last read, and has stayed unchanged
+     * since the previous poll.
+     */
+    void poll() {
+        change(sources::poll);
+    }
+
     private long pollNanos() {
         Setting setting = sources.of(null).find(List.of(Key.POLL));
         try {
@@ -432,37 +449,20 @@ public final class Configuration {
         }
     }
 
-    private void change(Runnable edit) {
-        change(edit, /* announced= */ true);
-    }
-
-    private void change(Runnable edit, boolean announced) {
-        synchronized (changeLock) {
-            Set<ClassLoader> loaders = sources.loaders();
-            Map<ClassLoader, Map<String, String>> before = sources.values(loaders);
-            edit.run();
-            Set<String> changed = Sources.difference(before, sources.values(loaders));
-            publishSourceEvents();
-            if (!changed.isEmpty()) {
-                // A problem that remains after its keys have changed is reported again.
-                reports.values().removeIf(each -> !Collections.disjoint(each, changed));
-                for (Class<?> each : List.copyOf(inspected)) {
-                    inspect(each, sources.of(each.getClassLoader()));
-                }
-                listener.accept(new Change(changed, policies.get()));
-                // Publish the event last, so that listeners find the change in effect.
-                if (announced) {
-                    events.accept(new ConfigurationEvent.Changed(changed));
-                }
-            }
-        }
-    }
-
     // ---- reporting problems
 
     private void publishSourceEvents() {
         for (Event each = sourceEvents.poll(); each != null; each = sourceEvents.poll()) {
             events.accept(each);
+        }
+    }
+
+    /** Inspects a class and its superclasses, except for those of the bootstrap loader and those already inspected. */
+    private void inspectOnce(Class<?> bean, Settings settings) {
+        for (Class<?> each = bean; each != null && each.getClassLoader() != null; each = each.getSuperclass()) {
+            if (inspected.add(each)) {
+                inspect(each, settings);
+            }
         }
     }
 
@@ -514,6 +514,15 @@ public final class Configuration {
         return Spelling.nearest(name, List.copyOf(inspected).stream().map(Class::getName))
                 .map(each -> "; was " + each + " meant?")
                 .orElse("");
+    }
+
+    /** Reports a setting that loses against a more specific one from a source of lower priority. */
+    void shadowed(Setting setting, Setting by, Class<?> bean, Target target) {
+        reportUnmatched(
+                bean.getClassLoader(),
+                setting.key(),
+                setting + ": has no effect on " + bean.getName() + "." + target.method() + ", because " + by
+                        + " is more specific; set " + by.key());
     }
 
     private void reportUnmatched(@Nullable ClassLoader loader, String key, String reason) {

@@ -13,7 +13,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Validates the keys that name a class against its methods and policies. */
+/**
+ * Validates the keys that name a class against its members and policies. The "method" of a key may also be a
+ * {@link Redundant} field (a <i>pool</i>), or the name of a {@code Guard} that the class has created.
+ */
 final class Inspection {
     /** The class name of {@code Guard}. It is derived from this package, which may have been relocated. */
     private static final String GUARD =
@@ -70,36 +73,52 @@ final class Inspection {
      * @throws IllegalArgumentException if there is no such method, or it lacks the policy
      */
     static void check(Key key, Class<?> type, Policies policies) {
-        if (key.mayNamePool()) {
-            for (Field each : type.getDeclaredFields()) {
-                if (each.getName().equals(key.method()) && each.isAnnotationPresent(Redundant.class)) {
-                    return;
-                }
-            }
+        if (namesPool(key, type)) {
+            return;
         }
         // The name of a guard may have parentheses, as those of Feign's methods do.
         Map<String, Set<String>> guards = GUARDS.get(type);
-        Set<String> ofGuard = guards.getOrDefault(key.method() + key.parameters(), guards.get(key.method()));
-        if (ofGuard != null) {
-            if (!key.policy().isEmpty() && !Policies.isQualifier(key.policy()) && !ofGuard.contains(key.policy())) {
-                throw new IllegalArgumentException("the guard " + type.getName() + "." + key.method() + " has no "
-                        + key.policy() + "; it has: " + String.join(", ", new TreeSet<>(ofGuard)));
-            }
+        Set<String> policiesOfGuard = guards.getOrDefault(key.method() + key.parameters(), guards.get(key.method()));
+        if (policiesOfGuard != null) {
+            checkGuard(key, type, policiesOfGuard);
             return;
         }
-        List<Method> methods = new ArrayList<>();
-        for (Class<?> each = type; each != null; each = each.getSuperclass()) {
-            for (Method method : each.getDeclaredMethods()) {
-                if (!method.isSynthetic()) {
-                    methods.add(method);
+        List<Method> methods = matchingMethods(key, type, policies);
+        if (requiresAnnotation(key)) {
+            checkPolicy(key, type, methods, policies);
+        }
+    }
+
+    private static boolean namesPool(Key key, Class<?> type) {
+        if (key.mayNamePool()) {
+            for (Field each : type.getDeclaredFields()) {
+                if (each.getName().equals(key.method()) && each.isAnnotationPresent(Redundant.class)) {
+                    return true;
                 }
             }
         }
-        if (type.isInterface()) {
-            Stream.of(type.getMethods())
-                    .filter(each -> each.getDeclaringClass() != type)
-                    .forEach(methods::add);
+        return false;
+    }
+
+    /** Returns whether a key names an annotation that must be in the code. Settings alone can supply a qualifier. */
+    private static boolean requiresAnnotation(Key key) {
+        return !key.policy().isEmpty() && !Policies.isQualifier(key.policy());
+    }
+
+    private static void checkGuard(Key key, Class<?> type, Set<String> policiesOfGuard) {
+        if (requiresAnnotation(key) && !policiesOfGuard.contains(key.policy())) {
+            throw new IllegalArgumentException("the guard " + type.getName() + "." + key.method() + " has no "
+                    + key.policy() + "; it has: " + String.join(", ", new TreeSet<>(policiesOfGuard)));
         }
+    }
+
+    /**
+     * Returns the methods that a key names, or all methods if it names only the class.
+     *
+     * @throws IllegalArgumentException if there are none
+     */
+    private static List<Method> matchingMethods(Key key, Class<?> type, Policies policies) {
+        List<Method> methods = allMethods(type);
         List<Method> named = new ArrayList<>();
         List<Method> matching = new ArrayList<>();
         for (Method each : methods) {
@@ -118,9 +137,25 @@ final class Inspection {
             throw new IllegalArgumentException(type.getName() + " has no method " + key.method() + key.parameters()
                     + "; it has: " + overloads(named));
         }
-        if (!key.policy().isEmpty() && !Policies.isQualifier(key.policy())) {
-            checkPolicy(key, type, matching, policies);
+        return matching;
+    }
+
+    /** Returns the methods of a class and its superclasses, or of an interface and its superinterfaces. */
+    private static List<Method> allMethods(Class<?> type) {
+        List<Method> methods = new ArrayList<>();
+        for (Class<?> each = type; each != null; each = each.getSuperclass()) {
+            for (Method method : each.getDeclaredMethods()) {
+                if (!method.isSynthetic()) {
+                    methods.add(method);
+                }
+            }
         }
+        if (type.isInterface()) {
+            Stream.of(type.getMethods())
+                    .filter(each -> each.getDeclaringClass() != type)
+                    .forEach(methods::add);
+        }
+        return methods;
     }
 
     private static String suggestion(Key key, List<Method> methods, Policies policies) {
@@ -140,6 +175,7 @@ final class Inspection {
         return String.join(" ", shown);
     }
 
+    /** Checks that the class, or one of the methods that a key names, has the annotation of the key's policy. */
     private static void checkPolicy(Key key, Class<?> type, List<Method> methods, Policies policies) {
         Class<? extends Annotation> annotation = policies.named(key.policy()).orElseThrow();
         boolean onClass = false;

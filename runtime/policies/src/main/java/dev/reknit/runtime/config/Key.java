@@ -19,7 +19,9 @@ import java.util.stream.Stream;
  * @param method the name of a method
  * @param parameters its parameter types with their parentheses
  * @param policy the simple name of an annotation
- * @param attribute an attribute or option of the policy, or {@link #ENABLED} or {@link #ORDER}
+ * @param attribute an attribute or option of the policy; or {@link #ENABLED}, {@link #ORDER} or
+ *     {@link #CONFIGURATION}; or {@code reknit.store.} for all keys of storage; or else the whole text of a fixed
+ *     key, such as {@code reknit/config/poll}
  * @hidden Internal; not part of the API.
  */
 public record Key(String type, String method, String parameters, String policy, String attribute) {
@@ -72,24 +74,20 @@ public record Key(String type, String method, String parameters, String policy, 
     public static Key parse(String text, Policies policies) {
         // First the keys that name no policy: the fixed keys, and those of storage.
         if (OWN.contains(text)) {
-            return new Key("", "", "", "", WITHOUT_POLICY.contains(lastPart(text)) ? lastPart(text) : text);
+            return general(WITHOUT_POLICY.contains(lastPart(text)) ? lastPart(text) : text);
         }
         if (text.startsWith(STORE)) {
             return ofStore(text);
         }
         if (SourceProbe.isStorageKey(text)) {
-            return new Key("", "", "", "", STORE);
+            return general(STORE);
         }
         if (OF_PROCESS.contains(text)) {
             throw new IllegalArgumentException("works only as a system property; start Java with -D" + text + "=…");
         }
         String[] parts = MaxAttempts.asRetries(text).split("/", -1);
         boolean hasConfigurationName = text.startsWith(Defaults.CONFIGS) || text.startsWith(Compatibility.IMPORTED);
-        // An imported setting may name an option of a policy, which is not an attribute of its annotation.
-        if (text.startsWith(Compatibility.IMPORTED)
-                && parts.length == 5
-                && PolicyOptions.of(parts[3]).stream()
-                        .anyMatch(each -> each.name().equals(lastPart(text)))) {
+        if (isImportedOption(text, parts)) {
             return of("", "", parts[3], lastPart(text));
         }
         if (hasConfigurationName || text.startsWith(Defaults.PREFIX)) {
@@ -101,7 +99,22 @@ public record Key(String type, String method, String parameters, String policy, 
             throw new IllegalArgumentException(
                     "not a key" + meant(text, known) + "; allowed: " + String.join(", ", OWN) + ", " + DEFAULTS_SYNTAX);
         }
-        // What remains is [class/[method/]]Policy/attribute, or class/[method/]attribute without a policy.
+        return ofOverride(text, parts, policies);
+    }
+
+    /**
+     * Returns whether a key is an imported setting that names an option of a policy. An option is not an attribute of
+     * the policy's annotation.
+     */
+    private static boolean isImportedOption(String text, String[] parts) {
+        return text.startsWith(Compatibility.IMPORTED)
+                && parts.length == 5
+                && PolicyOptions.of(parts[3]).stream()
+                        .anyMatch(each -> each.name().equals(lastPart(text)));
+    }
+
+    /** Parses {@code [class/[method/]]Policy/attribute}, or {@code class/[method/]attribute} without a policy. */
+    private static Key ofOverride(String text, String[] parts, Policies policies) {
         if (parts.length < 2 || parts.length > 4 || hasBlank(parts)) {
             throw new IllegalArgumentException(
                     "not a key" + meant(text, OWN)
@@ -110,10 +123,11 @@ public record Key(String type, String method, String parameters, String policy, 
         String attribute = parts[parts.length - 1];
         String beforeAttribute = parts[parts.length - 2];
         String type = parts.length > 2 ? parts[0] : "";
-        if (!policies.has(beforeAttribute)
+        boolean namesNoPolicy = !policies.has(beforeAttribute)
                 && WITHOUT_POLICY.contains(attribute)
                 && parts.length < 4
-                && isClassOrMethod(beforeAttribute, type, policies)) {
+                && isClassOrMethod(beforeAttribute, type, policies);
+        if (namesNoPolicy) {
             return type.isEmpty()
                     ? new Key(beforeAttribute, "", "", "", attribute)
                     : of(type, beforeAttribute, "", attribute);
@@ -130,6 +144,7 @@ public record Key(String type, String method, String parameters, String policy, 
         String attribute = parts[parts.length - 1];
         String beforeAttribute = parts[parts.length - 2];
         if (!hasBlank(parts)) {
+            // reknit/defaults/Policy/attribute, or reknit/configs/<name>/Policy/attribute
             if (parts.length == (hasConfigurationName ? 5 : 4)) {
                 return of(
                         "",
@@ -138,7 +153,7 @@ public record Key(String type, String method, String parameters, String policy, 
                         checkedAttribute(beforeAttribute, attribute, policies));
             }
             if (hasConfigurationName && parts.length == 4 && (attribute.equals(ENABLED) || attribute.equals(ORDER))) {
-                return of("", "", "", attribute);
+                return general(attribute);
             }
         }
         throw new IllegalArgumentException("not a key; allowed: " + DEFAULTS_SYNTAX);
@@ -159,9 +174,15 @@ public record Key(String type, String method, String parameters, String policy, 
             throw new IllegalArgumentException("not a key of a store; allowed: " + STORE + "<name>.<setting>, such as "
                     + STORE + "default.folder");
         }
-        return new Key("", "", "", "", STORE);
+        return general(STORE);
     }
 
+    /** Returns a key that names no class, method or policy. */
+    private static Key general(String attribute) {
+        return new Key("", "", "", "", attribute);
+    }
+
+    /** Returns a key whose method may be followed by its parameter list. */
     private static Key of(String type, String method, String policy, String attribute) {
         int open = method.indexOf('(');
         return open < 0
@@ -229,28 +250,35 @@ public record Key(String type, String method, String parameters, String policy, 
         if (OF_PROCESS.contains(text)) {
             return false;
         }
-        // The last two cases are [class/[method/]]Policy/attribute, and class/[method/]attribute without a policy.
-        return text.equals(NON_FALLBACK)
-                || parts[0].equals(PROGRAM)
-                || SourceProbe.isStorageKey(text)
-                || parts.length > 1 && parts.length < 5 && policies.has(parts[parts.length - 2])
-                || (parts.length == 2 || parts.length == 3)
-                        && WITHOUT_POLICY.contains(parts[parts.length - 1])
-                        && isLikeClass(parts[0]);
+        if (text.equals(NON_FALLBACK) || parts[0].equals(PROGRAM) || SourceProbe.isStorageKey(text)) {
+            return true;
+        }
+        // [class/[method/]]Policy/attribute
+        if (parts.length >= 2 && parts.length <= 4 && policies.has(parts[parts.length - 2])) {
+            return true;
+        }
+        // class/[method/]attribute, without a policy
+        return (parts.length == 2 || parts.length == 3)
+                && WITHOUT_POLICY.contains(parts[parts.length - 1])
+                && isLikeClass(parts[0]);
     }
 
     /** Returns whether a name looks like a class name: it has a package, or begins with a capital letter. */
     private static boolean isLikeClass(String name) {
-        return name.indexOf('.') > 0 || !name.isEmpty() && Character.isUpperCase(name.charAt(0));
+        return name.indexOf('.') > 0 || (!name.isEmpty() && Character.isUpperCase(name.charAt(0)));
     }
 
     /** Returns whether the key may affect a method. */
     boolean concerns(Target target) {
         return !attribute.equals(STORE)
                 && (type.isEmpty() || target.types().contains(type))
-                && (method.isEmpty()
-                        || (method + parameters).equals(target.method())
-                        || (method.equals(target.method()) && parameters.equals(target.parameters())));
+                && (method.isEmpty() || namesMethodOf(target));
+    }
+
+    private boolean namesMethodOf(Target target) {
+        // The first case is a key without parameters, or one of a guard whose name has parentheses.
+        return (method + parameters).equals(target.method())
+                || (method.equals(target.method()) && parameters.equals(target.parameters()));
     }
 
     /** Returns whether this key would be valid if its method were a {@code @Redundant} field. */

@@ -15,7 +15,6 @@ import java.lang.reflect.Method;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An <i>override</i> replaces an attribute even if it is written in the code. A <i>default</i> applies only to an
  * attribute that is neither written nor overridden. <i>Imported</i> settings are those of another <i>library</i>
- * ({@link Compatibility}), and act as defaults.
+ * ({@link Compatibility}), and act as defaults. Such a library groups its settings under names, its <i>instances</i>.
  *
  * <p>The usual order of calls is {@link #select}, which chooses the <i>named configuration</i> (a set of defaults);
  * then {@link #apply} and {@link #options} for each annotation; then {@link #order}. These record the settings that
@@ -58,18 +57,22 @@ public final class Overrides {
     private final Class<?> bean;
 
     private final Policies policies;
+
+    /** Reports the settings that a more specific key shadows; null to ignore them. */
     private final @Nullable Configuration reporter;
 
     /** The settings that have applied so far. */
     private final List<Setting> used = new ArrayList<>();
 
-    /** Where attributes were set, by policy and attribute. */
+    /** The setting that has changed each attribute or option, by keys such as {@code Retry/delay}. */
     private final Map<String, Setting> origins = new HashMap<>();
 
     /** By policy, the name of the imported settings that {@link #importAs} has chosen. */
     private final Map<String, String> importedNames = new HashMap<>();
 
+    /** The overrides of each annotation that {@link #apply} has seen. */
     private final List<Applied> applied = new ArrayList<>();
+
     private boolean changesLists;
 
     /** The name of the method's configuration; empty for none. */
@@ -112,6 +115,8 @@ public final class Overrides {
         return new Overrides(IGNORED, method, bean, Policies.of(List.of()));
     }
 
+    // ---- applying the settings
+
     /**
      * Selects the named configuration, unless a key selects another. Call it before {@link #apply}.
      *
@@ -129,13 +134,16 @@ public final class Overrides {
                 || settings.hasPrefix(Compatibility.IMPORTED + configurationName + "/")) {
             return Optional.empty();
         }
-        List<String> known = settings.all().stream()
+        return Optional.of("\"" + configurationName + "\" has no settings; add keys such as " + prefix
+                + "Retry/maxRetries, or fix the name" + Key.meant(configurationName, configurationNames()));
+    }
+
+    private List<String> configurationNames() {
+        return settings.all().stream()
                 .map(Setting::key)
                 .filter(each -> each.startsWith(Defaults.CONFIGS))
                 .map(each -> each.split("/", -1)[2])
                 .toList();
-        return Optional.of("\"" + configurationName + "\" has no settings; add keys such as " + prefix
-                + "Retry/maxRetries, or fix the name" + Key.meant(configurationName, known));
     }
 
     /**
@@ -169,8 +177,7 @@ public final class Overrides {
         }
         String policy = written.annotationType().getSimpleName();
         Compatibility library = library();
-        // An instance is the other library's named set of settings. If no named configuration was selected, the name
-        // of the instance selects one.
+        // If no named configuration was selected, the name of the instance selects one.
         String instance = library == null ? "" : instanceName(written);
         String selected = configurationName.isEmpty() ? instance : configurationName;
         Setting enabled = find(target.switches(policy, selected));
@@ -182,20 +189,43 @@ public final class Overrides {
         Map<String, Object> changes = overriding.override(/* onClass= */ !onMethod, /* onlyNamed= */ false);
         applied.add(overriding);
         A overridden = changes.isEmpty() ? written : SyntheticAnnotation.of(written, changes);
-        // Then apply the defaults, if there can be any. The parts of @Resilient take no imported settings.
+        // Then apply the defaults, if there can be any.
         boolean mayHaveDefaults = settings.hasPrefix(Defaults.PREFIX) || !selected.isEmpty();
         if (library == null && !(mayHaveDefaults && mayMention(policy))) {
             return overridden;
         }
-        Defaults defaults = new Defaults(
-                written.annotationType(),
-                selected,
-                overriding,
-                new Lookup(settings),
-                library == null || explicit.get().contains(ResilientParts.MARKER)
-                        ? null
-                        : importedLookup(library, policy, instance));
+        Function<String, @Nullable Setting> imported =
+                library == null || isPartOfResilient(explicit) ? null : importedLookup(library, policy, instance);
+        Defaults defaults =
+                new Defaults(written.annotationType(), selected, overriding, new Lookup(settings), imported);
         return withDefaults(overridden, defaults);
+    }
+
+    private <A extends Annotation> A withDefaults(A annotation, Defaults defaults) {
+        Class<? extends Annotation> type = annotation.annotationType();
+        if (defaults.settings().isEmpty()) {
+            return annotation;
+        }
+        used.addAll(defaults.settings().values());
+        for (Map.Entry<String, Setting> each : defaults.settings().entrySet()) {
+            origins.put(type.getSimpleName() + '/' + each.getKey(), each.getValue());
+        }
+        Attributes attributes = new Attributes(annotation);
+        return SyntheticAnnotation.of(
+                annotation, withArrays(type, defaults.values(attributes, attributes, attributes)));
+    }
+
+    /**
+     * Returns an annotation that exists only in the configuration, not in the code; null if the configuration sets none
+     * of its attributes.
+     */
+    public <A extends Annotation> @Nullable A unwritten(Class<A> type) {
+        if (!mayMention(type.getSimpleName())) {
+            return null;
+        }
+        A defaults = SyntheticAnnotation.of(type, Map.of());
+        A configured = apply(defaults, /* onMethod= */ false, Set::of);
+        return configured == defaults ? null : configured;
     }
 
     /**
@@ -215,12 +245,12 @@ public final class Overrides {
         String selected = configurationName.isEmpty() ? instance : configurationName;
         Map<String, Object> values = new HashMap<>();
         for (Option each : PolicyOptions.of(policy)) {
-            // Only flags have keys of Reknit's own. An imported option applies unless the annotation is a part of
-            // @Resilient, or the option's attribute is written or has a key of Reknit's own.
+            // Only flags have keys of Reknit's own.
             Setting found = each.kind() == Kind.FLAG ? ownSetting(policy, each.name(), onMethod, selected) : null;
+            // An imported option does not apply if its attribute is written, or has a key of Reknit's own.
             if (found == null
                     && library != null
-                    && !explicit.get().contains(ResilientParts.MARKER)
+                    && !isPartOfResilient(explicit)
                     && !explicit.get().contains(each.attribute())
                     && ownSetting(policy, each.attribute(), onMethod, selected) == null) {
                 found = importedLookup(library, policy, instance).apply(policy + "/" + each.name());
@@ -228,11 +258,8 @@ public final class Overrides {
             if (found != null) {
                 used.add(found);
                 origins.put(policy + '/' + each.name(), found);
-                values.put(
-                        each.name(),
-                        each.kind() == Kind.IMPORTED_TEST
-                                ? ImportedPredicate.parse(found, this::load)
-                                : Values.flag(found));
+                boolean isPredicate = each.kind() == Kind.IMPORTED_TEST;
+                values.put(each.name(), isPredicate ? ImportedPredicate.parse(found, this::load) : Values.flag(found));
             }
         }
         return values;
@@ -248,41 +275,29 @@ public final class Overrides {
         return settings.find(keys);
     }
 
-    /** Makes a policy take the imported settings of another name than its own. Call it before {@link #apply}. */
-    @Internal
-    public void importAs(String policy, String name) {
-        importedNames.put(policy, name);
-    }
-
-    /** Finds the setting of a single key, without recording its use. */
-    private record Lookup(Settings settings) implements Function<String, @Nullable Setting> {
-        @Override
-        public @Nullable Setting apply(String key) {
-            return settings.find(List.of(key));
-        }
-    }
-
-    // ---- settings of other libraries
-
     /**
-     * Returns the library whose defaults apply.
+     * Returns the configured order of a method's policies, outermost first.
      *
-     * @throws SettingException if the setting names none
+     * @param standard the names of its policies in the default order
+     * @throws SettingException if the setting omits one of them, repeats a name, or has an unknown one; it may name
+     *     policies that the method lacks
      */
-    public Compatibility compatibility() {
-        return Validity.compatibility(find(List.of(Compatibility.KEY)));
-    }
-
-    /** Like {@link #compatibility}, but returns null for Reknit's own defaults. */
-    private @Nullable Compatibility library() {
-        Compatibility library = settings.find(List.of(Compatibility.KEY)) == null ? null : compatibility();
-        return library == null || library == Compatibility.NONE ? null : library;
-    }
-
-    /** Returns whether the defaults of Resilience4j apply. */
-    public boolean followsResilience4j() {
-        Compatibility library = library();
-        return library != null && library == Compatibility.RESILIENCE4J;
+    public List<String> order(List<String> standard) {
+        Setting setting = settings.isEmpty() ? null : find(target.orders(configurationName));
+        if (setting == null) {
+            return standard;
+        }
+        List<String> order = Orders.parse(setting, policies);
+        List<String> missing =
+                standard.stream().filter(each -> !order.contains(each)).toList();
+        if (!missing.isEmpty()) {
+            throw new SettingException(
+                    setting,
+                    String.join(", ", missing) + (missing.size() == 1 ? " is" : " are")
+                            + " missing; allowed: each policy of the method once, outermost first: "
+                            + String.join(", ", standard));
+        }
+        return order.stream().filter(standard::contains).toList();
     }
 
     /** Returns false only if no key names a policy, given by the simple name of its annotation. */
@@ -290,38 +305,20 @@ public final class Overrides {
         return settings.mayMention(policy);
     }
 
-    /** Returns whether a setting has replaced a list, such as that of the exceptions to retry. */
-    public boolean changesLists() {
-        return changesLists;
-    }
-
-    /** Returns the name that selects a policy's imported settings: its own, or else that of the configuration. */
-    private String instanceName(Annotation written) {
-        Method attribute = Policies.attribute(written.annotationType(), "name").orElse(null);
-        String name = attribute == null ? "" : String.valueOf(SyntheticAnnotation.read(attribute, written));
-        if (name.startsWith("#") || name.startsWith("@") || name.startsWith("${")) {
-            throw new IllegalArgumentException(written.annotationType().getSimpleName() + ".name = \"" + name
-                    + "\" on " + bean.getName() + "." + target.method()
-                    + ": expressions are not evaluated; write a constant name, or use scope = KEY");
+    /** Returns the setting of the first key that has one, records its use, and reports a setting that it shadows. */
+    private @Nullable Setting find(List<String> keys) {
+        Setting found = settings.find(keys);
+        if (found != null) {
+            used.add(found);
+            Setting shadowed = settings.beaten(keys, found);
+            if (shadowed != null && reporter != null) {
+                reporter.shadowed(shadowed, found, bean, target);
+            }
         }
-        return name.isEmpty() ? configurationName : name;
+        return found;
     }
 
-    /** Returns a lookup of a policy's imported settings, which falls back on the defaults of the library. */
-    private Function<String, @Nullable Setting> importedLookup(Compatibility library, String policy, String name) {
-        String instance = importedNames.getOrDefault(policy, name);
-        // The settings of an instance include those that it inherits.
-        boolean known =
-                !instance.isEmpty() && settings.hasPrefix(Compatibility.IMPORTED + instance + "/" + policy + "/");
-        String prefix = Compatibility.IMPORTED + (known ? instance : Compatibility.ANY_NAME) + "/";
-        return key -> {
-            Setting found = settings.find(List.of(prefix + key));
-            String value = found == null ? library.defaultOf(key) : null;
-            return value == null ? found : new Setting(key, value, "default of " + library.text());
-        };
-    }
-
-    // ---- keys of the method or class, and defaults
+    // ---- only the keys that name the method or its class
 
     /** Returns whether a key that names this method or its class sets an attribute of an annotation. */
     public boolean isNamedFor(Class<? extends Annotation> type) {
@@ -351,42 +348,85 @@ public final class Overrides {
         return keys.subList(0, keys.size() - 1);
     }
 
+    // ---- imported settings
+
+    /** Makes a policy take the imported settings of another name than its own. Call it before {@link #apply}. */
+    @Internal
+    public void importAs(String policy, String name) {
+        importedNames.put(policy, name);
+    }
+
     /**
-     * Returns an annotation that exists only in the configuration, not in the code; null if the configuration sets none
-     * of its attributes.
+     * Returns the library whose defaults apply.
+     *
+     * @throws SettingException if the setting names none
      */
-    public <A extends Annotation> @Nullable A unwritten(Class<A> type) {
-        if (!mayMention(type.getSimpleName())) {
-            return null;
-        }
-        A defaults = SyntheticAnnotation.of(type, Map.of());
-        A configured = apply(defaults, /* onMethod= */ false, Set::of);
-        return configured == defaults ? null : configured;
+    public Compatibility compatibility() {
+        return Validity.compatibility(find(List.of(Compatibility.KEY)));
     }
 
-    private <A extends Annotation> A withDefaults(A annotation, Defaults defaults) {
-        Class<? extends Annotation> type = annotation.annotationType();
-        if (defaults.settings().isEmpty()) {
-            return annotation;
-        }
-        used.addAll(defaults.settings().values());
-        for (Map.Entry<String, Setting> each : defaults.settings().entrySet()) {
-            origins.put(type.getSimpleName() + '/' + each.getKey(), each.getValue());
-        }
-        Attributes attributes = new Attributes(annotation);
-        return SyntheticAnnotation.of(
-                annotation, withArrays(type, defaults.values(attributes, attributes, attributes)));
+    /** Like {@link #compatibility}, but returns null for Reknit's own defaults. */
+    private @Nullable Compatibility library() {
+        Compatibility library = settings.find(List.of(Compatibility.KEY)) == null ? null : compatibility();
+        return library == null || library == Compatibility.NONE ? null : library;
     }
 
-    /** Replaces each list among the values by the array that its attribute needs. */
-    private Map<String, Object> withArrays(Class<? extends Annotation> type, Map<String, Object> values) {
-        for (Map.Entry<String, Object> each : values.entrySet()) {
-            if (each.getValue() instanceof List<?> elements) {
-                changesLists = true;
-                each.setValue(array(Policies.attribute(type, each.getKey()).orElseThrow(), elements));
-            }
+    /** Returns whether the defaults of Resilience4j apply. */
+    public boolean followsResilience4j() {
+        Compatibility library = library();
+        return library != null && library == Compatibility.RESILIENCE4J;
+    }
+
+    /** Returns whether an annotation is a part of {@code @Resilient}, and so takes no imported settings. */
+    private static boolean isPartOfResilient(Supplier<Set<String>> explicit) {
+        return explicit.get().contains(ResilientParts.MARKER);
+    }
+
+    /** Returns the name that selects a policy's imported settings: its own, or else that of the configuration. */
+    private String instanceName(Annotation written) {
+        Method attribute = Policies.attribute(written.annotationType(), "name").orElse(null);
+        String name = attribute == null ? "" : String.valueOf(SyntheticAnnotation.read(attribute, written));
+        if (name.startsWith("#") || name.startsWith("@") || name.startsWith("${")) {
+            throw new IllegalArgumentException(written.annotationType().getSimpleName() + ".name = \"" + name
+                    + "\" on " + bean.getName() + "." + target.method()
+                    + ": expressions are not evaluated; write a constant name, or use scope = KEY");
         }
-        return values;
+        return name.isEmpty() ? configurationName : name;
+    }
+
+    /** Returns a lookup of a policy's imported settings, which falls back on the defaults of the library. */
+    private Function<String, @Nullable Setting> importedLookup(Compatibility library, String policy, String name) {
+        String instance = importedNames.getOrDefault(policy, name);
+        // The settings of an instance include those that it inherits.
+        boolean known =
+                !instance.isEmpty() && settings.hasPrefix(Compatibility.IMPORTED + instance + "/" + policy + "/");
+        String prefix = Compatibility.IMPORTED + (known ? instance : Compatibility.ANY_NAME) + "/";
+        return key -> {
+            Setting found = settings.find(List.of(prefix + key));
+            String value = found == null ? library.defaultOf(key) : null;
+            return value == null ? found : new Setting(key, value, "default of " + library.text());
+        };
+    }
+
+    // ---- what has been applied
+
+    /** Returns whether any setting has applied so far. */
+    public boolean isUsed() {
+        return !used.isEmpty();
+    }
+
+    List<Setting> used() {
+        return used;
+    }
+
+    /** Lists the settings that have applied so far, for messages; empty if there are none. */
+    public String usedSettings() {
+        return used.stream().map(Setting::toString).collect(Collectors.joining(", "));
+    }
+
+    /** Returns whether a setting has replaced a list, such as that of the exceptions to retry. */
+    public boolean changesLists() {
+        return changesLists;
     }
 
     /** Returns the written values that {@link #apply} has replaced so far. */
@@ -407,13 +447,80 @@ public final class Overrides {
         Object before = read(written, name);
         return Optional.ofNullable(origins.get(policy + '/' + name))
                 .filter(by -> !Objects.deepEquals(before, value))
-                .map(by -> new Overridden(by, policy + "." + name, text(before)));
+                .map(by -> new Overridden(by, policy + "." + name, AttributeViews.text(before)));
+    }
+
+    /** Returns the values of an effective annotation, each with its origin. */
+    public PolicyView view(Annotation inForce) {
+        return AttributeViews.of(inForce, origins);
+    }
+
+    /** Returns the values of an annotation that no setting affects. */
+    public static PolicyView viewAsWritten(Annotation written) {
+        return AttributeViews.of(written, Map.of());
+    }
+
+    // ---- converting values
+
+    /** Replaces each list among the values by the array that its attribute needs. */
+    private Map<String, Object> withArrays(Class<? extends Annotation> type, Map<String, Object> values) {
+        for (Map.Entry<String, Object> each : values.entrySet()) {
+            if (each.getValue() instanceof List<?> elements) {
+                changesLists = true;
+                each.setValue(array(Policies.attribute(type, each.getKey()).orElseThrow(), elements));
+            }
+        }
+        return values;
+    }
+
+    /**
+     * Converts configured elements to the array of an attribute. A list that names the JDK's timeout exception also
+     * gets the exception of {@code @Timeout}, as settings written for other libraries expect.
+     */
+    private static Object array(Method attribute, List<?> configured) {
+        List<Object> elements = new ArrayList<>(configured);
+        if (elements.contains(java.util.concurrent.TimeoutException.class)
+                && !elements.contains(TimeoutException.class)) {
+            elements.add(TimeoutException.class);
+        }
+        Object array = Array.newInstance(attribute.getReturnType().getComponentType(), elements.size());
+        for (int i = 0; i < elements.size(); i++) {
+            Array.set(array, i, elements.get(i));
+        }
+        return array;
     }
 
     private static Object read(Annotation annotation, String name) {
         return SyntheticAnnotation.read(
                 Policies.attribute(annotation.annotationType(), name).orElseThrow(), annotation);
     }
+
+    private Class<?> load(String name, Class<?> bound) {
+        Class<?> found;
+        try {
+            found = Class.forName(name, false, bean.getClassLoader());
+        } catch (ClassNotFoundException | LinkageError missing) {
+            throw new IllegalArgumentException(
+                    "there is no class " + name + foreignFailureHint(name) + "; allowed: binary names of subclasses of "
+                            + bound.getName() + ", such as com.acme.Foo$Inner",
+                    missing);
+        }
+        if (!bound.isAssignableFrom(found)) {
+            throw new IllegalArgumentException(name + " is not a " + bound.getName() + "; allowed: subclasses of that");
+        }
+        return found;
+    }
+
+    /** Names Reknit's counterpart of another library's exception; empty for any other class. */
+    private static String foreignFailureHint(String className) {
+        String policy = ForeignFailures.policy(className);
+        return policy == null
+                ? ""
+                : ", and @" + policy + " throws "
+                        + ForeignFailures.thrownBy(policy).getName();
+    }
+
+    // ---- callbacks of Defaults and Values, which are classes because lambdas would slow down the first call
 
     /** The overrides of one annotation. Tests whether an attribute is written or overridden. */
     private final class Applied implements Predicate<String> {
@@ -502,138 +609,11 @@ public final class Overrides {
         }
     }
 
-    // ---- views and conversions
-
-    /** Returns the values of an effective annotation, each with its origin. */
-    public PolicyView view(Annotation inForce) {
-        return view(inForce, origins);
-    }
-
-    /** Returns the values of an annotation that no setting affects. */
-    public static PolicyView viewAsWritten(Annotation written) {
-        return view(written, Map.of());
-    }
-
-    private static PolicyView view(Annotation inForce, Map<String, Setting> origins) {
-        String policy = inForce.annotationType().getSimpleName();
-        List<PolicyView.Value> values = new ArrayList<>();
-        for (Method each : inForce.annotationType().getDeclaredMethods()) {
-            Object value = SyntheticAnnotation.read(each, inForce);
-            Setting setting = origins.get(policy + '/' + each.getName());
-            String from = setting != null
-                    ? setting.origin()
-                    : Objects.deepEquals(value, each.getDefaultValue()) ? "default" : "code";
-            values.add(new PolicyView.Value(each.getName(), text(value), from));
+    /** Finds the setting of a single key, without recording its use. */
+    private record Lookup(Settings settings) implements Function<String, @Nullable Setting> {
+        @Override
+        public @Nullable Setting apply(String key) {
+            return settings.find(List.of(key));
         }
-        for (Option each : origins.isEmpty() ? List.<Option>of() : PolicyOptions.of(policy)) {
-            Setting setting = origins.get(policy + '/' + each.name());
-            if (setting != null) {
-                values.add(new PolicyView.Value(each.name(), setting.value(), setting.origin()));
-            }
-        }
-        values.sort(Comparator.comparing(PolicyView.Value::attribute));
-        return new PolicyView(policy, values);
-    }
-
-    private static String text(Object value) {
-        if (value instanceof Object[] elements) {
-            return Arrays.stream(elements).map(Overrides::text).collect(Collectors.joining(", "));
-        }
-        return value instanceof Class<?> type
-                ? type.getName()
-                : value instanceof Enum<?> one ? one.name() : value.toString();
-    }
-
-    private Class<?> load(String name, Class<?> bound) {
-        Class<?> found;
-        try {
-            found = Class.forName(name, false, bean.getClassLoader());
-        } catch (ClassNotFoundException | LinkageError missing) {
-            String policy = ForeignFailures.policy(name);
-            throw new IllegalArgumentException(
-                    "there is no class " + name
-                            + (policy == null
-                                    ? ""
-                                    : ", and @" + policy + " throws "
-                                            + ForeignFailures.thrownBy(policy).getName())
-                            + "; allowed: binary names of subclasses of " + bound.getName()
-                            + ", such as com.acme.Foo$Inner",
-                    missing);
-        }
-        if (!bound.isAssignableFrom(found)) {
-            throw new IllegalArgumentException(name + " is not a " + bound.getName() + "; allowed: subclasses of that");
-        }
-        return found;
-    }
-
-    /**
-     * Converts configured elements to the array of an attribute. A list that names the JDK's timeout exception also
-     * gets the exception of {@code @Timeout}, as settings written for other libraries expect.
-     */
-    private static Object array(Method attribute, List<?> configured) {
-        List<Object> elements = new ArrayList<>(configured);
-        if (elements.contains(java.util.concurrent.TimeoutException.class)
-                && !elements.contains(TimeoutException.class)) {
-            elements.add(TimeoutException.class);
-        }
-        Object array = Array.newInstance(attribute.getReturnType().getComponentType(), elements.size());
-        for (int i = 0; i < elements.size(); i++) {
-            Array.set(array, i, elements.get(i));
-        }
-        return array;
-    }
-
-    // ---- order, and the settings used
-
-    /**
-     * Returns the configured order of a method's policies, outermost first.
-     *
-     * @param standard the names of its policies in the default order
-     * @throws SettingException if the setting omits one of them, repeats a name, or has an unknown one; it may name
-     *     policies that the method lacks
-     */
-    public List<String> order(List<String> standard) {
-        Setting setting = settings.isEmpty() ? null : find(target.orders(configurationName));
-        if (setting == null) {
-            return standard;
-        }
-        List<String> order = Orders.parse(setting, policies);
-        List<String> missing =
-                standard.stream().filter(each -> !order.contains(each)).toList();
-        if (!missing.isEmpty()) {
-            throw new SettingException(
-                    setting,
-                    String.join(", ", missing) + (missing.size() == 1 ? " is" : " are")
-                            + " missing; allowed: each policy of the method once, outermost first: "
-                            + String.join(", ", standard));
-        }
-        return order.stream().filter(standard::contains).toList();
-    }
-
-    /** Lists the settings that have applied so far, for messages; empty if there are none. */
-    public String usedSettings() {
-        return used.stream().map(Setting::toString).collect(Collectors.joining(", "));
-    }
-
-    /** Returns whether any setting has applied so far. */
-    public boolean isUsed() {
-        return !used.isEmpty();
-    }
-
-    List<Setting> used() {
-        return used;
-    }
-
-    /** Returns the setting of the first key that has one, records its use, and reports a setting that it shadows. */
-    private @Nullable Setting find(List<String> keys) {
-        Setting found = settings.find(keys);
-        if (found != null) {
-            used.add(found);
-            Setting shadowed = settings.beaten(keys, found);
-            if (shadowed != null && reporter != null) {
-                reporter.shadowed(shadowed, found, bean, target);
-            }
-        }
-        return found;
     }
 }

@@ -52,13 +52,19 @@ record Settings(List<Source> sources) {
         return null;
     }
 
+    /** Finds a key in one source. For a key of {@code maxRetries}, the one of {@link MaxAttempts} may stand in. */
     private static @Nullable Setting find(Source source, String key) {
         Setting found = source.find(key);
-        String attempts = found == null ? MaxAttempts.insteadOf(key) : null;
+        if (found != null) {
+            return found;
+        }
+        String attemptsKey = MaxAttempts.insteadOf(key);
+        if (attemptsKey == null) {
+            return null;
+        }
         // The variable RETRY_MAXATTEMPTS may be the application's own, and must not override every annotation.
-        return attempts == null || (source instanceof Source.Variables && attempts.equals(MaxAttempts.KEY))
-                ? found
-                : source.find(attempts);
+        boolean isGlobalVariable = source instanceof Source.Variables && attemptsKey.equals(MaxAttempts.KEY);
+        return isGlobalVariable ? null : source.find(attemptsKey);
     }
 
     /** Returns whether any key begins with a prefix. */
@@ -91,9 +97,10 @@ record Settings(List<Source> sources) {
     Setting beaten(List<String> keys, Setting winner) {
         for (Source source : sources) {
             Setting own = source.find(winner.key());
-            if (own != null
+            boolean isWinnersSource = own != null
                     && own.origin().equals(winner.origin())
-                    && own.value().equals(winner.value())) {
+                    && own.value().equals(winner.value());
+            if (isWinnersSource) {
                 return null;
             }
             for (String key : keys) {
@@ -135,8 +142,12 @@ record Settings(List<Source> sources) {
         for (Source source : sources) {
             for (Setting each : source.settings()) {
                 String key = each.key();
-                int end = key.startsWith(Key.STORE) ? key.indexOf('.', Key.STORE.length()) : -1;
-                Setting found = end < 0 ? null : source.find(Key.STORE + name + key.substring(end));
+                int endOfName = key.startsWith(Key.STORE) ? key.indexOf('.', Key.STORE.length()) : -1;
+                if (endOfName < 0) {
+                    continue;
+                }
+                // The key applies if its source finds it when asked for the same property of the given store.
+                Setting found = source.find(Key.STORE + name + key.substring(endOfName));
                 if (found != null && found.key().equals(key)) {
                     keys.add(key);
                 }

@@ -107,7 +107,10 @@ interface Source {
      * variable's name.
      */
     record Variables(Map<String, String> byName) implements Source {
+        /** The length below which the name of an attribute is not checked for misspellings. */
         private static final int MIN_LENGTH = 4;
+
+        /** The maximum edit distance of a near miss. */
         private static final int MAX_DISTANCE = 2;
 
         /**
@@ -119,13 +122,15 @@ interface Source {
             for (String name : byName.keySet()) {
                 String upper = SourceProbe.variableName(name).toUpperCase(Locale.ROOT);
                 for (String policy : policies.candidates()) {
-                    String before = policy.toUpperCase(Locale.ROOT) + "_";
-                    int at = ("_" + upper).lastIndexOf("_" + before);
+                    // Find the last POLICY_ that begins the name or follows an underscore.
+                    String policyPrefix = policy.toUpperCase(Locale.ROOT) + "_";
+                    int at = ("_" + upper).lastIndexOf("_" + policyPrefix);
                     if (at >= 0 && policies.has(policy)) {
-                        String last = upper.substring(at + before.length());
-                        misspelt(last, attributes(policies, policy))
-                                .ifPresent(meant -> found.add("environment variable " + name + ": there is no " + last
-                                        + " in " + policy + ", was " + upper.substring(0, at) + before + meant
+                        String attribute = upper.substring(at + policyPrefix.length());
+                        nearMiss(attribute, attributes(policies, policy))
+                                .ifPresent(meant -> found.add("environment variable " + name + ": there is no "
+                                        + attribute
+                                        + " in " + policy + ", was " + upper.substring(0, at) + policyPrefix + meant
                                         + " meant?"));
                     }
                 }
@@ -142,11 +147,12 @@ interface Source {
             return names;
         }
 
-        private static Optional<String> misspelt(String last, List<String> attributes) {
-            return last.length() < MIN_LENGTH || attributes.contains(last)
+        /** Returns the attribute that a name probably misspells; empty if it is correct, or close to none. */
+        private static Optional<String> nearMiss(String name, List<String> attributes) {
+            return name.length() < MIN_LENGTH || attributes.contains(name)
                     ? Optional.empty()
-                    : Spelling.nearest(last, attributes.stream())
-                            .filter(each -> Spelling.distance(last, each) <= MAX_DISTANCE);
+                    : Spelling.nearest(name, attributes.stream())
+                            .filter(each -> Spelling.distance(name, each) <= MAX_DISTANCE);
         }
 
         @Override

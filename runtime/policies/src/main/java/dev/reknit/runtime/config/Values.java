@@ -32,6 +32,8 @@ public final class Values {
 
     private static final Set<String> FALSE = Set.of("false", "no", "n", "off", "0");
 
+    private static final Set<Class<?>> NUMBERS_AND_FLAGS = Set.of(int.class, long.class, double.class, boolean.class);
+
     private Values() {}
 
     /** Resolves class names; its result becomes the value. */
@@ -46,6 +48,8 @@ public final class Values {
         Object find(String name, Class<?> bound);
     }
 
+    // ---- attributes of annotations
+
     /** Returns whether values of an attribute's type can be written as text. */
     static boolean canParse(Method attribute) {
         Class<?> type = attribute.getReturnType();
@@ -53,8 +57,6 @@ public final class Values {
         boolean isTextOrClass = element == String.class || element == Class.class;
         return isTextOrClass || (!type.isArray() && (element.isEnum() || NUMBERS_AND_FLAGS.contains(element)));
     }
-
-    private static final Set<Class<?>> NUMBERS_AND_FLAGS = Set.of(int.class, long.class, double.class, boolean.class);
 
     /**
      * Parses the value of an attribute; an array becomes a list.
@@ -73,11 +75,11 @@ public final class Values {
                 throw new IllegalArgumentException("cannot be set; allowed: only in the source");
             }
             if (MaxAttempts.isKey(setting.key())) {
-                return MaxAttempts.retries((Integer) single(setting.value(), attribute, classes));
+                return MaxAttempts.retries((Integer) parseSingle(setting.value(), attribute, classes));
             }
             return attribute.getReturnType().isArray()
-                    ? elements(setting.value(), attribute, classes)
-                    : single(setting.value(), attribute, classes);
+                    ? parseElements(setting.value(), attribute, classes)
+                    : parseSingle(setting.value(), attribute, classes);
         } catch (IllegalArgumentException refused) {
             throw new SettingException(setting, refused);
         }
@@ -133,6 +135,8 @@ public final class Values {
         return configured == null ? written.apply(name) : choice(configured, ChronoUnit.class);
     }
 
+    // ---- settings of a fixed type
+
     /**
      * Parses a boolean.
      *
@@ -183,21 +187,15 @@ public final class Values {
      */
     public static <E extends Enum<E>> E choice(Setting setting, Class<E> type) {
         try {
-            return type.cast(constant(setting.value().strip(), type));
+            return type.cast(parseConstant(setting.value().strip(), type));
         } catch (IllegalArgumentException refused) {
             throw new SettingException(setting, String.valueOf(refused.getMessage()));
         }
     }
 
-    private static boolean parseFlag(String text) {
-        String lower = text.toLowerCase(Locale.ROOT);
-        if (!TRUE.contains(lower) && !FALSE.contains(lower)) {
-            throw new IllegalArgumentException("allowed: true or false");
-        }
-        return TRUE.contains(lower);
-    }
+    // ---- parsing text; these methods throw IllegalArgumentException, and their callers add the setting
 
-    private static Object single(String text, Method attribute, Classes classes) {
+    private static Object parseSingle(String text, Method attribute, Classes classes) {
         Class<?> type = attribute.getReturnType();
         if (type == String.class) {
             return text;
@@ -209,7 +207,7 @@ public final class Values {
             return parseFlag(text.strip());
         }
         if (type.isEnum()) {
-            return constant(text.strip(), type);
+            return parseConstant(text.strip(), type);
         }
         String plain = text.strip();
         // A shortcut for plain digits. The casts keep an int from being widened to a long.
@@ -220,7 +218,7 @@ public final class Values {
         return parseNumber(Numerals.plain(text), type);
     }
 
-    private static List<Object> elements(String text, Method attribute, Classes classes) {
+    private static List<Object> parseElements(String text, Method attribute, Classes classes) {
         List<Object> elements = new ArrayList<>();
         boolean ofClasses = attribute.getReturnType().getComponentType() == Class.class;
         for (String each : split(text)) {
@@ -240,7 +238,15 @@ public final class Values {
         return elements;
     }
 
-    private static Object constant(String text, Class<?> type) {
+    private static boolean parseFlag(String text) {
+        String lower = text.toLowerCase(Locale.ROOT);
+        if (!TRUE.contains(lower) && !FALSE.contains(lower)) {
+            throw new IllegalArgumentException("allowed: true or false");
+        }
+        return TRUE.contains(lower);
+    }
+
+    private static Object parseConstant(String text, Class<?> type) {
         List<String> names = new ArrayList<>();
         for (Object each : type.getEnumConstants()) {
             String name = ((Enum<?>) each).name();
@@ -293,9 +299,10 @@ public final class Values {
         if (of instanceof ParameterizedType parameterized
                 && parameterized.getActualTypeArguments()[0] instanceof WildcardType wildcard) {
             Type upper = wildcard.getUpperBounds()[0];
-            return upper instanceof ParameterizedType raw
-                    ? (Class<?>) raw.getRawType()
-                    : upper instanceof Class<?> plain ? plain : Object.class;
+            if (upper instanceof ParameterizedType generic) {
+                return (Class<?>) generic.getRawType();
+            }
+            return upper instanceof Class<?> plain ? plain : Object.class;
         }
         return Object.class;
     }
