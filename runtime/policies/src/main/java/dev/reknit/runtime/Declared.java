@@ -60,10 +60,15 @@ public final class Declared {
     /** The weaver's record of the policies; null if the method is not woven, or its weaver wrote none. */
     private final @Nullable Guards guards;
 
-    // The methods and types of the class hierarchy from which the method may inherit an annotation, nearest first. Like
-    // the next two fields, it is computed on first use; a race only repeats the computation.
+    // The next three fields are computed on first use; a race only repeats the computation.
+
+    /** The places in the class and its superclasses, nearest first. */
     private volatile @Nullable List<AnnotatedElement> classPlaces;
+
+    /** The places in the interfaces, nearest first. */
     private volatile @Nullable List<AnnotatedElement> interfacePlaces;
+
+    /** The result of {@link #findMentioned}. */
     private volatile @Nullable Set<String> mentioned;
 
     private Declared(Method method, Class<?> owner, @Nullable Method body, @Nullable Guards guards) {
@@ -128,39 +133,7 @@ public final class Declared {
         return guards == null || !List.of(guards.lockFree()).contains(alternate.getName());
     }
 
-    /** Returns whether an annotation applies to this method alone, rather than to a whole class or interface. */
-    public boolean isOfMethod(Class<? extends Annotation> type) {
-        if (addsNoPolicy(type)) {
-            return findPlace(type) instanceof Method;
-        }
-        return guards == null
-                ? MetaAnnotations.by(method, type) != null
-                : !Arrays.asList(guards.ofClass()).contains(type.getSimpleName());
-    }
-
-    /** See {@link Guarded#mentions}. */
-    boolean mentions(String simpleName) {
-        Set<String> names = mentioned;
-        if (names == null) {
-            List<AnnotatedElement> places = new ArrayList<>(List.of(method, owner, body == null ? method : body));
-            if (inheritsFromClass()) {
-                places.addAll(classPlaces());
-                places.addAll(interfacePlaces());
-            }
-            names = new HashSet<>();
-            for (AnnotatedElement each : places) {
-                names.addAll(MetaAnnotations.mentionedBy(each));
-            }
-            // The annotation itself is out of reach for a lambda, or behind a carrier that is absent at run time.
-            for (String each : guards == null ? new String[0] : guards.explicit()) {
-                if (each.endsWith(ResilientParts.MARKER)) {
-                    names.add(MetaAnnotations.RESILIENT);
-                }
-            }
-            mentioned = names;
-        }
-        return names.contains(simpleName);
-    }
+    // ---- the annotations that apply
 
     /** Returns the annotation of a type that applies to the method; null if there is none. */
     public <A extends Annotation> @Nullable A annotation(Class<A> type) {
@@ -175,25 +148,59 @@ public final class Declared {
         }
         // With a record of the weaver, the method or its body has every call policy that applies.
         boolean isRecorded = guards != null && isOurs(type) && !isStatePolicy(type);
-        // Otherwise, search the hierarchy if the method is not woven, and only its class if it is.
-        return own != null || isRecorded ? own : body == null ? search(type) : legacyClassAnnotation(type);
+        if (own != null || isRecorded) {
+            return own;
+        }
+        return isWoven() ? legacyClassAnnotation(type) : search(type);
     }
 
-    private static boolean addsNoPolicy(Class<?> type) {
-        return reknitName(type).equals("Configured") || QUALIFIERS.contains(reknitName(type));
+    /** Returns the class's annotation, as releases without {@link Guards} applied it. */
+    private <A extends Annotation> @Nullable A legacyClassAnnotation(Class<A> type) {
+        return inheritsFromClass() && !reknitName(type).equals("Redundant")
+                ? method.getDeclaringClass().getAnnotation(type)
+                : null;
     }
 
-    /**
-     * Returns the simple name of a type if it is one of Reknit's annotations, and otherwise "". Comparing names avoids
-     * loading other annotation classes.
-     */
-    private static String reknitName(Class<?> type) {
-        return isOurs(type) ? type.getSimpleName() : "";
+    /** Returns whether an annotation applies to this method alone, rather than to a whole class or interface. */
+    public boolean isOfMethod(Class<? extends Annotation> type) {
+        if (addsNoPolicy(type)) {
+            return findPlace(type) instanceof Method;
+        }
+        return guards == null
+                ? MetaAnnotations.by(method, type) != null
+                : !Arrays.asList(guards.ofClass()).contains(type.getSimpleName());
     }
 
-    static boolean isOurs(Class<?> annotation) {
-        return annotation.getPackageName().equals(OURS)
-                || annotation.getPackageName().equals(PRESETS);
+    /** See {@link Guarded#mentions}. */
+    boolean mentions(String simpleName) {
+        Set<String> names = mentioned;
+        if (names == null) {
+            names = findMentioned();
+            mentioned = names;
+        }
+        return names.contains(simpleName);
+    }
+
+    /** Returns the simple names of Reknit's annotations in all places. */
+    private Set<String> findMentioned() {
+        List<AnnotatedElement> places = new ArrayList<>(List.of(method, owner, body == null ? method : body));
+        if (inheritsFromClass()) {
+            places.addAll(classPlaces());
+            places.addAll(interfacePlaces());
+        }
+        Set<String> names = new HashSet<>();
+        for (AnnotatedElement each : places) {
+            names.addAll(MetaAnnotations.mentionedBy(each));
+        }
+        // Only the weaver's record shows @Resilient for a lambda, or behind a carrier that is absent at run time.
+        if (guards != null) {
+            for (String each : guards.explicit()) {
+                if (each.endsWith(ResilientParts.MARKER)) {
+                    names.add(MetaAnnotations.RESILIENT);
+                }
+            }
+        }
+        return names;
     }
 
     /** Returns the attributes of a policy's annotation that are written in the code or in a rule. */
@@ -215,6 +222,7 @@ public final class Declared {
         recorded.stream()
                 .filter(each -> each.startsWith(prefix))
                 .forEach(each -> names.add(each.substring(prefix.length())));
+        // Values that differ from their defaults count too, except in a part of @Resilient, which has preset values.
         if (!names.contains(ResilientParts.MARKER)) {
             names.addAll(SyntheticAnnotation.explicit(annotation));
         }
@@ -238,20 +246,7 @@ public final class Declared {
         return names;
     }
 
-    /** Returns the class's annotation, as releases without {@link Guards} applied it. */
-    private <A extends Annotation> @Nullable A legacyClassAnnotation(Class<A> type) {
-        return inheritsFromClass() && !reknitName(type).equals("Redundant")
-                ? method.getDeclaringClass().getAnnotation(type)
-                : null;
-    }
-
-    /**
-     * Returns whether an annotation is a state policy. The weaver records a state policy only if another annotation
-     * carries it.
-     */
-    private static boolean isStatePolicy(Class<?> type) {
-        return STATE_POLICIES.contains(reknitName(type));
-    }
+    // ---- searching the hierarchy
 
     private <A extends Annotation> @Nullable A search(Class<A> type) {
         AnnotatedElement place = findPlace(type);
@@ -268,7 +263,10 @@ public final class Declared {
         }
         AnnotatedElement found = firstWith(type, classPlaces());
         // State belongs to objects, so interfaces cannot declare state policies.
-        return found != null || isStatePolicy(type) || isMethodOfObject() ? found : firstWith(type, interfacePlaces());
+        if (found != null || isStatePolicy(type) || isMethodOfObject()) {
+            return found;
+        }
+        return firstWith(type, interfacePlaces());
     }
 
     /** Returns whether the method is one of {@link Object}'s, to which an interface's annotations do not apply. */
@@ -284,8 +282,10 @@ public final class Declared {
             Class<? extends Annotation> type, List<AnnotatedElement> places) {
         for (AnnotatedElement each : places) {
             // On a class, @Redundant declares replicas and does not apply to methods.
-            if ((!reknitName(type).equals("Redundant") || each instanceof Method)
-                    && (MetaAnnotations.bearer(each, type) != null || MetaAnnotations.isPart(each, type))) {
+            if (reknitName(type).equals("Redundant") && !(each instanceof Method)) {
+                continue;
+            }
+            if (MetaAnnotations.bearer(each, type) != null || MetaAnnotations.isPart(each, type)) {
                 return each;
             }
         }
@@ -333,5 +333,32 @@ public final class Declared {
     private boolean inheritsFromClass() {
         int modifiers = method.getModifiers();
         return !Modifier.isStatic(modifiers) && !Modifier.isPrivate(modifiers) && !method.isSynthetic();
+    }
+
+    // ---- kinds of annotations
+
+    private static boolean addsNoPolicy(Class<?> type) {
+        return reknitName(type).equals("Configured") || QUALIFIERS.contains(reknitName(type));
+    }
+
+    /**
+     * Returns whether an annotation is a state policy. The weaver records a state policy only if another annotation
+     * carries it.
+     */
+    private static boolean isStatePolicy(Class<?> type) {
+        return STATE_POLICIES.contains(reknitName(type));
+    }
+
+    /**
+     * Returns the simple name of a type if it is one of Reknit's annotations, and otherwise "". Comparing names avoids
+     * loading other annotation classes.
+     */
+    private static String reknitName(Class<?> type) {
+        return isOurs(type) ? type.getSimpleName() : "";
+    }
+
+    static boolean isOurs(Class<?> annotation) {
+        return annotation.getPackageName().equals(OURS)
+                || annotation.getPackageName().equals(PRESETS);
     }
 }

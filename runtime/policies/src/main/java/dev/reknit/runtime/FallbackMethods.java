@@ -14,16 +14,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * Resolves fallback methods. They take the guarded method's parameters, optionally followed by the failure, or only the
  * failure.
+ *
+ * <p>A policy invokes each {@link Answer} with all arguments of the call, followed by the failure. The invokers that
+ * are built here reduce these to what the fallback takes. A Kotlin suspend function has a <i>continuation</i> as its
+ * last compiled parameter, which is ignored when parameters are compared.
  */
 final class FallbackMethods {
     private final GuardedMethod guarded;
+
+    /** The parameter types of the guarded method, without a continuation. */
     private final Class<?>[] parameters;
+
+    /** Whether the guarded method is a suspend function. */
     private final boolean suspends;
 
     private FallbackMethods(GuardedMethod guarded) {
         this.guarded = guarded;
         this.suspends = guarded.deferred() instanceof SuspendFunction;
-        this.parameters = inSource(guarded.method(), guarded.method().getParameterTypes());
+        this.parameters = withoutContinuation(guarded.method(), guarded.method().getParameterTypes());
     }
 
     /** See {@link Guarded#answers}. */
@@ -45,19 +53,14 @@ final class FallbackMethods {
         List<Answer> withoutFailure = new ArrayList<>();
         Map<Method, Class<? extends Throwable>> withFailureOnly = new LinkedHashMap<>();
         for (Method each : guarded.named(name)) {
-            Class<?>[] takes =
-                    inSource(each, Supertypes.parameters(each, guarded.method().getDeclaringClass()));
-            boolean takesAll = takes.length >= parameters.length
-                    && Arrays.equals(Arrays.copyOf(takes, parameters.length), parameters);
-            if (takesAll && takes.length == parameters.length) {
-                Invoker body = invoker(attribute, each, 0);
+            Class<?>[] takes = withoutContinuation(
+                    each, Supertypes.parameters(each, guarded.method().getDeclaringClass()));
+            if (Arrays.equals(takes, parameters)) {
+                Invoker body = invoker(attribute, each, /* dropped= */ 0);
                 withoutFailure.add(new Answer(Throwable.class, new WithoutFailure(body)));
-            } else if (takesAll
-                    && takes.length == parameters.length + 1
-                    && Throwable.class.isAssignableFrom(takes[parameters.length])) {
-                insert(
-                        new Answer(takes[parameters.length].asSubclass(Throwable.class), invoker(attribute, each, 0)),
-                        found);
+            } else if (areParametersAndFailure(takes)) {
+                Class<? extends Throwable> failure = takes[parameters.length].asSubclass(Throwable.class);
+                insert(new Answer(failure, invoker(attribute, each, /* dropped= */ 0)), found);
             } else if (takes.length == 1 && Throwable.class.isAssignableFrom(takes[0])) {
                 withFailureOnly.put(each, takes[0].asSubclass(Throwable.class));
             }
@@ -71,6 +74,12 @@ final class FallbackMethods {
         });
         found.addAll(failureOnlyAnswers);
         return found;
+    }
+
+    private boolean areParametersAndFailure(Class<?>[] types) {
+        return types.length == parameters.length + 1
+                && Arrays.equals(Arrays.copyOf(types, parameters.length), parameters)
+                && Throwable.class.isAssignableFrom(types[parameters.length]);
     }
 
     /**
@@ -127,7 +136,7 @@ final class FallbackMethods {
     /**
      * Returns the parameter types without the continuation, if both this and the guarded method are suspend functions.
      */
-    private Class<?>[] inSource(Method method, Class<?>[] compiled) {
+    private Class<?>[] withoutContinuation(Method method, Class<?>[] compiled) {
         return suspends && DeferredResults.isSuspend(method) ? Arrays.copyOf(compiled, compiled.length - 1) : compiled;
     }
 

@@ -82,7 +82,8 @@ public final class GuardedField {
                 .ifPresent(problem -> environment
                         .configuration()
                         .withoutEffect(site, overrides, new UnreachedDurations.Found("Configured", "value", problem)));
-        Redundant settings = overrides.apply(written, true, () -> Declared.explicit(field, Redundant.class));
+        Redundant settings =
+                overrides.apply(written, /* onMethod= */ true, () -> Declared.explicit(field, Redundant.class));
         return settings != null ? settings : SyntheticAnnotation.of(written, DISABLED);
     }
 
@@ -138,10 +139,15 @@ public final class GuardedField {
         Declared declared = Declared.of(method, field.getType());
         A found = declared.annotation(type);
         if (found == null || !declared.isOfMethod(type)) {
+            // The method has none of its own, so the keys of the field apply.
             A onField = MetaAnnotations.by(field, type);
-            A written = onField != null ? onField : found != null ? found : MetaAnnotations.by(site.owner(), type);
+            A written = onField != null ? onField : found;
+            if (written == null) {
+                written = MetaAnnotations.by(site.owner(), type);
+            }
             found = written == null ? overrides.unwritten(type) : overrides.apply(written, onField != null);
         }
+        // Then apply the keys that name the interface or its method.
         Overrides ofMethod = overrides(Target.of(method, field.getType()), method);
         if (!ofMethod.isNamedFor(type)) {
             return found;
@@ -153,7 +159,7 @@ public final class GuardedField {
      * Returns a probe as configured; null if it is disabled. The keys of the probe's method win over those of the field.
      */
     public @Nullable Probe probe(Probe written, Method method) {
-        Probe ofField = overrides.apply(written, false, () -> Declared.explicit(method, Probe.class));
+        Probe ofField = overrides.apply(written, /* onMethod= */ false, () -> Declared.explicit(method, Probe.class));
         Class<?> owner = method.getDeclaringClass().isAssignableFrom(field.getType()) ? field.getType() : site.owner();
         Overrides ofMethod = overrides(Target.of(method, owner), method);
         return ofField == null ? null : ofMethod.applyNamed(ofField);

@@ -47,18 +47,21 @@ final class GuardedLambda implements Guarded, GuardTarget {
         for (PolicySettings<?> each : policies) {
             settings.put(each.type(), each);
             if (each.isResilient()) {
-                names.add(MetaAnnotations.RESILIENT);
-                annotations.put(each.type(), each.annotation());
-            }
-            // @Resilient adds those of its policies that are not given separately.
-            for (Annotation policy : each.isResilient()
-                    ? ResilientPolicies.remaining(each.annotation(), policies)
-                    : List.of(each.annotation())) {
-                names.add(policy.annotationType().getSimpleName());
-                annotations.put(policy.annotationType(), policy);
+                add(each.annotation());
+                // @Resilient adds those of its policies that are not given separately.
+                for (Annotation part : ResilientPolicies.remaining(each.annotation(), policies)) {
+                    add(part);
+                }
+            } else {
+                add(each.annotation());
             }
         }
         this.order = ordered ? List.copyOf(names) : List.of();
+    }
+
+    private void add(Annotation annotation) {
+        names.add(annotation.annotationType().getSimpleName());
+        annotations.put(annotation.annotationType(), annotation);
     }
 
     private static Method findMethod(String name) {

@@ -36,10 +36,7 @@ final class IdlePolicies {
             return; // The exception lists of an intercepted method differ from those that the checks below expect.
         }
         boolean isCheckedByWeaver = method instanceof GuardedMethod;
-        if (isCheckedByWeaver
-                && method.keyParameter() >= 0
-                && method.annotation(Workflow.class) == null
-                && ignoresKey(inForce)) {
+        if (isCheckedByWeaver && hasUnusedKey(method, inForce)) {
             environment
                     .configuration()
                     .withoutEffect(
@@ -53,19 +50,23 @@ final class IdlePolicies {
         if (isCheckedByWeaver && !configured.isUsed()) {
             return;
         }
-        List<Found> found = among(inForce);
+        List<Found> found = problems(inForce);
         if (isCheckedByWeaver && !found.isEmpty()) {
             // The weaver has already reported the problems of the annotations as written.
-            found.removeAll(among(written(method, inForce)));
+            found.removeAll(problems(asWritten(method, inForce)));
         }
         if (configured.changesLists()) {
             List<Found> inLists = ConfiguredFailures.among(inForce);
-            inLists.removeAll(ConfiguredFailures.among(written(method, inForce)));
+            inLists.removeAll(ConfiguredFailures.among(asWritten(method, inForce)));
             found.addAll(inLists);
         }
         for (Found each : found) {
             environment.configuration().withoutEffect(method.site(), configured, each);
         }
+    }
+
+    private static boolean hasUnusedKey(Guarded method, List<Annotation> inForce) {
+        return method.keyParameter() >= 0 && method.annotation(Workflow.class) == null && ignoresKey(inForce);
     }
 
     /** Returns whether some policies could use a key, and none does. */
@@ -80,7 +81,7 @@ final class IdlePolicies {
         return !scopes.isEmpty() && !scopes.contains(BreakerScope.KEY);
     }
 
-    private static List<Annotation> written(Guarded method, List<Annotation> inForce) {
+    private static List<Annotation> asWritten(Guarded method, List<Annotation> inForce) {
         List<Annotation> written = new ArrayList<>();
         for (Annotation each : inForce) {
             Annotation own = method.annotation(each.annotationType());
@@ -95,7 +96,7 @@ final class IdlePolicies {
      * Returns the reasons why policies can never act. Selects them by name, because a type test would load the
      * annotations of policies that are not in use.
      */
-    private static List<Found> among(List<Annotation> policies) {
+    private static List<Found> problems(List<Annotation> policies) {
         List<Found> found = new ArrayList<>();
         for (Annotation each : policies) {
             if (isA("Timeout", each)) {
@@ -104,28 +105,38 @@ final class IdlePolicies {
             }
         }
         for (Annotation each : policies) {
-            if (isA("Retry", each) && each instanceof Retry retry && retry.on().isEmpty()) {
-                checkFailures(each, "retryOn", retry.retryOn(), "abortOn", retry.abortOn(), found);
-            } else if (isA("Fallback", each) && each instanceof Fallback fallback) {
-                checkFailures(each, "applyOn", fallback.applyOn(), "skipOn", fallback.skipOn(), found);
-            } else if (isA("CircuitBreaker", each)
-                    && each instanceof CircuitBreaker breaker
-                    && breaker.slowCall() == 0) {
-                checkFailures(each, "failOn", breaker.failOn(), "skipOn", breaker.skipOn(), found);
-            } else if (isA("Redundant", each)
-                    && each instanceof Redundant redundant
-                    && redundant.accept().isEmpty()) {
-                checkFailures(each, "failOn", redundant.failOn(), "skipOn", redundant.skipOn(), found);
-            }
+            checkExceptionLists(each, found);
         }
         return found;
+    }
+
+    /** Checks the exception lists of a policy, unless the policy also acts on results or on slow calls. */
+    private static void checkExceptionLists(Annotation policy, List<Found> found) {
+        if (isA("Retry", policy) && policy instanceof Retry retry && retry.on().isEmpty()) {
+            checkFailures(policy, "retryOn", retry.retryOn(), "abortOn", retry.abortOn(), found);
+        } else if (isA("Fallback", policy) && policy instanceof Fallback fallback) {
+            checkFailures(policy, "applyOn", fallback.applyOn(), "skipOn", fallback.skipOn(), found);
+        } else if (isA("CircuitBreaker", policy)
+                && policy instanceof CircuitBreaker breaker
+                && breaker.slowCall() == 0) {
+            checkFailures(policy, "failOn", breaker.failOn(), "skipOn", breaker.skipOn(), found);
+        } else if (isA("Redundant", policy)
+                && policy instanceof Redundant redundant
+                && redundant.accept().isEmpty()) {
+            checkFailures(policy, "failOn", redundant.failOn(), "skipOn", redundant.skipOn(), found);
+        }
     }
 
     private static boolean isA(String policy, Annotation annotation) {
         return annotation.annotationType().getSimpleName().equals(policy);
     }
 
-    /** Finds exception lists that leave no failure for the policy to handle. */
+    /**
+     * Finds exception lists that leave no failure for the policy to handle.
+     *
+     * @param on the name of the attribute whose value is {@code listed}
+     * @param except the name of the attribute whose value is {@code excepted}
+     */
     private static void checkFailures(
             Annotation policy, String on, Class<?>[] listed, String except, Class<?>[] excepted, List<Found> found) {
         for (Class<?> each : listed) {
@@ -154,6 +165,7 @@ final class IdlePolicies {
         return false;
     }
 
+    /** Reads the attributes of a policy's annotation by name. */
     private record Values(Annotation policy) implements UnreachedDurations.Values {
         @Override
         public String name() {

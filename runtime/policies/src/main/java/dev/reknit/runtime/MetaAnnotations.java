@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>an {@code @AliasFor} of Spring or Micronaut names that attribute;
- *   <li>or it has the same name and type, and only one carried annotation has such an attribute, which does not
- *       {@linkplain CarriedAttributes#needsPrefix need a prefix};
- *   <li>or its name is that of the policy followed by that of the attribute, as in {@code retryDelay}.
+ *   <li>or else its name is that of the policy followed by that of the attribute, as in {@code retryDelay};
+ *   <li>or else it has the same name and type, and only one carried annotation has such an attribute, which does not
+ *       {@linkplain CarriedAttributes#needsPrefix need a prefix}.
  * </ul>
  *
  * <p>{@link Resilient} is a special case: it stands for several policy annotations, its <i>parts</i>, which
@@ -150,35 +150,16 @@ final class MetaAnnotations {
     /** Returns the attribute of a carried annotation that an attribute of its carrier sets; null for none. */
     private static @Nullable String targetAttribute(
             Method attribute, Class<? extends Annotation> carried, Annotation[] siblings) {
-        // The rules of the class comment, by priority. First, an explicit alias.
         for (Annotation each : attribute.getDeclaredAnnotations()) {
             if (each.annotationType().getSimpleName().equals(ALIAS)) {
                 return aliasedAttribute(each, attribute.getName(), carried);
             }
         }
-        // Second, the policy's name as a prefix.
-        String policy = carried.getSimpleName();
-        String prefix = policy.substring(0, 1).toLowerCase(Locale.ROOT) + policy.substring(1);
-        String name = attribute.getName();
-        if (name.startsWith(prefix) && name.length() > prefix.length()) {
-            String rest = name.substring(prefix.length());
-            String own = rest.substring(0, 1).toLowerCase(Locale.ROOT) + rest.substring(1);
-            if (hasAttribute(carried, own, attribute.getReturnType())) {
-                return own;
-            }
+        String prefixed = prefixedAttribute(attribute, carried);
+        if (prefixed != null) {
+            return prefixed;
         }
-        // Third, the same name and type, if that leaves only this one among the annotations on the carrier.
-        List<Class<?>> matching = new ArrayList<>();
-        for (Annotation each : siblings) {
-            if (hasAttribute(each.annotationType(), name, attribute.getReturnType())
-                    && !CarriedAttributes.needsPrefix(each.annotationType().getName(), name)) {
-                matching.add(each.annotationType());
-            }
-        }
-        if (matching.size() > 1) {
-            matching.removeIf(each -> CarriedAttributes.yields(each.getName(), name));
-        }
-        return matching.equals(List.of(carried)) ? name : null;
+        return isOnlyMatch(attribute, carried, siblings) ? attribute.getName() : null;
     }
 
     /** Returns the attribute that an {@code @AliasFor} names; null if it refers to another annotation. */
@@ -198,6 +179,41 @@ final class MetaAnnotations {
             }
         }
         return name;
+    }
+
+    /** Returns the attribute that is named after the policy's name, as in {@code retryDelay}; null for none. */
+    private static @Nullable String prefixedAttribute(Method attribute, Class<? extends Annotation> carried) {
+        String prefix = decapitalized(carried.getSimpleName());
+        String name = attribute.getName();
+        if (!name.startsWith(prefix) || name.length() == prefix.length()) {
+            return null;
+        }
+        String rest = decapitalized(name.substring(prefix.length()));
+        return hasAttribute(carried, rest, attribute.getReturnType()) ? rest : null;
+    }
+
+    private static String decapitalized(String name) {
+        return name.substring(0, 1).toLowerCase(Locale.ROOT) + name.substring(1);
+    }
+
+    /**
+     * Returns whether the name and type of an attribute select the given carried annotation, and no other.
+     *
+     * @param siblings all annotations on the carrier
+     */
+    private static boolean isOnlyMatch(Method attribute, Class<? extends Annotation> carried, Annotation[] siblings) {
+        String name = attribute.getName();
+        List<Class<?>> matching = new ArrayList<>();
+        for (Annotation each : siblings) {
+            if (hasAttribute(each.annotationType(), name, attribute.getReturnType())
+                    && !CarriedAttributes.needsPrefix(each.annotationType().getName(), name)) {
+                matching.add(each.annotationType());
+            }
+        }
+        if (matching.size() > 1) {
+            matching.removeIf(each -> CarriedAttributes.yields(each.getName(), name));
+        }
+        return matching.equals(List.of(carried));
     }
 
     private static boolean hasAttribute(Class<?> annotation, String attribute, Class<?> type) {

@@ -16,7 +16,12 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The policies of one method, outermost first. Immutable; a changed configuration makes a new plan. */
+/**
+ * The policies of one method, outermost first. Immutable; a changed configuration makes a new plan.
+ *
+ * <p>A policy is identified by its index, which is also that of its {@link Layer} in a call. Only the policies that
+ * must see every call have an {@link Admission}; a <i>slot</i> is an index among these admissions.
+ */
 final class Plan {
     static final Plan EMPTY = new Plan(List.of(), Classification.DEFAULT);
 
@@ -68,14 +73,6 @@ final class Plan {
         return classification;
     }
 
-    /**
-     * Returns whether a policy is a retry, which drops the outcome when it asks for another attempt. A failover, in
-     * contrast, keeps the outcome.
-     */
-    boolean isRetry(int policy) {
-        return policies.get(policy).name().equals("Retry");
-    }
-
     /** Returns whether the method runs unguarded. */
     boolean isEmpty() {
         return policies.isEmpty();
@@ -114,6 +111,14 @@ final class Plan {
             layers[i] = policies.get(i).around(run, way.ticket(i, tickets));
         }
         return layers;
+    }
+
+    /**
+     * Returns whether a policy is a retry, which drops the outcome when it asks for another attempt. A failover, in
+     * contrast, keeps the outcome.
+     */
+    boolean isRetry(int policy) {
+        return policies.get(policy).name().equals("Retry");
     }
 
     /** Returns whether any policy reuses the arguments after a failed attempt: a retry, a failover or a fallback. */

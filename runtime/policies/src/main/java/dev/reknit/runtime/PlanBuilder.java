@@ -30,8 +30,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the plan of a method from its annotations and the configuration. It asks {@link Guarded#mentions} before it
- * names an annotation's class, so that unused annotations are not loaded.
+ * Builds the {@link Plan} of a method from its annotations and the configuration; {@link #build} has the steps. An
+ * instance builds one plan.
+ *
+ * <p>The builder asks {@link Guarded#mentions} before it names an annotation's class, so that unused annotations are
+ * not loaded.
  */
 final class PlanBuilder {
     private final Guarded method;
@@ -109,10 +112,7 @@ final class PlanBuilder {
             policies.add(Objects.requireNonNull(byName.get(each)));
             annotations.add(Objects.requireNonNull(effective.get(each)));
         }
-        // Report policies that can never act. The weaver has checked a method's annotations as written, except for the
-        // use of its key. A guard (a policy chain around a lambda) has no such check, and always has a key parameter.
-        if (method.keyParameter() >= 0
-                || (configured != null && (configured.isUsed() || !(method instanceof GuardedMethod)))) {
+        if (needsIdleCheck()) {
             IdlePolicies.report(method, annotations, environment, overrides());
         }
         if (!method.isWoven() && method.mentions(MetaAnnotations.RESILIENT)) {
@@ -123,99 +123,24 @@ final class PlanBuilder {
             policies.add(new IdempotencyCheck());
         }
         Classification classification = policies.isEmpty() ? Classification.DEFAULT : classification();
-        Policy faults = environment.faultsFor(context);
-        if (faults != null) {
-            policies.add(faults);
-        }
-        if (classification.inspectsResults()) {
-            policies.add(new ResultCheck(classification, method.asynchronous()));
-        }
-        if (isWorkflow(method) ? !leftToOverrides.contains("Workflow") : isStep(method)) {
+        addInnerPolicies(policies, classification);
+        boolean isRecordedHere = isWorkflow(method) ? !leftToOverrides.contains("Workflow") : isStep(method);
+        if (isRecordedHere) {
             addWorkflow(policies);
         }
         return new Plan(policies, classification, effective, configured);
     }
 
-    /** Reports the attributes of {@link Resilient} that another retry drops. For woven code, the weaver does that. */
-    private void reportReplacedAttributes() {
-        Resilient resilient = method.annotation(Resilient.class);
-        Retry retry = method.annotation(Retry.class);
-        for (String each : resilient == null || retry == null ? List.<String>of() : dropped(resilient, retry)) {
-            environment
-                    .configuration()
-                    .withoutEffect(
-                            method.site(),
-                            overrides(),
-                            new UnreachedDurations.Found(
-                                    "Retry",
-                                    each,
-                                    "is set only in @Resilient, whose retry this one replaces; set it here"));
-        }
-    }
-
-    /** Returns the attributes for the whole call that {@link Resilient} sets, and the retry does not. */
-    private List<String> dropped(Resilient resilient, Retry retry) {
-        List<String> dropped = new ArrayList<>(ResilientParts.OF_WHOLE_CALL);
-        dropped.retainAll(SyntheticAnnotation.explicit(resilient));
-        dropped.removeAll(new Explicit(method, retry).get());
-        return dropped;
-    }
-
-    private Overrides overrides() {
-        return configured != null ? configured : Overrides.none(method.method(), context.bean());
-    }
-
-    private boolean declaresIdempotency() {
-        return method.mentions("Idempotent") && method.annotation(Idempotent.class) != null;
-    }
-
-    /**
-     * Reports a policy that was woven but whose annotation is missing. A tool must have changed the class or the
-     * runtime.
-     */
-    private void reportMissing(List<PolicyFactory<?>> factories) {
-        List<String> found = new ArrayList<>();
-        for (PolicyFactory<?> each : factories) {
-            if (method.annotation(each.annotation()) != null) {
-                found.add(each.annotation().getSimpleName());
-            }
-        }
-        if (isWorkflow(method)) {
-            found.add("Workflow");
-        }
-        if (isStep(method)) {
-            found.add("Step");
-        }
-        List<String> missing = new ArrayList<>(method.woven());
-        missing.removeAll(found);
-        if (missing.contains("BackedUp") && method.annotation(BackedUp.class) != null) {
-            throw new IncompleteRuntimeException(
-                    "@BackedUp on " + method.site() + " needs reknit-backup. Add it to the dependencies, and keep its"
-                            + " classes if a tool shrinks the jar",
-                    null);
-        }
-        if (!missing.isEmpty() || (found.isEmpty() && method.isWoven() && !declaresIdempotency())) {
-            String what = missing.isEmpty() ? "a policy" : "@" + String.join(", @", missing);
-            environment.publish(new Event.PlanFailed(
-                    method.site(),
-                    new IllegalStateException(
-                            what + " was woven around the method, but a shrinker or obfuscator has removed the"
-                                    + " annotation; configure it to keep annotations (for ProGuard, -keepattributes"
-                                    + " RuntimeVisibleAnnotations,AnnotationDefault)")));
-        }
-    }
+    // ---- the policies of annotations
 
     /** Selects the method's own named configuration, else that of the object's class, else an inherited one. */
     private void selectConfiguration(Overrides configured) {
         boolean mayBeNamed = mayNameConfiguration(method, context.bean());
         Configured named = mayBeNamed ? method.annotation(Configured.class) : null;
         boolean onMethod = named != null && method.isOfMethod(Configured.class);
-        for (Class<?> each = context.bean(); mayBeNamed && !onMethod && each != null; each = each.getSuperclass()) {
-            Configured ofClass = MetaAnnotations.by(each, Configured.class);
-            if (ofClass != null) {
-                named = ofClass;
-                break;
-            }
+        Configured ofClass = mayBeNamed && !onMethod ? configurationOfBean() : null;
+        if (ofClass != null) {
+            named = ofClass;
         }
         Optional<String> problem = configured.select(named == null ? "" : named.value(), onMethod);
         if (problem.isPresent()) {
@@ -226,6 +151,17 @@ final class PlanBuilder {
                             configured,
                             new UnreachedDurations.Found("Configured", "value", problem.get()));
         }
+    }
+
+    /** Returns the annotation of the object's class, or else of its nearest superclass that has one; null for none. */
+    private @Nullable Configured configurationOfBean() {
+        for (Class<?> each = context.bean(); each != null; each = each.getSuperclass()) {
+            Configured found = MetaAnnotations.by(each, Configured.class);
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
     }
 
     /** Creates the policies. Continues after an invalid setting, so that one exception names all invalid settings. */
@@ -266,20 +202,26 @@ final class PlanBuilder {
             return null;
         }
         effective.put(name, annotation);
-        // Options are values that the policy needs besides the attributes of its annotation. They come from settings,
-        // from being a part of @Resilient, and from a retry that was created earlier.
+        return factory.create(annotation, context, options(factory.annotation(), written));
+    }
+
+    /**
+     * Returns the values that a policy needs besides the attributes of its annotation. They come from settings, from
+     * being a part of {@link Resilient}, and from a retry that was created earlier.
+     */
+    private Map<String, Object> options(Class<? extends Annotation> policy, Annotation written) {
         Map<String, Object> options = configured == null
                 ? Map.of()
-                : configured.options(written, method.isOfMethod(factory.annotation()), new Explicit(method, written));
+                : configured.options(written, method.isOfMethod(policy), new Explicit(method, written));
         if (method.mentions(MetaAnnotations.RESILIENT)
                 && new Explicit(method, written).get().contains(ResilientParts.MARKER)) {
             options = new HashMap<>(options);
             options.put(ResilientParts.MARKER, true);
         }
         if (effective.get("Retry") instanceof Retry retry && (retry.callTimeout() > 0 || retry.pauseWhenFutile())) {
-            options = LinkedOptions.of(name, options, retry, effective);
+            options = LinkedOptions.of(policy.getSimpleName(), options, retry, effective);
         }
-        return factory.create(annotation, context, options);
+        return options;
     }
 
     /** Returns an annotation with the configured values applied; null if the configuration disables the annotation. */
@@ -293,12 +235,19 @@ final class PlanBuilder {
     private record Explicit(Guarded method, Annotation written) implements Supplier<Set<String>> {
         @Override
         public Set<String> get() {
-            return method instanceof GuardedMethod
-                    ? Declared.of(method.method(), method.site().owner()).explicit(written.annotationType())
-                    : method instanceof GuardedLambda lambda
-                            ? lambda.explicit(written)
-                            : SyntheticAnnotation.explicit(written);
+            if (method instanceof GuardedMethod) {
+                return Declared.of(method.method(), method.site().owner()).explicit(written.annotationType());
+            }
+            return method instanceof GuardedLambda lambda
+                    ? lambda.explicit(written)
+                    : SyntheticAnnotation.explicit(written);
         }
+    }
+
+    // ---- the classification and the internal policies
+
+    private boolean declaresIdempotency() {
+        return method.mentions("Idempotent") && method.annotation(Idempotent.class) != null;
     }
 
     /** Builds the rules that say which outcomes are failures, and whether the call is idempotent. */
@@ -339,6 +288,17 @@ final class PlanBuilder {
         return configured == null ? null : configured.unwritten(annotation);
     }
 
+    /** Adds the faults that a test injects, and the check of results, where they apply. */
+    private void addInnerPolicies(List<Policy> policies, Classification classification) {
+        Policy faults = environment.faultsFor(context);
+        if (faults != null) {
+            policies.add(faults);
+        }
+        if (classification.inspectsResults()) {
+            policies.add(new ResultCheck(classification, method.asynchronous()));
+        }
+    }
+
     /** Lets the workflow engine add its policies. Without an engine, a step gets none, and a workflow fails. */
     private void addWorkflow(List<Policy> policies) {
         List<WorkflowPolicies> engines =
@@ -349,5 +309,91 @@ final class PlanBuilder {
             throw new IncompleteRuntimeException(
                     "@Workflow on " + method.site() + " needs reknit-workflow. Add it to the dependencies", null);
         }
+    }
+
+    // ---- reports of policies without effect
+
+    /**
+     * Reports a policy that was woven but whose annotation is missing. A tool must have changed the class or the
+     * runtime.
+     */
+    private void reportMissing(List<PolicyFactory<?>> factories) {
+        List<String> found = annotatedPolicies(factories);
+        List<String> missing = new ArrayList<>(method.woven());
+        missing.removeAll(found);
+        if (missing.contains("BackedUp") && method.annotation(BackedUp.class) != null) {
+            throw new IncompleteRuntimeException(
+                    "@BackedUp on " + method.site() + " needs reknit-backup. Add it to the dependencies, and keep its"
+                            + " classes if a tool shrinks the jar",
+                    null);
+        }
+        if (!missing.isEmpty() || (found.isEmpty() && method.isWoven() && !declaresIdempotency())) {
+            String what = missing.isEmpty() ? "a policy" : "@" + String.join(", @", missing);
+            environment.publish(new Event.PlanFailed(
+                    method.site(),
+                    new IllegalStateException(
+                            what + " was woven around the method, but a shrinker or obfuscator has removed the"
+                                    + " annotation; configure it to keep annotations (for ProGuard, -keepattributes"
+                                    + " RuntimeVisibleAnnotations,AnnotationDefault)")));
+        }
+    }
+
+    /** Returns the names of the policies whose annotations the method has, including a workflow's and a step's. */
+    private List<String> annotatedPolicies(List<PolicyFactory<?>> factories) {
+        List<String> found = new ArrayList<>();
+        for (PolicyFactory<?> each : factories) {
+            if (method.annotation(each.annotation()) != null) {
+                found.add(each.annotation().getSimpleName());
+            }
+        }
+        if (isWorkflow(method)) {
+            found.add("Workflow");
+        }
+        if (isStep(method)) {
+            found.add("Step");
+        }
+        return found;
+    }
+
+    /**
+     * Returns whether the plan may have policies that can never act, and that the weaver has not reported. The weaver
+     * has checked a method's annotations as written, except for the use of its key. A guard (a policy chain around a
+     * lambda) has no such check, and always has a key parameter.
+     */
+    private boolean needsIdleCheck() {
+        return method.keyParameter() >= 0
+                || (configured != null && (configured.isUsed() || !(method instanceof GuardedMethod)));
+    }
+
+    /** Reports the attributes of {@link Resilient} that another retry drops. For woven code, the weaver does that. */
+    private void reportReplacedAttributes() {
+        Resilient resilient = method.annotation(Resilient.class);
+        Retry retry = method.annotation(Retry.class);
+        if (resilient == null || retry == null) {
+            return;
+        }
+        for (String each : dropped(resilient, retry)) {
+            environment
+                    .configuration()
+                    .withoutEffect(
+                            method.site(),
+                            overrides(),
+                            new UnreachedDurations.Found(
+                                    "Retry",
+                                    each,
+                                    "is set only in @Resilient, whose retry this one replaces; set it here"));
+        }
+    }
+
+    /** Returns the attributes for the whole call that {@link Resilient} sets, and the retry does not. */
+    private List<String> dropped(Resilient resilient, Retry retry) {
+        List<String> dropped = new ArrayList<>(ResilientParts.OF_WHOLE_CALL);
+        dropped.retainAll(SyntheticAnnotation.explicit(resilient));
+        dropped.removeAll(new Explicit(method, retry).get());
+        return dropped;
+    }
+
+    private Overrides overrides() {
+        return configured != null ? configured : Overrides.none(method.method(), context.bean());
     }
 }

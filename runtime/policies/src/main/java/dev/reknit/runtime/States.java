@@ -42,26 +42,6 @@ public final class States {
     /** The classes that have state, since a {@link PerClass} cannot list them. */
     private final List<WeakReference<Class<?>>> classes = new CopyOnWriteArrayList<>();
 
-    /**
-     * Creates an empty instance.
-     *
-     * @param isSystem whether it belongs to the system environment
-     */
-    States(boolean isSystem) {
-        ofFieldsAndStores = new Table(isSystem);
-        ofPolicies = new Table(isSystem);
-        methods = maps(isSystem);
-    }
-
-    private static <K, V> PerClass<Map<K, V>> maps(boolean isSystem) {
-        return new PerClass<>(isSystem) {
-            @Override
-            protected Map<K, V> computeValue(Class<?> type) {
-                return new ConcurrentHashMap<>();
-            }
-        };
-    }
-
     /** A set of states. */
     static final class Table {
         private final PerClass<Map<Key, Object>> byClass;
@@ -70,17 +50,6 @@ public final class States {
         Table(boolean outlivesClasses) {
             byClass = maps(outlivesClasses);
         }
-    }
-
-    /** Replaces the breakers, limits and budgets for future plans, and returns the previous ones. */
-    Table switchTo(Table next) {
-        Table previous = ofPolicies;
-        ofPolicies = next;
-        return previous;
-    }
-
-    private List<Table> tables() {
-        return List.of(ofPolicies, ofFieldsAndStores);
     }
 
     /** The name of a state within its class, or among named ones. */
@@ -112,23 +81,76 @@ public final class States {
         }
     }
 
+    /**
+     * Creates an empty instance.
+     *
+     * @param isSystem whether it belongs to the system environment
+     */
+    States(boolean isSystem) {
+        ofFieldsAndStores = new Table(isSystem);
+        ofPolicies = new Table(isSystem);
+        methods = maps(isSystem);
+    }
+
+    private static <K, V> PerClass<Map<K, V>> maps(boolean isSystem) {
+        return new PerClass<>(isSystem) {
+            @Override
+            protected Map<K, V> computeValue(Class<?> type) {
+                return new ConcurrentHashMap<>();
+            }
+        };
+    }
+
+    // ---- the states of policies
+
     /** Returns the state of a method's policy, creating it on first use. */
     <S> S of(Class<?> bean, String method, Class<S> type, Supplier<S> make) {
         return of(ofPolicies, bean, method, type, make);
     }
 
-    private <S> S of(Table table, Class<?> bean, String method, Class<S> type, Supplier<S> make) {
-        Map<Key, Object> states = table.byClass.get(bean);
-        if (states.isEmpty()) {
+    /** Returns the state that policies share under a name, creating it on first use. */
+    <S> S named(String name, Class<S> type, Supplier<S> make) {
+        return type.cast(ofPolicies.byName.computeIfAbsent(new Key(name, type), any -> make.get()));
+    }
+
+    /**
+     * Returns a policy's state; stores the initial one if there is none.
+     *
+     * @param bean the class whose member has the state; null for named state
+     */
+    <S> S getOrPut(@Nullable Class<?> bean, String name, Class<S> type, S initial) {
+        Map<Key, Object> states = bean == null ? ofPolicies.byName : ofPolicies.byClass.get(bean);
+        if (bean != null && states.isEmpty()) {
             registerClass(bean);
         }
-        return type.cast(states.computeIfAbsent(new Key(method, type), any -> make.get()));
+        return type.cast(Objects.requireNonNullElse(states.putIfAbsent(new Key(name, type), initial), initial));
     }
+
+    /** Replaces the breakers, limits and budgets for future plans, and returns the previous ones. */
+    Table switchTo(Table next) {
+        Table previous = ofPolicies;
+        ofPolicies = next;
+        return previous;
+    }
+
+    // ---- the states of fields and stores
 
     /** Returns the state of a field, creating it on first use. */
     public <S> S ofField(Site field, Class<S> type, Supplier<S> make) {
         return of(ofFieldsAndStores, field.owner(), field.member(), type, make);
     }
+
+    /** Replaces named state, such as that of a reopened store. */
+    public <S> void replaceNamed(String name, Class<S> type, S state) {
+        ofFieldsAndStores.byName.put(new Key(name, type), state);
+    }
+
+    /** Removes named state, unless it has been replaced. */
+    public <S> void removeNamed(String name, Class<S> type, S state) {
+        ofFieldsAndStores.byName.remove(new Key(name, type), state);
+    }
+
+    // ---- the statuses of methods
 
     /**
      * Returns the status of a method. Statuses have their own map, because other states request the status while they
@@ -168,33 +190,7 @@ public final class States {
         return found;
     }
 
-    /** Returns the state that policies share under a name, creating it on first use. */
-    <S> S named(String name, Class<S> type, Supplier<S> make) {
-        return type.cast(ofPolicies.byName.computeIfAbsent(new Key(name, type), any -> make.get()));
-    }
-
-    /**
-     * Returns a policy's state; stores the initial one if there is none.
-     *
-     * @param bean the class whose member has the state; null for named state
-     */
-    <S> S getOrPut(@Nullable Class<?> bean, String name, Class<S> type, S initial) {
-        Map<Key, Object> states = bean == null ? ofPolicies.byName : ofPolicies.byClass.get(bean);
-        if (bean != null && states.isEmpty()) {
-            registerClass(bean);
-        }
-        return type.cast(Objects.requireNonNullElse(states.putIfAbsent(new Key(name, type), initial), initial));
-    }
-
-    /** Replaces named state, such as that of a reopened store. */
-    public <S> void replaceNamed(String name, Class<S> type, S state) {
-        ofFieldsAndStores.byName.put(new Key(name, type), state);
-    }
-
-    /** Removes named state, unless it has been replaced. */
-    public <S> void removeNamed(String name, Class<S> type, S state) {
-        ofFieldsAndStores.byName.remove(new Key(name, type), state);
-    }
+    // ---- the states of both tables
 
     /** Discards all named states and those of a loader's classes, and returns the names of both. */
     synchronized Set<String> discard(ClassLoader loader) {
@@ -245,8 +241,10 @@ public final class States {
 
     /** Returns the management beans of all states. The states of classes precede the named states. */
     public List<Entry<Managed>> managed() {
-        return select((key, state) ->
-                (state instanceof LazyBean lazy ? lazy.bean() : state) instanceof Managed managed ? managed : null);
+        return select((key, state) -> {
+            Object bean = state instanceof LazyBean lazy ? lazy.bean() : state;
+            return bean instanceof Managed managed ? managed : null;
+        });
     }
 
     /** Returns the results of a function for all states, except for null results. */
@@ -273,6 +271,18 @@ public final class States {
                 into.add(new Entry<>(bean, key.name, selected));
             }
         });
+    }
+
+    private List<Table> tables() {
+        return List.of(ofPolicies, ofFieldsAndStores);
+    }
+
+    private <S> S of(Table table, Class<?> bean, String method, Class<S> type, Supplier<S> make) {
+        Map<Key, Object> states = table.byClass.get(bean);
+        if (states.isEmpty()) {
+            registerClass(bean);
+        }
+        return type.cast(states.computeIfAbsent(new Key(method, type), any -> make.get()));
     }
 
     /** Adds a class to {@link #classes} unless it is there, and drops the unloaded classes that the search passes. */

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The resolved policy chains ({@link Way}s) of one method in one environment, by receiver class. Each is built on first
- * use. If that fails, a placeholder usually lets the method run unguarded until the set-up is retried. Thread-safe.
+ * use. If that fails, a placeholder usually lets the method run unguarded until the set-up is retried.
+ *
+ * <p>After a change of the configuration, {@link #renewed} returns a new cache, which replaces this one. Thread-safe.
  */
 final class WayCache {
     /** The plan of a way whose set-up failed and will be retried. */
@@ -47,11 +49,11 @@ final class WayCache {
     /** Plans that {@link #renewed} has built in advance; each is removed when its way is created. */
     private final Map<Class<?>, Plan> preparedPlans = new ConcurrentHashMap<>();
 
+    /** The ways of an instance method. Reading an entry builds it. */
     private final PerClass<Way> byClass;
 
     private WayCache(GuardTarget guarded, Optional<Guarded> method, Environment environment, int slots) {
         this.guarded = guarded;
-
         this.method = method;
         this.environment = environment;
         this.slots = slots;
@@ -84,7 +86,8 @@ final class WayCache {
     /** Returns the way for a receiver class. The receiver class is null for a static method. */
     Way of(@Nullable Class<?> type) {
         Way known = type == null ? ofStatic : byClass.get(type);
-        if (known != null && !(isFailed(known) && failures().isRetryDue())) {
+        boolean retriesSetup = known != null && isFailed(known) && failures().isRetryDue();
+        if (known != null && !retriesSetup) {
             return known;
         }
         if (type == null) {
