@@ -57,6 +57,9 @@ public final class Classification {
     //
     // An "answer" is an outcome that counts as a success, even if it is an exception. "self" is the receiver of the
     // call, on which the predicates run. A classifier that throws is reported by reportBroken().
+    //
+    // The "members" of a failure are the failures of the instances that an exhausted pool has tried. A "late
+    // rejection" is a circuit breaker's rejection after a part of the call has run; see LateRejections.
 
     /** The classification for a method without settings. */
     public static final Classification DEFAULT = new Classification();
@@ -65,7 +68,7 @@ public final class Classification {
     private final @Nullable OutcomePredicate failIf;
     private final @Nullable OutcomePredicate retryIf;
 
-    /** Its exclusions are the exceptions in {@link Retry#answers}; null if there are none. */
+    /** The matcher that excludes the exceptions in {@link Retry#answers}; null if there are none. */
     private final @Nullable FailureMatcher answers;
 
     /** Whether exception lists are matched against the whole cause chain; see {@link Classify#causes}. */
@@ -127,16 +130,7 @@ public final class Classification {
         idempotent = declared == null ? null : declared.value();
         readsHttp = Arrays.stream(classifiers).anyMatch(ReadsHttp.class::isInstance);
         connectsOnce = classify.connectsOnce();
-        // A non-idempotent call marks its enclosing calls. Without a declaration, a classifier may decide for each
-        // call.
-        if (idempotent != null) {
-            effect = idempotent ? Effect.NONE : Effect.MARKS;
-        } else {
-            effect = Arrays.stream(classifiers)
-                            .anyMatch(each -> overrides(each, "isIdempotent", Method.class, List.class))
-                    ? Effect.DEPENDS
-                    : Effect.NONE;
-        }
+        effect = effectOf(idempotent, classifiers);
         Class<?> value = method.valueType();
         inspectsResults = value != Void.class
                 && ((failIf != null && failIf.inspects(value))
@@ -187,6 +181,16 @@ public final class Classification {
         }
     }
 
+    /** A non-idempotent call marks its enclosing calls. Without a declaration, a classifier may decide per call. */
+    private static Effect effectOf(@Nullable Boolean idempotent, Classifier[] classifiers) {
+        if (idempotent != null) {
+            return idempotent ? Effect.NONE : Effect.MARKS;
+        }
+        boolean decidedPerCall =
+                Arrays.stream(classifiers).anyMatch(each -> overrides(each, "isIdempotent", Method.class, List.class));
+        return decidedPerCall ? Effect.DEPENDS : Effect.NONE;
+    }
+
     private static boolean classifiesResults(Classifier classifier, Class<?> value) {
         return overrides(classifier, "classifyResult", Object.class) && classifier.inspects(value);
     }
@@ -219,6 +223,181 @@ public final class Classification {
         return verdict == null ? Verdict.ANSWER : verdict;
     }
 
+    /** Returns whether a result is an answer that every policy counts as a success. */
+    boolean isSuccess(@Nullable Object self, @Nullable Object result) {
+        return verdict(self, result, null).isAnswer();
+    }
+
+    /**
+     * Classifies the failure of an attempt.
+     *
+     * @deprecated Use {@link #verdict}.
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public Verdict ofAttempt(@Nullable Object self, Throwable failure, Object callee, @Nullable Object[] arguments) {
+        return verdict(self, null, failure);
+    }
+
+    /**
+     * Classifies a failure with its causes. The outermost cause that is recognized decides; without one, the failure is
+     * transient. Any cause may lengthen the delay, or show that the request was never sent.
+     *
+     * @param withSuppressed whether suppressed exceptions count as evidence of earlier requests
+     */
+    private Verdict ofFailure(@Nullable Object self, Throwable failure, boolean withSuppressed) {
+        Verdict recognized = null;
+        Duration retryAfter = Duration.ZERO;
+        boolean hasUnsentCause = false;
+        Throwable cause = failure;
+        for (int depth = 0; cause != null && depth < Causes.MAX_DEPTH; depth++) {
+            if (recognized == null) {
+                recognized = ofOneCause(self, cause);
+            }
+            if (retryAfter.isZero() && cause instanceof RetryAfter hinted) {
+                retryAfter = hinted.retryAfter();
+            }
+            hasUnsentCause |= Causes.precedesRequest(cause) || endsUnsentRetries(self, cause);
+            cause = Causes.next(cause);
+        }
+        Verdict verdict = recognized != null ? recognized : Verdict.TRANSIENT;
+        if (retryAfter.compareTo(verdict.delay()) > 0) {
+            verdict = verdict.after(retryAfter);
+        }
+        if (verdict.repeat() == Repeat.NEVER) {
+            return verdict;
+        }
+        // An executed non-idempotent call tightens the condition for a repetition.
+        if (isInDoubt(self, failure)) {
+            return verdict.with(Repeat.IF_DECLARED_IDEMPOTENT);
+        }
+        boolean notExecuted = verdict.repeat() == Repeat.ALWAYS
+                || (hasUnsentCause && Causes.of(failure).stream().noneMatch(Causes::followsRequest));
+        if (!notExecuted) {
+            return verdict;
+        }
+        // This request was not executed, but an earlier one among the suppressed exceptions may have been.
+        boolean sentEarlier = withSuppressed && wasSentEarlier(self, Causes.of(failure));
+        return verdict.with(sentEarlier ? Repeat.IF_IDEMPOTENT : Repeat.ALWAYS);
+    }
+
+    /** Classifies one exception of a cause chain; null if it is not recognized. */
+    private @Nullable Verdict ofOneCause(@Nullable Object self, Throwable failure) {
+        if (Causes.isExhaustedPool(failure)) {
+            return Causes.members(failure).stream()
+                    .map(each -> ofFailure(self, each, /* withSuppressed= */ false))
+                    .reduce(Classification::combine)
+                    .orElse(Verdict.NOT_EXECUTED);
+        }
+        if (failure instanceof ResultRejectedException rejected && rejected.result() != null) {
+            Verdict verdict = recognize(self, rejected.result(), /* thrown= */ false);
+            return verdict == null || verdict.isAnswer() ? null : verdict;
+        }
+        return recognize(self, failure, /* thrown= */ true);
+    }
+
+    /**
+     * Combines the verdicts for two members of a pool. A retry must be safe for every member that was called, and can
+     * start once the first of them is ready.
+     */
+    private static Verdict combine(Verdict one, Verdict other) {
+        return new Verdict(
+                one.failure() || other.failure(),
+                one.repeat().compareTo(other.repeat()) < 0 ? one.repeat() : other.repeat(),
+                one.delay().compareTo(other.delay()) < 0 ? one.delay() : other.delay());
+    }
+
+    /**
+     * Asks the classifiers, and then the predicates, which override them. Returns null if none recognizes the outcome,
+     * or one of them throws.
+     */
+    private @Nullable Verdict recognize(@Nullable Object self, Object outcome, boolean thrown) {
+        try {
+            Verdict verdict = askClassifiers(outcome, thrown);
+            Boolean fails = failIf == null ? null : failIf.test(self, outcome);
+            Boolean retries = retryIf == null ? null : retryIf.test(self, outcome);
+            if (fails != null || retries != null) {
+                Verdict ifUnrecognized = thrown ? Verdict.TRANSIENT : Verdict.ANSWER;
+                return applyPredicates(verdict != null ? verdict : ifUnrecognized, fails, retries);
+            }
+            if (verdict == null && !thrown && readsHttp) {
+                reportIfUnreadable(outcome.getClass());
+            }
+            return verdict;
+        } catch (Throwable broken) {
+            reportBroken(broken);
+            return null;
+        }
+    }
+
+    /** Returns the verdict of the first classifier that recognizes an outcome; null if none does. */
+    private @Nullable Verdict askClassifiers(Object outcome, boolean thrown) {
+        for (Classifier each : classifiers) {
+            Verdict verdict = thrown ? each.classify((Throwable) outcome) : each.classifyResult(outcome);
+            if (verdict != null) {
+                return verdict;
+            }
+        }
+        return null;
+    }
+
+    /** Applies the results of {@code failIf} and {@code retryIf} to a verdict; null stands for no result. */
+    private static Verdict applyPredicates(Verdict base, @Nullable Boolean fails, @Nullable Boolean retries) {
+        boolean failure = fails == null ? base.failure() : fails;
+        boolean retried = retries == null ? failure : retries;
+        if (!retried) {
+            return failure ? Verdict.PERMANENT : Verdict.ANSWER;
+        }
+        return new Verdict(failure, base.repeat() == Repeat.NEVER ? Repeat.IF_IDEMPOTENT : base.repeat(), base.delay());
+    }
+
+    private void reportIfUnreadable(Class<?> result) {
+        if (HttpMessages.isUnreadable(result) && unreadable.add(result.getName())) {
+            Environment.current().publish(RuntimeCode.RESULT_NOT_READABLE.with(site, result.getName()));
+        }
+    }
+
+    /** Returns whether an exception is a late rejection that has ended the retries of requests that were not executed. */
+    private boolean endsUnsentRetries(@Nullable Object self, Throwable failure) {
+        List<Throwable> retried = Causes.retriedBefore(failure);
+        return !retried.isEmpty()
+                && retried.stream()
+                        .allMatch(each -> ofFailure(self, each, /* withSuppressed= */ true)
+                                        .repeat()
+                                == Repeat.ALWAYS);
+    }
+
+    /** Returns whether an earlier request may have been sent, judging by the suppressed exceptions in a cause chain. */
+    private boolean wasSentEarlier(@Nullable Object self, List<Throwable> chain) {
+        return chain.stream()
+                .flatMap(each -> Arrays.stream(each.getSuppressed()))
+                .filter(each -> each instanceof TimeoutException
+                        || FailureMatcher.isCausedBy(each, IOException.class)
+                        || recognizes(self, each))
+                .anyMatch(each ->
+                        ofFailure(self, each, /* withSuppressed= */ false).repeat() != Repeat.ALWAYS);
+    }
+
+    /** Returns whether a failure comes from a nested call that may have been executed and is not safe to repeat. */
+    private boolean isInDoubt(@Nullable Object self, Throwable failure) {
+        return !DoubtfulFailures.isEmpty()
+                && Causes.reachable(failure).stream()
+                        .anyMatch(each -> DoubtfulFailures.isInDoubt(each, one -> showsNotExecuted(self, one)));
+    }
+
+    /** Returns whether the outermost recognized cause may always be repeated, as its request was not executed. */
+    private boolean showsNotExecuted(@Nullable Object self, Throwable failure) {
+        for (Throwable each : Causes.of(failure)) {
+            Verdict verdict = recognize(self, each, /* thrown= */ true);
+            if (verdict != null) {
+                return verdict.repeat() == Repeat.ALWAYS;
+            }
+        }
+        return false;
+    }
+
+    // ---- other properties of an outcome
+
     /** Returns whether an outcome says nothing about the callee's health: a {@linkplain Classifier#isLocal local} failure. */
     public boolean isNeutral(@Nullable Object self, @Nullable Object result, @Nullable Throwable failure) {
         if (failure == null) {
@@ -232,11 +411,6 @@ public final class Classification {
             reportBroken(broken);
             return false;
         }
-    }
-
-    /** Returns whether a result is an answer that every policy counts as a success. */
-    boolean isSuccess(@Nullable Object self, @Nullable Object result) {
-        return verdict(self, result, null).isAnswer();
     }
 
     /** Returns the {@linkplain Classifier#status status} of the failure or else the result; empty if it has none. */
@@ -294,143 +468,9 @@ public final class Classification {
         return false;
     }
 
-    /**
-     * Classifies the failure of an attempt.
-     *
-     * @deprecated Use {@link #verdict}.
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public Verdict ofAttempt(@Nullable Object self, Throwable failure, Object callee, @Nullable Object[] arguments) {
-        return verdict(self, null, failure);
-    }
-
     /** Returns whether a classifier or predicate recognizes a failure. */
     public boolean recognizes(@Nullable Object self, Throwable failure) {
         return Causes.of(failure).stream().anyMatch(each -> recognize(self, each, /* thrown= */ true) != null);
-    }
-
-    /**
-     * Classifies a failure with its causes. The outermost cause that is recognized decides; without one, the failure is
-     * transient. The whole chain may then lengthen the delay, and change the condition for a repetition: an executed
-     * non-idempotent call tightens it, and a request that was never sent relaxes it.
-     */
-    private Verdict ofFailure(@Nullable Object self, Throwable failure, boolean withSuppressed) {
-        Verdict verdict = null;
-        Duration hint = Duration.ZERO;
-        boolean unsent = false;
-        int depth = 0;
-        for (Throwable each = failure; each != null && depth++ < Causes.MAX_DEPTH; each = Causes.next(each)) {
-            verdict = verdict != null ? verdict : ofOneCause(self, each);
-            hint = hint.isZero() && each instanceof RetryAfter hinted ? hinted.retryAfter() : hint;
-            unsent |= Causes.precedesRequest(each) || endsUnsentRetries(self, each);
-        }
-        verdict = verdict == null ? Verdict.TRANSIENT : verdict;
-        verdict = hint.compareTo(verdict.delay()) > 0 ? verdict.after(hint) : verdict;
-        // Now adjust the condition for a repetition, unless there can be none.
-        if (verdict.repeat() == Repeat.NEVER) {
-            return verdict;
-        }
-        if (isInDoubt(self, failure)) {
-            return verdict.with(Repeat.IF_DECLARED_IDEMPOTENT);
-        }
-        // This request was not executed, but an earlier one among the suppressed exceptions may have been.
-        if (verdict.repeat() == Repeat.ALWAYS
-                || (unsent && Causes.of(failure).stream().noneMatch(Causes::followsRequest))) {
-            return verdict.with(
-                    withSuppressed && wasSentEarlier(self, Causes.of(failure)) ? Repeat.IF_IDEMPOTENT : Repeat.ALWAYS);
-        }
-        return verdict;
-    }
-
-    /** Returns whether an exception is a late rejection that has ended the retries of requests that were not executed. */
-    private boolean endsUnsentRetries(@Nullable Object self, Throwable failure) {
-        List<Throwable> retried = Causes.retriedBefore(failure);
-        return !retried.isEmpty()
-                && retried.stream()
-                        .allMatch(each -> ofFailure(self, each, /* withSuppressed= */ true)
-                                        .repeat()
-                                == Repeat.ALWAYS);
-    }
-
-    /** Returns whether an earlier request may have been sent, judging by the suppressed exceptions in a cause chain. */
-    private boolean wasSentEarlier(@Nullable Object self, List<Throwable> chain) {
-        return chain.stream()
-                .flatMap(each -> Arrays.stream(each.getSuppressed()))
-                .filter(each -> each instanceof TimeoutException
-                        || FailureMatcher.isCausedBy(each, IOException.class)
-                        || recognizes(self, each))
-                .anyMatch(each ->
-                        ofFailure(self, each, /* withSuppressed= */ false).repeat() != Repeat.ALWAYS);
-    }
-
-    /** Classifies one exception of a cause chain; null if it is not recognized. */
-    private @Nullable Verdict ofOneCause(@Nullable Object self, Throwable failure) {
-        if (Causes.isExhaustedPool(failure)) {
-            return Causes.members(failure).stream()
-                    .map(each -> ofFailure(self, each, /* withSuppressed= */ false))
-                    .reduce(Classification::combine)
-                    .orElse(Verdict.NOT_EXECUTED);
-        }
-        if (failure instanceof ResultRejectedException rejected && rejected.result() != null) {
-            Verdict verdict = recognize(self, rejected.result(), /* thrown= */ false);
-            return verdict == null || verdict.isAnswer() ? null : verdict;
-        }
-        return recognize(self, failure, /* thrown= */ true);
-    }
-
-    /**
-     * Combines the verdicts for two members of a pool. A retry must be safe for every member that was called, and can
-     * start once the first of them is ready.
-     */
-    private static Verdict combine(Verdict one, Verdict other) {
-        return new Verdict(
-                one.failure() || other.failure(),
-                one.repeat().compareTo(other.repeat()) < 0 ? one.repeat() : other.repeat(),
-                one.delay().compareTo(other.delay()) < 0 ? one.delay() : other.delay());
-    }
-
-    /**
-     * Asks the classifiers, and then the predicates, which override them. Returns null if none recognizes the outcome,
-     * or one of them throws.
-     */
-    private @Nullable Verdict recognize(@Nullable Object self, Object outcome, boolean thrown) {
-        try {
-            Verdict verdict = null;
-            for (int i = 0; verdict == null && i < classifiers.length; i++) {
-                verdict =
-                        thrown ? classifiers[i].classify((Throwable) outcome) : classifiers[i].classifyResult(outcome);
-            }
-            Boolean fails = failIf == null ? null : failIf.test(self, outcome);
-            Boolean retries = retryIf == null ? null : retryIf.test(self, outcome);
-            if (fails != null || retries != null) {
-                return applyPredicates(
-                        verdict != null ? verdict : thrown ? Verdict.TRANSIENT : Verdict.ANSWER, fails, retries);
-            }
-            if (verdict == null && !thrown && readsHttp) {
-                reportIfUnreadable(outcome.getClass());
-            }
-            return verdict;
-        } catch (Throwable broken) {
-            reportBroken(broken);
-            return null;
-        }
-    }
-
-    private void reportIfUnreadable(Class<?> result) {
-        if (HttpMessages.isUnreadable(result) && unreadable.add(result.getName())) {
-            Environment.current().publish(RuntimeCode.RESULT_NOT_READABLE.with(site, result.getName()));
-        }
-    }
-
-    /** Applies the results of {@code failIf} and {@code retryIf} to a verdict; null stands for no result. */
-    private static Verdict applyPredicates(Verdict base, @Nullable Boolean fails, @Nullable Boolean retries) {
-        boolean failure = fails == null ? base.failure() : fails;
-        // No retry: retryIf forbids it, or has no result and the outcome is no failure.
-        if (retries == null ? !failure : !retries) {
-            return failure ? Verdict.PERMANENT : Verdict.ANSWER;
-        }
-        return new Verdict(failure, base.repeat() == Repeat.NEVER ? Repeat.IF_IDEMPOTENT : base.repeat(), base.delay());
     }
 
     // ---- idempotency, and whether a request was sent
@@ -465,10 +505,13 @@ public final class Classification {
     Idempotency idempotency(
             Method method, @Nullable Object[] arguments, Supplier<Idempotency> code, @Nullable Object outcome) {
         // A declaration takes precedence over the classifiers.
-        if (idempotent != null ? !idempotent : !noClassifierDeniesIdempotency(method, arguments)) {
+        if (idempotent != null) {
+            return idempotent ? Idempotency.IDEMPOTENT : Idempotency.NOT_IDEMPOTENT;
+        }
+        if (classifierDeniesIdempotency(method, arguments)) {
             return Idempotency.NOT_IDEMPOTENT;
         }
-        if (idempotent != null || !readsHttp) {
+        if (!readsHttp) {
             return Idempotency.IDEMPOTENT;
         }
         try {
@@ -478,6 +521,21 @@ public final class Classification {
         } catch (RuntimeException broken) {
             reportBroken(broken);
             return Idempotency.UNKNOWN;
+        }
+    }
+
+    /** Returns whether a classifier finds that a call is not idempotent, or throws. */
+    private boolean classifierDeniesIdempotency(Method method, @Nullable Object[] arguments) {
+        try {
+            for (Classifier each : classifiers) {
+                if (!each.isIdempotent(method, Collections.unmodifiableList(Arrays.asList(arguments)))) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (RuntimeException broken) {
+            reportBroken(broken);
+            return true;
         }
     }
 
@@ -504,16 +562,16 @@ public final class Classification {
     List<List<Throwable>> unconfirmedConnections(@Nullable Object self, Throwable failure) {
         List<List<Throwable>> found = new ArrayList<>();
         List<Throwable> chain = Causes.of(failure);
-        if (!connectsOnce && !showsNotExecuted(self, failure)) {
-            if (chain.stream().anyMatch(Causes::failsToConnect)
-                    && chain.stream().noneMatch(Causes::connectsOnce)) {
-                found.add(chain);
-            }
-            Causes.members(chain.get(chain.size() - 1))
-                    .forEach(each -> found.addAll(unconfirmedConnections(self, each)));
-            for (Throwable cause : chain) {
-                Causes.retriedBefore(cause).forEach(each -> found.addAll(unconfirmedConnections(self, each)));
-            }
+        if (connectsOnce || showsNotExecuted(self, failure)) {
+            return found;
+        }
+        if (chain.stream().anyMatch(Causes::failsToConnect) && chain.stream().noneMatch(Causes::connectsOnce)) {
+            found.add(chain);
+        }
+        Throwable innermost = chain.get(chain.size() - 1);
+        Causes.members(innermost).forEach(each -> found.addAll(unconfirmedConnections(self, each)));
+        for (Throwable cause : chain) {
+            Causes.retriedBefore(cause).forEach(each -> found.addAll(unconfirmedConnections(self, each)));
         }
         return found;
     }
@@ -545,20 +603,6 @@ public final class Classification {
         }
     }
 
-    private boolean noClassifierDeniesIdempotency(Method method, @Nullable Object[] arguments) {
-        try {
-            for (Classifier each : classifiers) {
-                if (!each.isIdempotent(method, Collections.unmodifiableList(Arrays.asList(arguments)))) {
-                    return false;
-                }
-            }
-            return true;
-        } catch (RuntimeException broken) {
-            reportBroken(broken);
-            return false;
-        }
-    }
-
     /**
      * Keeps enclosing calls from retrying a failure.
      *
@@ -567,24 +611,6 @@ public final class Classification {
     @Deprecated
     public void markInDoubt(@Nullable Object self, Throwable failure) {
         DoubtfulFailures.add(failure, recognizes(self, failure), CallMarks.begin(String.valueOf(site)));
-    }
-
-    /** Returns whether a failure comes from a nested call that may have been executed and is not safe to repeat. */
-    private boolean isInDoubt(@Nullable Object self, Throwable failure) {
-        return !DoubtfulFailures.isEmpty()
-                && Causes.reachable(failure).stream()
-                        .anyMatch(each -> DoubtfulFailures.isInDoubt(each, one -> showsNotExecuted(self, one)));
-    }
-
-    /** Returns whether the outermost recognized cause may always be repeated, as its request was not executed. */
-    private boolean showsNotExecuted(@Nullable Object self, Throwable failure) {
-        for (Throwable each : Causes.of(failure)) {
-            Verdict verdict = recognize(self, each, /* thrown= */ true);
-            if (verdict != null) {
-                return verdict.repeat() == Repeat.ALWAYS;
-            }
-        }
-        return false;
     }
 
     // ---- exception lists
@@ -656,18 +682,20 @@ public final class Classification {
      */
     @Nullable
     AutoCloseable resource(Object result) {
-        AutoCloseable found = null;
         try {
-            for (int i = 0; found == null && i < classifiers.length; i++) {
-                found = classifiers[i].resource(result);
+            for (Classifier each : classifiers) {
+                AutoCloseable found = each.resource(result);
+                if (found != null) {
+                    return found;
+                }
             }
-            found = found != null || readsHttp || !HttpTypes.INSTANCE.get(result.getClass())
-                    ? found
-                    : HttpMessages.connection(result);
+            // With a classifier for HTTP, the loop has already covered responses.
+            boolean mayHoldConnection = !readsHttp && HttpTypes.INSTANCE.get(result.getClass());
+            return mayHoldConnection ? HttpMessages.connection(result) : null;
         } catch (RuntimeException broken) {
             reportBroken(broken);
+            return null;
         }
-        return found;
     }
 
     private void reportBroken(Throwable broken) {

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <p>If the mark is needed, {@code beginAttempt} sets it, or {@link FirstAttempts} does on the fast path. Before
  * another attempt, a policy asks {@link #permits}. Finally, {@link #end} keeps or retracts the mark. The parameter
  * {@code condition} is the {@link Repeat} of the outcome's verdict; {@code ALWAYS} claims that the call was not
- * executed, which is checked here against redirects and the client's retries.
+ * executed, which is checked here against redirects and the client's retries. Where no declaration decides,
+ * {@link UndeclaredCall} searches the code and the clients of the call.
  */
 final class Repeats {
     private static final String DECLARE_IDEMPOTENT = "declare @Idempotent if executing the call twice is safe";
@@ -73,6 +74,8 @@ final class Repeats {
     static String nameOf(Guarded method) {
         return method.site().owner().getName() + '.' + method.site().member();
     }
+
+    // ---- attempts
 
     /** Records that the fast path has made no attempt. */
     void detoured() {
@@ -125,6 +128,8 @@ final class Repeats {
         return run.method().isPooled() ? marks.continueAttempt() : AttemptMark.Binding.NONE;
     }
 
+    // ---- deciding on another attempt
+
     /**
      * Returns whether the call may be repeated, and logs the reason and the fix if it is not safe.
      *
@@ -138,7 +143,9 @@ final class Repeats {
             return false;
         }
         Objection objection = ownObjection(condition, callee, outcome);
-        objection = objection != null ? objection : innerObjection(condition, outcome);
+        if (objection == null) {
+            objection = innerObjection(condition, outcome);
+        }
         if (objection != null) {
             run.publish(RuntimeCode.REPEAT_WITHHELD.with(
                     run.method().site(),
@@ -166,28 +173,49 @@ final class Repeats {
             return null;
         }
         if (condition == Repeat.ALWAYS) {
-            if (mayFollowRedirect(outcome, callee)) {
-                return new Objection(
-                        "the status may be that of a redirect's target, after the request was executed",
-                        "turn off the client's redirects, and set Classify.connectsOnce; or " + DECLARE_IDEMPOTENT);
-            }
-            return outcome instanceof Throwable failure && !provesNotSent(failure, callee)
-                    ? new Objection(
-                            "the client may have sent the request before it failed to connect",
-                            "turn off the client's redirects and retries, and set Classify.connectsOnce")
-                    : null;
+            return objectionToNotExecuted(callee, outcome);
         }
         Idempotency idempotency = idempotency(callee, outcome);
         if (idempotency == Idempotency.IDEMPOTENT && condition == Repeat.IF_IDEMPOTENT) {
             return null;
         }
-        return new Objection(
-                switch (idempotency) {
-                    case NOT_IDEMPOTENT -> "the call is not idempotent";
-                    case IDEMPOTENT -> "the outcome shows a request that may not be idempotent";
-                    case UNKNOWN, NO_REQUEST -> "the HTTP method is not visible";
-                },
-                DECLARE_IDEMPOTENT);
+        String reason = switch (idempotency) {
+            case NOT_IDEMPOTENT -> "the call is not idempotent";
+            case IDEMPOTENT -> "the outcome shows a request that may not be idempotent";
+            case UNKNOWN, NO_REQUEST -> "the HTTP method is not visible";
+        };
+        return new Objection(reason, DECLARE_IDEMPOTENT);
+    }
+
+    /** Checks the claim that the call was not executed; returns null if it holds, or the call is idempotent anyway. */
+    private @Nullable Objection objectionToNotExecuted(@Nullable Object callee, @Nullable Object outcome) {
+        if (mayFollowRedirect(outcome, callee)) {
+            return new Objection(
+                    "the status may be that of a redirect's target, after the request was executed",
+                    "turn off the client's redirects, and set Classify.connectsOnce; or " + DECLARE_IDEMPOTENT);
+        }
+        if (outcome instanceof Throwable failure && !provesNotSent(failure, callee)) {
+            return new Objection(
+                    "the client may have sent the request before it failed to connect",
+                    "turn off the client's redirects and retries, and set Classify.connectsOnce");
+        }
+        return null;
+    }
+
+    private boolean mayFollowRedirect(@Nullable Object outcome, @Nullable Object callee) {
+        return classification.mayHideRedirect(outcome)
+                && idempotency(callee, outcome) != Idempotency.IDEMPOTENT
+                && !new UndeclaredCall(run, callee).followsNoRedirects();
+    }
+
+    /**
+     * Returns whether a failure to connect is safe to repeat: no request can have been sent, or the call is idempotent.
+     */
+    private boolean provesNotSent(Throwable failure, @Nullable Object callee) {
+        List<List<Throwable>> chains = classification.unconfirmedConnections(run.self(), failure);
+        return chains.isEmpty()
+                || idempotency(callee, failure) == Idempotency.IDEMPOTENT
+                || new UndeclaredCall(run, callee).provesNotSent(chains);
     }
 
     /** Checks the second condition, which concerns the calls within this one; returns null if it holds. */
@@ -217,31 +245,17 @@ final class Repeats {
      * be about to start.
      */
     private static boolean mayHaveWorkElsewhere(GuardedMethod method, @Nullable Object outcome) {
-        if (AttemptMark.isUsed()
+        return AttemptMark.isUsed()
                 || method.returnsLater()
                 || !(outcome instanceof Throwable failure)
-                || (FailureMatcher.isCausedByPolicy(failure)
-                        && FailureMatcher.isCausedBy(failure, TimeoutException.class))
-                || FailureMatcher.isCausedBy(failure, java.util.concurrent.TimeoutException.class)) {
-            return true;
-        }
-        return method.hasLambdas();
+                || isTimeout(failure)
+                || method.hasLambdas();
     }
 
-    private boolean mayFollowRedirect(@Nullable Object outcome, @Nullable Object callee) {
-        return classification.mayHideRedirect(outcome)
-                && idempotency(callee, outcome) != Idempotency.IDEMPOTENT
-                && !new UndeclaredCall(run, callee).followsNoRedirects();
-    }
-
-    /**
-     * Returns whether a failure to connect is safe to repeat: no request can have been sent, or the call is idempotent.
-     */
-    private boolean provesNotSent(Throwable failure, @Nullable Object callee) {
-        List<List<Throwable>> chains = classification.unconfirmedConnections(run.self(), failure);
-        return chains.isEmpty()
-                || idempotency(callee, failure) == Idempotency.IDEMPOTENT
-                || new UndeclaredCall(run, callee).provesNotSent(chains);
+    /** Returns whether a failure is caused by Reknit's timeout exception or by the JDK's. */
+    private static boolean isTimeout(Throwable failure) {
+        return (FailureMatcher.isCausedByPolicy(failure) && FailureMatcher.isCausedBy(failure, TimeoutException.class))
+                || FailureMatcher.isCausedBy(failure, java.util.concurrent.TimeoutException.class);
     }
 
     private Idempotency idempotency(@Nullable Object callee, @Nullable Object outcome) {
@@ -260,6 +274,8 @@ final class Repeats {
                 && pooled.isNonIdempotentIn(callee.getClass());
     }
 
+    // ---- the end of the call
+
     /**
      * Ends the call. The enclosing calls stay marked as unsafe to repeat only if this call may have been executed and
      * is not idempotent.
@@ -268,11 +284,11 @@ final class Repeats {
         marks.end();
         Throwable failure = run.failure();
         boolean mayBeUnsafe = classification != Classification.DEFAULT || isNonIdempotentMember(member);
-        // The marks stay as they are if the attempt was refused, if the call cannot be unsafe, or if it has returned an
-        // answer and no decision about its idempotency is left to correct.
-        if (refused
-                || !mayBeUnsafe
-                || (failure == null && !idempotencyExamined && run.verdict().isAnswer())) {
+        if (refused || !mayBeUnsafe) {
+            return;
+        }
+        // After an answer, the marks stay as they are unless a decision about idempotency is left to correct.
+        if (failure == null && !idempotencyExamined && run.verdict().isAnswer()) {
             return;
         }
         // Judge the call as if it were to be repeated. NEVER says nothing about safety, so idempotency decides then.

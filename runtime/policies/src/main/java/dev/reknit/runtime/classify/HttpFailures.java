@@ -73,10 +73,9 @@ public final class HttpFailures implements Classifier, ReadsHttp {
             boolean throttled = status < 500 && Boolean.TRUE.equals(THROTTLED.read(failure));
             return ofResponse(failure, throttled ? 429 : status);
         }
-        return HttpMessages.idempotency(failure) == Idempotency.NOT_IDEMPOTENT
-                        || HttpMessages.isUnconvertibleBody(failure)
-                ? Verdict.TRANSIENT.with(Repeat.IF_DECLARED_IDEMPOTENT)
-                : null;
+        boolean needsDeclaration = HttpMessages.idempotency(failure) == Idempotency.NOT_IDEMPOTENT
+                || HttpMessages.isUnconvertibleBody(failure);
+        return needsDeclaration ? Verdict.TRANSIENT.with(Repeat.IF_DECLARED_IDEMPOTENT) : null;
     }
 
     @Override
@@ -86,6 +85,7 @@ public final class HttpFailures implements Classifier, ReadsHttp {
     }
 
     private static Verdict ofResponse(Object response, int status) {
+        // The headers matter only if the request may be repeated, which for 413 depends on Retry-After.
         if (ofStatus(status).repeat() == Repeat.NEVER && status != CONTENT_TOO_LARGE) {
             return ofStatus(status);
         }
@@ -93,10 +93,11 @@ public final class HttpFailures implements Classifier, ReadsHttp {
         if (verdict.repeat() == Repeat.ALWAYS && followsOtherRequest(response)) {
             verdict = verdict.with(Repeat.IF_IDEMPOTENT);
         }
-        return verdict.repeat() == Repeat.IF_IDEMPOTENT
-                        && HttpMessages.idempotency(response) == Idempotency.NOT_IDEMPOTENT
-                ? verdict.with(Repeat.IF_DECLARED_IDEMPOTENT)
-                : verdict;
+        if (verdict.repeat() == Repeat.IF_IDEMPOTENT
+                && HttpMessages.idempotency(response) == Idempotency.NOT_IDEMPOTENT) {
+            return verdict.with(Repeat.IF_DECLARED_IDEMPOTENT);
+        }
+        return verdict;
     }
 
     /**

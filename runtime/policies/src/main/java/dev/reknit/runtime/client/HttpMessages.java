@@ -45,8 +45,8 @@ public final class HttpMessages {
             List.of(jdk(), spring(), webClientFilter(), okHttp(), feign(), apache(), apacheException(), aws());
 
     /**
-     * The index of each class in {@link #FORMATS}, {@link #WRAPPED}, or -1. The value is of a JDK class, so it does not
-     * retain this class loader.
+     * The index of each class in {@link #FORMATS}; or else {@link #WRAPPED} or {@link #NO_FORMAT}, which are negative.
+     * The value is of a JDK class, so it does not retain this class loader.
      */
     private static final ClassValue<Integer> FORMAT_INDEX = new ClassValue<>() {
         @Override
@@ -56,9 +56,12 @@ public final class HttpMessages {
                     return i;
                 }
             }
-            return Stream.of(WRAPPERS).anyMatch(each -> each.isOf(type)) ? WRAPPED : -1;
+            return Stream.of(WRAPPERS).anyMatch(each -> each.isOf(type)) ? WRAPPED : NO_FORMAT;
         }
     };
+
+    /** The value of {@link #FORMAT_INDEX} for a class that has no status that can be read. */
+    private static final int NO_FORMAT = -1;
 
     /** The value of {@link #FORMAT_INDEX} for one of the {@link #WRAPPERS}. */
     private static final int WRAPPED = -2;
@@ -206,9 +209,7 @@ public final class HttpMessages {
 
     /** Returns the names of the types whose objects are {@linkplain #isReadable readable}. */
     static List<String> readableTypes() {
-        return Stream.concat(FORMATS.stream().map(Format::key), Stream.of(WRAPPERS))
-                .flatMap(each -> each.owners().stream())
-                .toList();
+        return typesWithStatus();
     }
 
     /** Returns the names of the types whose objects show the HTTP method of their request. */
@@ -228,7 +229,7 @@ public final class HttpMessages {
 
     /** Returns whether objects of a type have a status that this class can read. */
     public static boolean isReadable(Class<?> type) {
-        return FORMAT_INDEX.get(type) != -1;
+        return FORMAT_INDEX.get(type) != NO_FORMAT;
     }
 
     /** Returns whether a type stands for an HTTP exchange whose status this class cannot read. */
@@ -303,10 +304,10 @@ public final class HttpMessages {
     /** Returns the idempotency of the earlier requests that were redirected to the request of a response. */
     public static Idempotency ofPrevious(Object outcome) {
         Object response = unwrap(outcome);
-        return idempotency(
-                JDK_PREVIOUS.read(response) instanceof Optional<?> previous
-                        ? previous.orElse(null)
-                        : OKHTTP_PREVIOUS.read(response));
+        Object previous = JDK_PREVIOUS.read(response) instanceof Optional<?> ofJdk
+                ? ofJdk.orElse(null)
+                : OKHTTP_PREVIOUS.read(response);
+        return idempotency(previous);
     }
 
     /**
@@ -335,6 +336,9 @@ public final class HttpMessages {
         }
         // Close the response itself, or else Retrofit's error body, or else the body.
         Object holder = result instanceof AutoCloseable ? result : ERROR_BODY.read(result);
-        return (holder != null ? holder : BODY.read(result)) instanceof AutoCloseable resource ? resource : null;
+        if (holder == null) {
+            holder = BODY.read(result);
+        }
+        return holder instanceof AutoCloseable resource ? resource : null;
     }
 }

@@ -21,18 +21,26 @@ public final class AttemptMark {
     /** The mark of the call's first attempt, which holds the fields that apply to the whole call. */
     private final AttemptMark first;
 
+    /** The mark of the enclosing attempt; null for a root. */
     private @Nullable AttemptMark parent;
+
     private boolean shared;
+
     /** The non-idempotent calls within this attempt. */
     private long count;
 
-    /** The sum of the counts of all attempts. It and the next three fields are used only in {@link #first}. */
+    // ---- the fields of the whole call, which are used only in the first mark
+
+    /** The sum of the counts of all attempts. */
     private long total;
+
     /** The name of the non-idempotent call that was counted last. */
     private String latest = "";
+
     /** Whether the call has had a second attempt. */
     private boolean repeated;
 
+    /** Whether the call makes no further attempt. */
     private boolean ended;
 
     /** Restores the thread's previous mark. */
@@ -123,7 +131,11 @@ public final class AttemptMark {
         first.ended = true;
     }
 
-    /** Returns a mark with the same counts, and optionally makes it the parent of this one. */
+    /**
+     * Returns a shared mark that starts with this attempt's count.
+     *
+     * @param asParent true to make the copy a root, and the parent of this mark; false to make it a child of this mark
+     */
     AttemptMark copy(boolean asParent) {
         AttemptMark copy = new AttemptMark();
         synchronized (first) {
@@ -151,21 +163,23 @@ public final class AttemptMark {
      * @return whether the call of any of these marks has another attempt with a non-zero count
      */
     boolean add(int change, String call) {
-        boolean rival = false;
-        for (AttemptMark each = this; each != null; ) {
+        boolean hasCompetitor = false;
+        AttemptMark each = this;
+        while (each != null) {
             if (each.shared) {
                 synchronized (each.first) {
-                    rival |= each.addOwn(change, call);
+                    hasCompetitor |= each.addOwn(change, call);
                     each = each.parent;
                 }
             } else {
-                rival |= each.addOwn(change, call);
+                hasCompetitor |= each.addOwn(change, call);
                 each = each.parent;
             }
         }
-        return rival;
+        return hasCompetitor;
     }
 
+    /** Changes the count of this mark alone, and returns whether another attempt of its call has a count. */
     private boolean addOwn(int change, String call) {
         count += change;
         first.total += change;

@@ -101,11 +101,11 @@ final class MarkStack {
     AttemptMark inherit() {
         AttemptMark enclosing = top().share();
         if (top > 0) {
-            return enclosing.copy(false);
+            return enclosing.copy(/* asParent= */ false);
         }
         // The call takes over the bottom mark itself, so that it sees the decrement if a pending nested call turns out
         // not to have been executed.
-        marks[0] = enclosing.copy(true);
+        marks[0] = enclosing.copy(/* asParent= */ true);
         return enclosing;
     }
 
