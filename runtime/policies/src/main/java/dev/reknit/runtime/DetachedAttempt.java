@@ -14,6 +14,12 @@ import org.jspecify.annotations.Nullable;
  * @apiNote SPI, for authors of extensions.
  */
 public final class DetachedAttempt extends CompletableFuture<@Nullable Object> implements Runnable {
+    // An attempt passes these steps. This object's monitor guards thread, stopped, claimed and counted.
+    // 1. A start method has the environment count it as unfinished, and passes it to a thread.
+    // 2. Either that thread or withdraw() claims it. A withdrawn attempt fails without running.
+    // 3. The thread runs the body, unless interrupt() or forget() has stopped the attempt before.
+    // 4. It is no longer counted, and then completes.
+
     private final Environment environment;
     private final CapturedContext carried;
     private final CapturedContext.Task body;
@@ -59,7 +65,8 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
         Thread starter = Thread.currentThread();
         AtomicBoolean handedOver = new AtomicBoolean();
         try {
-            (executor != null ? executor : (Executor) DetachedThreads::execute).execute(() -> {
+            Executor target = executor != null ? executor : DetachedThreads::execute;
+            target.execute(() -> {
                 if (Thread.currentThread() == starter && !handedOver.get()) {
                     throw new RejectedExecutionException("the executor would run it on the caller's thread");
                 }
@@ -75,6 +82,25 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
         }
     }
 
+    /** Starts the attempt if a thread is available now; otherwise fails it. */
+    public void startNow() {
+        count();
+        if (!DetachedThreads.POOL.offer(this)) {
+            uncount();
+            completeExceptionally(new RejectedExecutionException("no thread is left for another attempt"));
+        }
+    }
+
+    /**
+     * Runs the attempt on the current thread, which must belong to a scheduler.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public void runHere() {
+        count();
+        run();
+    }
+
     /**
      * Fails the attempt unless a thread has begun to run it.
      *
@@ -88,50 +114,17 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
         return true;
     }
 
-    private synchronized boolean claim() {
-        boolean first = !claimed;
-        claimed = true;
-        return first;
-    }
-
-    private synchronized void count() {
-        if (!claimed && !counted) {
-            counted = true;
-            environment.strayAttempts().incrementAndGet();
-            Simulation simulation = environment.clock().simulation().orElse(null);
-            simulated = simulation == null ? null : simulation.onWorker(this::runClaimed, this);
+    /** Interrupts the attempt, or prevents it from starting. Has no effect once it has finished. */
+    public synchronized void interrupt() {
+        stopped = true;
+        if (thread != null) {
+            thread.interrupt();
         }
     }
 
-    private synchronized void uncount() {
-        if (counted) {
-            counted = false;
-            environment.strayAttempts().decrementAndGet();
-        }
-    }
-
-    private void neverRan() {
-        uncount();
-        completeExceptionally(new InterruptedException("abandoned before it began"));
-    }
-
-    /**
-     * Runs the attempt on the current thread, which must belong to a scheduler.
-     *
-     * @hidden Internal; not part of the API.
-     */
-    public void runHere() {
-        count();
-        run();
-    }
-
-    /** Starts the attempt if a thread is available now; otherwise fails it. */
-    public void startNow() {
-        count();
-        if (!DetachedThreads.POOL.offer(this)) {
-            uncount();
-            completeExceptionally(new RejectedExecutionException("no thread is left for another attempt"));
-        }
+    /** Prevents the attempt from starting, but leaves a running one alone. */
+    public synchronized void forget() {
+        stopped = true;
     }
 
     @Override
@@ -180,16 +173,30 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
         }
     }
 
-    /** Interrupts the attempt, or prevents it from starting. Has no effect once it has finished. */
-    public synchronized void interrupt() {
-        stopped = true;
-        if (thread != null) {
-            thread.interrupt();
+    private void neverRan() {
+        uncount();
+        completeExceptionally(new InterruptedException("abandoned before it began"));
+    }
+
+    private synchronized boolean claim() {
+        boolean first = !claimed;
+        claimed = true;
+        return first;
+    }
+
+    private synchronized void count() {
+        if (!claimed && !counted) {
+            counted = true;
+            environment.strayAttempts().incrementAndGet();
+            Simulation simulation = environment.clock().simulation().orElse(null);
+            simulated = simulation == null ? null : simulation.onWorker(this::runClaimed, this);
         }
     }
 
-    /** Prevents the attempt from starting, but leaves a running one alone. */
-    public synchronized void forget() {
-        stopped = true;
+    private synchronized void uncount() {
+        if (counted) {
+            counted = false;
+            environment.strayAttempts().decrementAndGet();
+        }
     }
 }

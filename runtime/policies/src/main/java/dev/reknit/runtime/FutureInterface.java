@@ -65,6 +65,7 @@ public final class FutureInterface implements DeferredResult<Object> {
                         .allMatch(each -> isAnswered(key(each)));
     }
 
+    /** Returns the name of a method followed by its descriptor. */
     private static String key(Method method) {
         return method.getName() + GuardedMethod.descriptor(method);
     }
@@ -84,6 +85,7 @@ public final class FutureInterface implements DeferredResult<Object> {
             return stage;
         });
         Handler handler = new Handler(outcome, last);
+        // If the call has already ended with the outcome of an attempt, it needs no proxy.
         Object original = handler.original();
         return original != null
                 ? original
@@ -97,7 +99,12 @@ public final class FutureInterface implements DeferredResult<Object> {
     /** The future that an attempt has returned, and the stage that follows it. */
     private record Watched(Object future, CompletionStage<?> stage) {}
 
-    /** The handler of the proxy. */
+    /**
+     * The handler of the proxy.
+     *
+     * @param outcome the outcome of the whole call
+     * @param last the latest attempt; null until one has returned a future
+     */
     private record Handler(CompletableFuture<?> outcome, AtomicReference<@Nullable Watched> last)
             implements InvocationHandler {
         @Override
@@ -129,19 +136,31 @@ public final class FutureInterface implements DeferredResult<Object> {
             }
         }
 
-        /** Lets the library's future throw its own exception for a failed {@code get}, if it is in the same state. */
+        /**
+         * Reports a failed {@code get} as the library's interface does. Where possible, the library's own future throws
+         * the exception; otherwise a checked exception that the method does not declare is made unchecked.
+         */
         private @Nullable Object translate(Method get, Exception failure) throws Throwable {
-            Object[] noWait = get.getParameterCount() == 0 ? new Object[0] : new Object[] {0L, TimeUnit.NANOSECONDS};
             Object original = failure instanceof ExecutionException ? original() : null;
             if (original != null) {
+                Object[] noWait =
+                        get.getParameterCount() == 0 ? new Object[0] : new Object[] {0L, TimeUnit.NANOSECONDS};
                 return call(original, Future.class.getMethod("get", get.getParameterTypes()), noWait);
             }
-            if (Stream.of(get.getExceptionTypes()).anyMatch(each -> each.isInstance(failure))) {
+            boolean isDeclared = Stream.of(get.getExceptionTypes()).anyMatch(each -> each.isInstance(failure));
+            if (isDeclared) {
                 throw failure;
             }
             if (failure instanceof InterruptedException) {
                 Thread.currentThread().interrupt();
             }
+            throwAsPendingAttempt();
+            Throwable cause = failure instanceof ExecutionException ? failure.getCause() : failure;
+            throw cause instanceof RuntimeException unchecked ? unchecked : new CompletionException(cause);
+        }
+
+        /** Lets the future of a running attempt throw the library's own exception for a timeout or an interrupt. */
+        private void throwAsPendingAttempt() throws ExecutionException, InterruptedException, TimeoutException {
             Watched attempt = last.get();
             if (!outcome.isDone() && attempt != null && attempt.future instanceof Future<?> pending) {
                 try {
@@ -154,8 +173,6 @@ public final class FutureInterface implements DeferredResult<Object> {
                     }
                 }
             }
-            Throwable cause = failure instanceof ExecutionException ? failure.getCause() : failure;
-            throw cause instanceof RuntimeException unchecked ? unchecked : new CompletionException(cause);
         }
 
         /** Returns the future of the last attempt if the call has ended with its outcome, otherwise null. */

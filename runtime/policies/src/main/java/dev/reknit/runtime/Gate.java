@@ -74,8 +74,8 @@ public final class Gate {
     //
     // A "way" is the resolved policy chain for one receiver class. A gate is "quiet" while a successful call needs no
     // way. The fields quiet, ownWay and way cache the result of lookUpWay(). Only FastPaths changes them, under its
-    // lock, through open(), keep() and forget(). The other begin() method creates the Run of a call that leaves the
-    // fast path.
+    // lock, through open(), keep() and forget(). A "bypass" lets a container's proxy apply the policies instead of
+    // the woven method.
 
     private final GuardTarget target;
     /** The number of admissions that the woven code calls on the fast path. */
@@ -325,8 +325,8 @@ public final class Gate {
     }
 
     /** Caches a way, so that calls skip its lookup; called by {@link FastPaths}. */
-    void keep(WayCache of, Way found) {
-        if (of != ways || bypass != null) {
+    void keep(WayCache source, Way found) {
+        if (source != ways || bypass != null) {
             // The ways were rebuilt during the lookup.
             return;
         }
@@ -366,9 +366,10 @@ public final class Gate {
             return null;
         }
         Way found = lookUpWay(self);
-        Run run = mustSeeFirstAttempt(found)
-                ? begin(found, /* tickets= */ null, Detour.TAKEN, self, arguments, /* body= */ null)
-                : null;
+        if (!mustSeeFirstAttempt(found)) {
+            return null;
+        }
+        Run run = beginRun(found, /* tickets= */ null, Detour.TAKEN, self, arguments, /* body= */ null);
         return run == null ? null : CallDriver.failed(run, Detour.TAKEN);
     }
 
@@ -397,7 +398,7 @@ public final class Gate {
         if (bypassing != null) {
             return bypassing.runBody(self, arguments);
         }
-        Run begun = begin(taken, tickets, failure, self, arguments, /* body= */ null);
+        Run begun = beginRun(taken, tickets, failure, self, arguments, /* body= */ null);
         if (begun == null) {
             throw failure;
         }
@@ -422,32 +423,6 @@ public final class Gate {
         return CallDriver.returned(begun, result);
     }
 
-    /**
-     * Checks a result whose declared type does not show whether its work is finished. Unfinished work is reported once,
-     * because the policies do not guard it.
-     */
-    public void look(@Nullable Object self, @Nullable Object result) {
-        LaterWork known = laterWork;
-        if (result != null && (known == null || known.isNew(result))) {
-            checkResult(self, result, known != null ? known : new LaterWork());
-        }
-    }
-
-    private void checkResult(@Nullable Object self, Object result, LaterWork check) {
-        laterWork = check;
-        String fix = check.fix(result, target instanceof GuardedLambda);
-        Way taken = fix.isEmpty() ? Way.UNKNOWN : lookUpWay(self);
-        if (!taken.plan().isEmpty()) {
-            taken.environment()
-                    .publish(new Event.PolicyWithoutEffect(
-                            taken.method().site(),
-                            String.join(", ", taken.plan().names()),
-                            RuntimeCode.DEFERRED_RESULT_UNGUARDED
-                                    .with(result.getClass().getName(), fix)
-                                    .text()));
-        }
-    }
-
     /** Handles the stage that the first attempt of an asynchronous method returned, and returns the caller's stage. */
     public @Nullable Object staged(
             @Nullable Way taken,
@@ -455,11 +430,11 @@ public final class Gate {
             @Nullable Object stage,
             @Nullable Object self,
             @Nullable Object[] arguments) {
-        Way way = taken == null ? lookUpWay(self) : taken;
-        if (stage == null && tickets == null || way.plan().isEmpty()) {
+        Way found = taken == null ? lookUpWay(self) : taken;
+        if ((stage == null && tickets == null) || found.plan().isEmpty()) {
             return stage;
         }
-        return new StageDriver(new Run(way, self, arguments, tickets, /* body= */ null, /* timedFor= */ 0))
+        return new StageDriver(new Run(found, self, arguments, tickets, /* body= */ null, /* timedFor= */ 0))
                 .follow(stage);
     }
 
@@ -474,11 +449,57 @@ public final class Gate {
         if (bypassing != null) {
             return bypassing.runBody(self, arguments).value();
         }
-        Run run = begin(taken, tickets, failure, self, arguments, /* body= */ null);
+        Run run = beginRun(taken, tickets, failure, self, arguments, /* body= */ null);
         if (run == null) {
             throw undeclared(failure);
         }
         return new StageDriver(run).failed(failure);
+    }
+
+    /**
+     * Creates the run of a call whose first attempt failed; returns null if the method runs unguarded. An error here
+     * must not replace the application's exception, unless a part of the runtime is missing.
+     */
+    @Nullable
+    Run beginRun(
+            @Nullable Way taken,
+            long @Nullable [] tickets,
+            Throwable failure,
+            @Nullable Object self,
+            @Nullable Object[] arguments,
+            @Nullable Attempt body) {
+        try {
+            if (failure instanceof StackOverflowError overflow) {
+                stack.requireDuring(overflow);
+            }
+            Way found = taken == null ? lookUpWay(self) : taken;
+            // A deferred result, such as a publisher, is guarded by DeferredCall.
+            if (found.deferred() != null) {
+                return DeferredCall.answered(found, self, arguments, body);
+            }
+            int timedFor = 0; // see Run.timedFor()
+            if (found.detours()) {
+                timedFor = 1;
+            } else if (failure instanceof Detour detour) {
+                timedFor = detour.timedFor;
+            }
+            boolean unguarded = found.plan().isEmpty() && !(failure instanceof Detour);
+            return unguarded ? null : new Run(found, self, arguments, tickets, body, timedFor);
+        } catch (IllegalStateException incomplete) {
+            if (!(failure instanceof Detour || failure instanceof IncompleteRuntimeException)) {
+                incomplete.addSuppressed(failure);
+            }
+            throw incomplete;
+        } catch (VirtualMachineError outOfSpace) {
+            if (taken != null && tickets != null) {
+                taken.leave(tickets, self, arguments);
+            }
+            // Testing for StackOverflowError first avoids loading the Detour class while the stack is exhausted.
+            if (!(failure instanceof StackOverflowError) && failure instanceof Detour) {
+                throw outOfSpace;
+            }
+            return null;
+        }
     }
 
     /** Throws a failure unchanged, even if it is a checked exception. */
@@ -496,45 +517,34 @@ public final class Gate {
                         && !future.isCompletedExceptionally());
     }
 
+    // ---- results with unfinished work
+
     /**
-     * Creates the run of a call whose first attempt failed; returns null if the method runs unguarded. An error here
-     * must not replace the application's exception, unless a part of the runtime is missing.
+     * Checks a result whose declared type does not show whether its work is finished. Unfinished work is reported once,
+     * because the policies do not guard it.
      */
-    @Nullable
-    Run begin(
-            @Nullable Way taken,
-            long @Nullable [] tickets,
-            Throwable failure,
-            @Nullable Object self,
-            @Nullable Object[] arguments,
-            @Nullable Attempt body) {
-        try {
-            if (failure instanceof StackOverflowError overflow) {
-                stack.requireDuring(overflow);
-            }
-            Way way = taken == null ? lookUpWay(self) : taken;
-            // A deferred result, such as a publisher, is guarded by DeferredCall.
-            if (way.deferred() != null) {
-                return DeferredCall.answered(way, self, arguments, body);
-            }
-            int timedFor = way.detours() ? 1 : failure instanceof Detour detour ? detour.timedFor : 0;
-            return way.plan().isEmpty() && !(failure instanceof Detour)
-                    ? null
-                    : new Run(way, self, arguments, tickets, body, timedFor);
-        } catch (IllegalStateException incomplete) {
-            if (!(failure instanceof Detour || failure instanceof IncompleteRuntimeException)) {
-                incomplete.addSuppressed(failure);
-            }
-            throw incomplete;
-        } catch (VirtualMachineError outOfSpace) {
-            if (taken != null && tickets != null) {
-                taken.leave(tickets, self, arguments);
-            }
-            // Testing for StackOverflowError first avoids loading the Detour class while the stack is exhausted.
-            if (!(failure instanceof StackOverflowError) && failure instanceof Detour) {
-                throw outOfSpace;
-            }
-            return null;
+    public void look(@Nullable Object self, @Nullable Object result) {
+        LaterWork known = laterWork;
+        if (result != null && (known == null || known.isNew(result))) {
+            checkResult(self, result, known != null ? known : new LaterWork());
+        }
+    }
+
+    private void checkResult(@Nullable Object self, Object result, LaterWork check) {
+        laterWork = check;
+        String fix = check.fix(result, target instanceof GuardedLambda);
+        if (fix.isEmpty()) {
+            return; // The result has no unfinished work to report.
+        }
+        Way taken = lookUpWay(self);
+        if (!taken.plan().isEmpty()) {
+            taken.environment()
+                    .publish(new Event.PolicyWithoutEffect(
+                            taken.method().site(),
+                            String.join(", ", taken.plan().names()),
+                            RuntimeCode.DEFERRED_RESULT_UNGUARDED
+                                    .with(result.getClass().getName(), fix)
+                                    .text()));
         }
     }
 }

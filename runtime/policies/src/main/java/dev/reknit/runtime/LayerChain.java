@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>{@link #cancelled} ends the call at any step.
+ *
+ * <p>On the fast path, woven code <i>enters</i> the {@link Admission}s of the policies from the outermost inward, and
+ * <i>leaves</i> them in reverse after a success. Their tickets show how far it came. The first outcome is passed only
+ * to the layers that were entered and not left.
  */
 final class LayerChain {
     private static final int NO_LAYER = -1;
@@ -71,7 +75,7 @@ final class LayerChain {
     private final @Nullable Predicate<Throwable> ofCallersTransaction;
 
     /** Whether the outcome is a policy's rejection, so that the attempt has changed nothing. */
-    private boolean rejected;
+    private boolean outcomeIsRejection;
 
     /** The driver's next action. */
     enum Step {
@@ -99,7 +103,7 @@ final class LayerChain {
         this.firstNotEntered = outermostWith(Admission.NOT_ENTERED, way, tickets);
         this.firstLeft = outermostWith(Admission.LEFT, way, tickets);
         this.current = layers.length - 1;
-        this.innermostEntered = Math.min(firstNotEntered, firstLeft) - 1;
+        this.innermostEntered = innermostOfFirstAttempt();
         this.ofCallersTransaction =
                 ContainerTransactions.OPEN.isEmpty() || !plan.callsAgain() ? null : joinedTransactions(run, body);
     }
@@ -125,71 +129,9 @@ final class LayerChain {
         return layer;
     }
 
-    // ---- the running attempt
-
-    /** Wraps an attempt in the {@link Layer#within} of all layers. */
-    Invoker within(Invoker plain) {
-        innermostEntered = layers.length - 1;
-        Invoker attempt = plain;
-        for (int i = layers.length - 1; i >= 0; i--) {
-            attempt = layers[i].within(attempt);
-        }
-        return attempt;
-    }
-
-    /** Returns the admissions that breakers and bulkheads have granted to the running attempt. */
-    AdmittedAttempt[] admissions() {
-        AdmittedAttempt[] all = AdmittedAttempt.NONE;
-        for (Layer each : layers) {
-            AdmittedAttempt admitted = each instanceof AdmittedAttempt.Source source ? source.admitted() : null;
-            if (admitted != null) {
-                all = Arrays.copyOf(all, all.length + 1);
-                all[all.length - 1] = admitted;
-            }
-        }
-        return all;
-    }
-
-    /**
-     * Returns whether the first attempt has already left some policies, so that only the outer policies are consulted.
-     */
-    boolean areLeft() {
-        return firstLeft < layers.length;
-    }
-
-    /** Passes the stage of an attempt through {@link Layer#started}, and returns the stage to follow. */
-    @Nullable
-    Object started(@Nullable Object result) {
-        Object followed = result;
-        for (int i = layers.length - 1; i >= 0 && followed instanceof CompletionStage<?> stage; i--) {
-            followed = layers[i].started(stage);
-        }
-        return followed;
-    }
-
-    /** See {@link Run#abandon}. */
-    void abandon(Layer by, CompletionStage<?> running) {
-        int inner = layers.length - 1;
-        while (inner >= 0 && layers[inner] != by) {
-            Runnable end = layers[inner].abandoned();
-            if (end != null) {
-                running.whenComplete((ignored, also) -> end.run());
-            }
-            inner--;
-        }
-        abandonedBy = inner;
-    }
-
-    long waitNanos() {
-        return waitNanos;
-    }
-
-    /** Returns the stage to wait for before the attempt is made. */
-    CompletionStage<?> admission() {
-        if (admission == null) {
-            throw new IllegalStateException("nothing to wait for");
-        }
-        return admission;
+    /** Returns the innermost layer that the first attempt has entered and not left; {@link #NO_LAYER} for none. */
+    private int innermostOfFirstAttempt() {
+        return Math.min(firstNotEntered, firstLeft) - 1;
     }
 
     // ---- outward: passing an outcome to the layers
@@ -203,18 +145,18 @@ final class LayerChain {
         // If an admission was not passed, it has thrown the failure, and the body has not run.
         if (firstNotEntered < layers.length) {
             run.reject(outcome);
-            rejected = true;
+            outcomeIsRejection = true;
         } else {
             run.fail(outcome);
         }
-        current = Math.min(firstNotEntered, firstLeft) - 1;
+        current = innermostOfFirstAttempt();
         return settle();
     }
 
     /** Handles a first attempt that returned. */
     Step firstReturned(@Nullable Object result) {
         run.succeed(result);
-        current = Math.min(firstNotEntered, firstLeft) - 1;
+        current = innermostOfFirstAttempt();
         if (areLeft()) {
             // The layers that were left on the fast path do not see the result, so count their success here.
             plan.successes(firstLeft).forEach(Counter::increment);
@@ -222,39 +164,48 @@ final class LayerChain {
         return settle();
     }
 
+    /**
+     * Returns whether the first attempt has already left some policies, so that only the outer policies are consulted.
+     */
+    boolean areLeft() {
+        return firstLeft < layers.length;
+    }
+
     /** Passes the outcome of an attempt to the layers, from the innermost outward. */
     Step ended() {
         current = abandonedBy == NO_LAYER ? layers.length - 1 : abandonedBy;
         abandonedBy = NO_LAYER;
-        rejected = false;
+        outcomeIsRejection = false;
+        return settle();
+    }
+
+    /** Continues outward after the stage that a layer supplied has completed. */
+    Step answered() {
+        Throwable failure = run.failure();
+        if (failure != null && replaced != null) {
+            Suppressed.add(failure, replaced);
+        }
+        replaced = null;
         return settle();
     }
 
     /** Passes the outcome outward, starting at the current layer. */
     Step settle() {
         Throwable failure = run.failure();
-        if (failure != null && !rejected && FailureMatcher.isCausedByPolicy(failure)) {
+        if (failure != null && !outcomeIsRejection && FailureMatcher.isCausedByPolicy(failure)) {
             notifyAdmissions(failure);
         }
         while (current >= 0) {
             Throwable before = run.failure();
             innermostEntered = current - 1;
-            // This layer must not act on the failure, so it only releases what it holds.
             if (before instanceof UnguardedFailure || mustPassOn(before)) {
+                // This layer must not act on the failure, so it only releases what it holds.
                 leaveWithoutOutcome(layers[current--]);
                 continue;
             }
-            // The work that continues after the value, such as the rest of a stream. It keeps the permits, and is
-            // cancelled if a layer does not pass the value on.
-            CompletableFuture<?> rest = run.rest(run.value());
-            long decision = rest != null && layers[current].holdsPermit()
-                    ? holdPermitUntil(layers[current], rest)
-                    : decide(layers[current]);
-            if (rest != null && (decision != Layer.PASS || run.failure() != null)) {
-                rest.cancel(true);
-            }
-            // The layer asks for another attempt after this many nanoseconds.
+            long decision = passOutcome(layers[current]);
             if (decision >= 0) {
+                // The layer asks for another attempt after this many nanoseconds.
                 innermostEntered = current;
                 waitNanos = decision;
                 return Step.WAIT;
@@ -288,29 +239,25 @@ final class LayerChain {
     private boolean mustPassOn(@Nullable Throwable failure) {
         return ofCallersTransaction != null
                 && failure != null
-                && !rejected
+                && !outcomeIsRejection
                 && run.durableAttempts() == null
                 && plan.callsAgain(current)
                 && ofCallersTransaction.test(failure);
     }
 
-    /** Continues outward after the stage that a layer supplied has completed. */
-    Step answered() {
-        Throwable failure = run.failure();
-        if (failure != null && replaced != null) {
-            Suppressed.add(failure, replaced);
+    /** Passes the outcome to one layer, and returns its decision as {@link Layer#after} defines it. */
+    private long passOutcome(Layer layer) {
+        // The work that continues after the value, such as the rest of a stream. It keeps the permits, and is cancelled
+        // if a layer does not pass the value on.
+        CompletableFuture<?> rest = run.rest(run.value());
+        if (rest == null) {
+            return decide(layer);
         }
-        replaced = null;
-        return settle();
-    }
-
-    /** Passes the outcome on, but lets the layer release its permit only when a stage has completed. */
-    private static long holdPermitUntil(Layer layer, CompletableFuture<?> until) {
-        Runnable end = layer.abandoned();
-        if (end != null) {
-            var unused = until.whenComplete((ignored, also) -> end.run());
+        long decision = layer.holdsPermit() ? holdPermitUntil(layer, rest) : decide(layer);
+        if (decision != Layer.PASS || run.failure() != null) {
+            rest.cancel(true);
         }
-        return Layer.PASS;
+        return decision;
     }
 
     /** Returns the decision of {@link Layer#after}. An exception of the layer becomes the outcome. */
@@ -327,6 +274,15 @@ final class LayerChain {
         }
     }
 
+    /** Passes the outcome on, but lets the layer release its permit only when a stage has completed. */
+    private static long holdPermitUntil(Layer layer, CompletableFuture<?> until) {
+        Runnable end = layer.abandoned();
+        if (end != null) {
+            var unused = until.whenComplete((ignored, also) -> end.run());
+        }
+        return Layer.PASS;
+    }
+
     // ---- inward: admitting an attempt
 
     /** Admits the next attempt after a delay. */
@@ -338,6 +294,10 @@ final class LayerChain {
             run.beforeRetry();
         }
         return admit(current + 1);
+    }
+
+    long waitNanos() {
+        return waitNanos;
     }
 
     /** Asks the layers for admission, from an index inward. */
@@ -372,6 +332,40 @@ final class LayerChain {
         return followed;
     }
 
+    /** Skips the attempt, because the layer that is being asked for admission has already set the outcome. */
+    void skipAttempt() {
+        skipsAttempt = true;
+    }
+
+    /** Returns the stage to wait for before the attempt is made. */
+    CompletionStage<?> admission() {
+        if (admission == null) {
+            throw new IllegalStateException("nothing to wait for");
+        }
+        return admission;
+    }
+
+    /** Continues inward after the current layer's {@link #admission()} has completed. */
+    Step admitted() {
+        admission = null;
+        return admit(current + 1);
+    }
+
+    /** Passes a rejection by the current layer outward. */
+    Step rejected(Throwable rejection) {
+        if (admission != null) {
+            admission = null;
+            // An outer layer may have stopped waiting just as this layer admitted the attempt.
+            leaveWithoutOutcome(layers[current]);
+        }
+        run.reject(rejection);
+        outcomeIsRejection = true;
+        current--;
+        return settle();
+    }
+
+    // ---- the running attempt
+
     /** Returns the earliest deadline of the layers. */
     Deadline deadline() {
         Deadline earliest = Deadline.NONE;
@@ -390,23 +384,50 @@ final class LayerChain {
         return ((LongSupplier) layers[retry]).getAsLong();
     }
 
-    /** Continues inward after the current layer's {@link #admission()} has completed. */
-    Step admitted() {
-        admission = null;
-        return admit(current + 1);
+    /** Wraps an attempt in the {@link Layer#within} of all layers. */
+    Invoker within(Invoker plain) {
+        innermostEntered = layers.length - 1;
+        Invoker attempt = plain;
+        for (int i = layers.length - 1; i >= 0; i--) {
+            attempt = layers[i].within(attempt);
+        }
+        return attempt;
     }
 
-    /** Passes a rejection by the current layer outward. */
-    Step rejected(Throwable rejection) {
-        if (admission != null) {
-            admission = null;
-            // An outer layer may have stopped waiting just as this layer admitted the attempt.
-            leaveWithoutOutcome(layers[current]);
+    /** Returns the admissions that breakers and bulkheads have granted to the running attempt. */
+    AdmittedAttempt[] admissions() {
+        AdmittedAttempt[] all = AdmittedAttempt.NONE;
+        for (Layer each : layers) {
+            AdmittedAttempt admitted = each instanceof AdmittedAttempt.Source source ? source.admitted() : null;
+            if (admitted != null) {
+                all = Arrays.copyOf(all, all.length + 1);
+                all[all.length - 1] = admitted;
+            }
         }
-        run.reject(rejection);
-        rejected = true;
-        current--;
-        return settle();
+        return all;
+    }
+
+    /** Passes the stage of an attempt through {@link Layer#started}, and returns the stage to follow. */
+    @Nullable
+    Object started(@Nullable Object result) {
+        Object followed = result;
+        for (int i = layers.length - 1; i >= 0 && followed instanceof CompletionStage<?> stage; i--) {
+            followed = layers[i].started(stage);
+        }
+        return followed;
+    }
+
+    /** See {@link Run#abandon}. */
+    void abandon(Layer by, CompletionStage<?> running) {
+        int inner = layers.length - 1;
+        while (inner >= 0 && layers[inner] != by) {
+            Runnable end = layers[inner].abandoned();
+            if (end != null) {
+                running.whenComplete((ignored, also) -> end.run());
+            }
+            inner--;
+        }
+        abandonedBy = inner;
     }
 
     // ---- ending early
@@ -427,7 +448,7 @@ final class LayerChain {
         int passed = admission == null ? innermostEntered : current;
         admission = null;
         int from = abandonedBy == NO_LAYER ? passed : Math.min(passed, abandonedBy);
-        innermostEntered = -1;
+        innermostEntered = NO_LAYER;
         for (int i = from; i >= 0; i--) {
             leaveWithoutOutcome(layers[i]);
         }
@@ -438,10 +459,5 @@ final class LayerChain {
         if (end != null) {
             end.run();
         }
-    }
-
-    /** Skips the attempt, because the layer that is being asked for admission has already set the outcome. */
-    void skipAttempt() {
-        skipsAttempt = true;
     }
 }

@@ -126,20 +126,20 @@ final class OpenResults {
                 || (pool != null && pool.members().stream().anyMatch(each -> holds(each.getClass(), each, result)));
     }
 
+    /**
+     * Returns whether a result is an object itself, or the value of one of its fields.
+     *
+     * @param self the object, of the class {@code owner}; null to read only static fields
+     */
     private static boolean holds(Class<?> owner, @Nullable Object self, Object result) {
         if (result == self) {
             return true;
         }
         try {
-
             for (Class<?> type = owner; type != null; type = type.getSuperclass()) {
                 OpenPackages.share(type);
                 for (Field each : type.getDeclaredFields()) {
-                    if (!type.isHidden()
-                            && each.getType().isInstance(result)
-                            && (self != null || Modifier.isStatic(each.getModifiers()))
-                            && each.trySetAccessible()
-                            && each.get(self) == result) {
+                    if (!type.isHidden() && hasValue(each, self, result)) {
                         return true;
                     }
                 }
@@ -148,5 +148,12 @@ final class OpenResults {
         } catch (IllegalAccessException | LinkageError unreadable) {
             return false;
         }
+    }
+
+    private static boolean hasValue(Field field, @Nullable Object self, Object value) throws IllegalAccessException {
+        return field.getType().isInstance(value)
+                && (self != null || Modifier.isStatic(field.getModifiers()))
+                && field.trySetAccessible()
+                && field.get(self) == value;
     }
 }

@@ -85,7 +85,7 @@ final class SharedPath {
             @Nullable Object key,
             Attempt body)
             throws Throwable {
-        Run run = gate.begin(way, tickets, failure, self, arguments(key, body), body);
+        Run run = gate.beginRun(way, tickets, failure, self, arguments(key, body), body);
         if (run == null) {
             throw failure instanceof UnguardedFailure unguarded ? unguarded.failure() : failure;
         }

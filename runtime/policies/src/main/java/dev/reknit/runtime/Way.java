@@ -82,7 +82,10 @@ public final class Way {
     /** The way without policies, for the result that the adapter returns. */
     private final @Nullable Way unguarded;
 
+    /** Whether every call takes the detour. */
     private final boolean detours;
+
+    /** Whether a call that succeeds at once needs no action. */
     private final boolean quiet;
 
     /** Whether the method is asynchronous, and its discarded values are {@link AutoCloseable} and must be closed. */
@@ -91,19 +94,13 @@ public final class Way {
     /** Whether every call gets a run, so that each attempt can be published. */
     private final boolean followed;
 
-    /** The variant that counts every call. Created on first use; a race only creates it twice. */
-    private volatile @Nullable Way countedVariant;
-
-    /** The variant that publishes every attempt. Created on first use; a race only creates it twice. */
-    private volatile @Nullable Way followedVariant;
-
-    /** The marks of first attempts; null unless first attempts need a mark. */
+    /** The marks of first attempts; null unless this variant is marked. */
     private final @Nullable FirstAttempts firstAttempts;
 
-    /** The variant that marks first attempts. Created on first use; a race only creates it twice. */
+    // The variants, and the name of the method in marks. Each is created on first use; a race only creates it twice.
+    private volatile @Nullable Way countedVariant;
+    private volatile @Nullable Way followedVariant;
     private volatile @Nullable Way markedVariant;
-
-    /** The name of the method in marks. Created on first use; a race only creates it twice. */
     private @Nullable String name;
 
     private Way(Class<?> type) {
@@ -127,46 +124,6 @@ public final class Way {
                 /* successes= */ null,
                 /* followed= */ false,
                 /* firstAttempts= */ null);
-    }
-
-    /** Returns the way of a pool's method. The pool has meters of its own. */
-    static Way ofPool(PooledMethod method, Environment environment, Plan plan) {
-        return new Way(
-                null,
-                method,
-                environment,
-                plan,
-                /* slots= */ 1,
-                /* invocations= */ null,
-                /* successes= */ null,
-                /* followed= */ false,
-                /* firstAttempts= */ null);
-    }
-
-    /** Returns a way without policies that sends every call on the detour. */
-    static Way ofBypass(Guarded method) {
-        return new Way(
-                null,
-                method,
-                Environment.system(),
-                Plan.EMPTY,
-                /* slots= */ 0,
-                /* invocations= */ null,
-                /* successes= */ null,
-                /* followed= */ true,
-                /* firstAttempts= */ null);
-    }
-
-    private static @Nullable InvocationMeters invocations(
-            @Nullable Class<?> type, @Nullable Guarded method, Environment environment, Plan plan) {
-        if (method == null || plan.isEmpty()) {
-            return null;
-        }
-        return new InvocationMeters(meters(type, method, environment), plan.has("Fallback"));
-    }
-
-    private static MeterSet meters(@Nullable Class<?> type, Guarded method, Environment environment) {
-        return PlanBuilder.context(method, type, environment).meters();
     }
 
     private Way(
@@ -212,6 +169,46 @@ public final class Way {
         slot7 = slot(7, admissions);
     }
 
+    /** Returns the way of a pool's method. The pool has meters of its own. */
+    static Way ofPool(PooledMethod method, Environment environment, Plan plan) {
+        return new Way(
+                null,
+                method,
+                environment,
+                plan,
+                /* slots= */ 1,
+                /* invocations= */ null,
+                /* successes= */ null,
+                /* followed= */ false,
+                /* firstAttempts= */ null);
+    }
+
+    /** Returns a way without policies that sends every call on the detour. */
+    static Way ofBypass(Guarded method) {
+        return new Way(
+                null,
+                method,
+                Environment.system(),
+                Plan.EMPTY,
+                /* slots= */ 0,
+                /* invocations= */ null,
+                /* successes= */ null,
+                /* followed= */ true,
+                /* firstAttempts= */ null);
+    }
+
+    private static @Nullable InvocationMeters invocations(
+            @Nullable Class<?> type, @Nullable Guarded method, Environment environment, Plan plan) {
+        if (method == null || plan.isEmpty()) {
+            return null;
+        }
+        return new InvocationMeters(meters(type, method, environment), plan.has("Fallback"));
+    }
+
+    private static MeterSet meters(@Nullable Class<?> type, Guarded method, Environment environment) {
+        return PlanBuilder.context(method, type, environment).meters();
+    }
+
     private Admission slot(int number, List<Admission> admissions) {
         return detours || number >= admissions.size() ? Admission.NONE : admissions.get(number);
     }
@@ -234,28 +231,23 @@ public final class Way {
     /** Returns the variant that marks, counts or publishes attempts as the environment currently requires. */
     Way asWanted() {
         if (method == null || invocations == null) {
-            return this;
+            return this; // A way without policies, or that of a pool, has no variants.
         }
         if (lacksMarks()) {
             return markedVariant(method).asWanted();
         }
         if (environment.isFollowed()) {
-            Way known = followedVariant;
-            followedVariant = known != null
-                    ? known
-                    : new Way(
-                            type,
-                            method,
-                            environment,
-                            plan,
-                            slots,
-                            invocations,
-                            /* successes= */ null,
-                            /* followed= */ true,
-                            firstAttempts);
-            return followedVariant;
+            return followedVariant(method, invocations);
         }
         return environment.metrics().countsSuccesses() ? countedVariant(method, invocations) : this;
+    }
+
+    /** Returns whether {@link #asWanted} would return this variant. */
+    boolean isAsWanted() {
+        return plan.isEmpty()
+                || (!lacksMarks()
+                        && followed == environment.isFollowed()
+                        && (followed || counts() == environment.metrics().countsSuccesses()));
     }
 
     /**
@@ -263,10 +255,12 @@ public final class Way {
      * within it.
      */
     private boolean lacksMarks() {
-        return firstAttempts == null
-                && (plan.classification().effect() != Effect.NONE || (plan.encloses() && AttemptMark.isUsed()))
-                && method != null
-                && !method.isIntercepted();
+        if (firstAttempts != null) {
+            return false;
+        }
+        boolean setsMarks = plan.classification().effect() != Effect.NONE;
+        boolean needsMarks = setsMarks || (plan.encloses() && AttemptMark.isUsed());
+        return needsMarks && method != null && !method.isIntercepted();
     }
 
     private Way markedVariant(Guarded method) {
@@ -290,9 +284,22 @@ public final class Way {
         return known;
     }
 
-    @Nullable
-    FirstAttempts firstAttempts() {
-        return firstAttempts;
+    private Way followedVariant(Guarded method, InvocationMeters invocations) {
+        Way known = followedVariant;
+        if (known == null) {
+            known = new Way(
+                    type,
+                    method,
+                    environment,
+                    plan,
+                    slots,
+                    invocations,
+                    /* successes= */ null,
+                    /* followed= */ true,
+                    firstAttempts);
+        }
+        followedVariant = known;
+        return followedVariant;
     }
 
     private Way countedVariant(Guarded method, InvocationMeters invocations) {
@@ -306,19 +313,6 @@ public final class Way {
             countedVariant = known;
         }
         return known;
-    }
-
-    /** Returns whether {@link #asWanted} would return this variant. */
-    boolean isAsWanted() {
-        return plan.isEmpty()
-                || (!lacksMarks()
-                        && followed == environment.isFollowed()
-                        && (followed || counts() == environment.metrics().countsSuccesses()));
-    }
-
-    /** Returns whether calls that succeed at once are counted. */
-    boolean counts() {
-        return successes != null;
     }
 
     // ---- calls and accessors
@@ -337,9 +331,9 @@ public final class Way {
     }
 
     /** Counts a finished call. */
-    void ended(boolean value, boolean fallback) {
+    void ended(boolean returned, boolean fallback) {
         if (invocations != null) {
-            invocations.ended(value, fallback);
+            invocations.ended(returned, fallback);
         }
     }
 
@@ -351,6 +345,16 @@ public final class Way {
     /** Returns whether a call that succeeds at once needs no action. */
     boolean isQuiet() {
         return quiet;
+    }
+
+    /** Returns whether calls that succeed at once are counted. */
+    boolean counts() {
+        return successes != null;
+    }
+
+    @Nullable
+    FirstAttempts firstAttempts() {
+        return firstAttempts;
     }
 
     /**

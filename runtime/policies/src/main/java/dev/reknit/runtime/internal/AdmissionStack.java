@@ -13,22 +13,34 @@ import org.jspecify.annotations.Nullable;
  * The circuit breakers and bulkheads that have admitted the attempts that a thread is in. A call that finds its own
  * breaker or bulkhead here is nested in the admitted attempt.
  *
- * <p>A frame has the id of a breaker or bulkhead, and for a breaker also the attempt's ticket and the tally of its inner
- * calls. The stack is a {@code long[]}: two header words, followed by three words for each frame. A first attempt
- * therefore allocates nothing. A frame becomes <i>shared</i>, which gives it an {@link AdmittedAttempt}, only when it
- * must be visible to other threads or after the method has returned. Both thread locals hold arrays of the JDK's types,
- * so that idle threads do not retain the class loader of the runtime.
+ * <p>The stack is a {@code long[]}, so that a first attempt allocates nothing. Two header words are followed by three
+ * words for each <i>frame</i>:
  *
- * <p>Each call looks its stack up twice, so a small table by thread id caches the thread local. An instance is an entry
- * of that table. A thread takes its slot when it creates its stack, unless another living thread has the slot.
+ * <pre>
+ * index   0     1       2      3       4      5      6       7
+ *         TOP   FLOOR | tally  ticket  id   | tally  ticket  id   | ...
+ * </pre>
  *
- * <p>Frames are added and removed in two ways. A first attempt calls {@code push}, and then {@link #pop} or
- * {@link #popTally} if it succeeds on the fast path, or else {@link #take}. An attempt that already has an
- * {@link AdmittedAttempt}, such as one {@linkplain #capture captured} on another thread, is entered with {@link #bind}
- * and left with {@link #unbind}. A <i>worker</i> is a thread that runs an attempt for another thread, its
- * <i>origin</i>.
+ * <p>The index of a frame is that of its id, so the two frames shown have the indexes 4 and 7. The id is that of a
+ * breaker or bulkhead, and its lowest three bits are the flags {@link #SHARED}, {@link #BULKHEAD} and
+ * {@link #DETACHED}. Only a breaker uses the attempt's ticket, and the tally of its inner calls. The frames above the
+ * floor are <i>visible</i>; the others belong to a call for which the thread is not working at the moment.
  *
- * <p>The lowest three bits of a frame's id word are the flags {@link #SHARED}, {@link #BULKHEAD} and {@link #DETACHED}.
+ * <p>A frame becomes <i>shared</i>, which gives it an {@link AdmittedAttempt}, only when other threads must see it, or
+ * it is needed after the method has returned. Frames are added and removed in two ways:
+ *
+ * <ul>
+ *   <li>A first attempt calls {@code push}, and then {@link #pop} or {@link #popTally} if it succeeds on the fast path,
+ *       or else {@link #take}.
+ *   <li>An attempt that already has an {@link AdmittedAttempt}, such as one {@linkplain #capture captured} on another
+ *       thread, is entered with {@link #bind} and left with {@link #unbind}. A <i>worker</i> is a thread that runs an
+ *       attempt for another thread, its <i>origin</i>.
+ * </ul>
+ *
+ * <p>Both thread locals hold arrays of the JDK's types, so that idle threads do not retain the class loader of the
+ * runtime. Each call looks its stack up twice, so a small table by thread id caches the thread local. An instance of
+ * this class is an entry of that table. A thread takes its slot when it creates its stack, unless another living thread
+ * has the slot.
  */
 public final class AdmissionStack extends WeakReference<Thread> {
     /** The index of the word that holds the index of the top frame. */
@@ -36,9 +48,6 @@ public final class AdmissionStack extends WeakReference<Thread> {
 
     /** The index of the word that holds the highest index whose frame is {@linkplain #bind hidden}. */
     private static final int FLOOR = 1;
-
-    /** The index among the {@link #ATTEMPTS}, which no frame has, of a worker's {@link #origin}. */
-    private static final int ORIGIN = 0;
 
     /** The words of a frame. Its index is that of the last word, which holds the id. */
     private static final int WORDS = 3;
@@ -49,14 +58,20 @@ public final class AdmissionStack extends WeakReference<Thread> {
     /** The offset of the tally, which moves to the {@link AdmittedAttempt} once the frame has one. */
     private static final int TALLY = -2;
 
-    /** The bit of a shared frame that a worker thread has from its caller. */
-    private static final long DETACHED = 4;
-
     /** The bit of a frame that has an {@link AdmittedAttempt}. */
     private static final long SHARED = 1;
 
     /** The bit that distinguishes the ids of bulkheads from those of breakers. */
     private static final long BULKHEAD = 2;
+
+    /** The bit of a shared frame that a worker thread has from its caller. */
+    private static final long DETACHED = 4;
+
+    /** The number of flag bits, above which an id has its serial number. */
+    private static final int FLAG_BITS = 3;
+
+    /** The index among the {@link #ATTEMPTS}, which no frame has, of a worker's {@link #origin}. */
+    private static final int ORIGIN = 0;
 
     /** The result of {@link #bind} if it has changed nothing. */
     private static final long NOT_BOUND = -1;
@@ -66,6 +81,7 @@ public final class AdmissionStack extends WeakReference<Thread> {
     /** The attempts of the shared frames, at the indexes of these frames. */
     private static final ThreadLocal<@Nullable Object @Nullable []> ATTEMPTS = Unloading.threadLocal();
 
+    /** The number of ids that were issued. While it is 0, no thread has a frame. */
     private static final AtomicLong IDS = new AtomicLong();
 
     private static final int SLOTS = 1 << 10;
@@ -83,7 +99,7 @@ public final class AdmissionStack extends WeakReference<Thread> {
 
     /** Returns the id for a new breaker or bulkhead. */
     public static long newId(boolean ofBulkhead) {
-        return IDS.incrementAndGet() << 3 | (ofBulkhead ? BULKHEAD : 0);
+        return (IDS.incrementAndGet() << FLAG_BITS) | (ofBulkhead ? BULKHEAD : 0);
     }
 
     // ---- the thread's stack
@@ -102,7 +118,7 @@ public final class AdmissionStack extends WeakReference<Thread> {
     }
 
     private static int slot(Thread thread) {
-        return (int) thread.getId() & SLOTS - 1;
+        return (int) thread.getId() & (SLOTS - 1);
     }
 
     /** Makes an array this thread's stack, in the thread local and, if the slot is available, in the table. */
@@ -129,6 +145,7 @@ public final class AdmissionStack extends WeakReference<Thread> {
     /** Returns the index of the innermost visible frame with an id whose work has not ended; 0 for none. */
     private static int indexOf(long[] stack, long id) {
         for (int at = (int) stack[TOP]; at > (int) stack[FLOOR]; at -= WORDS) {
+            // An unshared frame has exactly the id. A shared one has further flags, and may have outlived its work.
             if (stack[at] == id || ((stack[at] & ~DETACHED) == (id | SHARED) && isOpen(stack, at))) {
                 return at;
             }
@@ -278,7 +295,8 @@ public final class AdmissionStack extends WeakReference<Thread> {
      */
     private static int indexOfEnding(long[] stack, long id, long ticket) {
         for (int at = (int) stack[TOP]; at > (int) stack[FLOOR]; at -= WORDS) {
-            if (ticket == 0 ? (stack[at] & ~SHARED) == id : stack[at + TICKET] == ticket) {
+            boolean isOwn = ticket == 0 ? (stack[at] & ~SHARED) == id : stack[at + TICKET] == ticket;
+            if (isOwn) {
                 return at;
             }
         }
@@ -299,7 +317,9 @@ public final class AdmissionStack extends WeakReference<Thread> {
         Deque<AdmittedAttempt> open = new ArrayDeque<>(2);
         for (int at = (int) stack[TOP]; at > (int) stack[FLOOR]; at -= WORDS) {
             long id = stack[at] & ~(SHARED | DETACHED);
-            if ((id & BULKHEAD) == 0 ? indexOf(stack, id) == at : isOpen(stack, at)) {
+            boolean isBreaker = (id & BULKHEAD) == 0;
+            boolean isCaptured = isBreaker ? indexOf(stack, id) == at : isOpen(stack, at);
+            if (isCaptured) {
                 open.push(attemptOf(stack, at));
             }
         }
@@ -313,19 +333,31 @@ public final class AdmissionStack extends WeakReference<Thread> {
      * @return the argument for {@link #unbind}
      */
     public static long bind(AdmittedAttempt[] entered, boolean hides) {
-        if (entered.length == 0 && (!hides || IDS.get() == 0)) {
+        boolean changesNothing = entered.length == 0 && (!hides || IDS.get() == 0);
+        if (changesNothing) {
             return NOT_BOUND;
         }
         long[] stack = ofThread();
-        // Both header words, packed for unbind.
-        long before = stack[TOP] << 32 | stack[FLOOR];
-        stack[FLOOR] = hides ? stack[TOP] : stack[FLOOR];
+        // For unbind: the top in the upper half, and the floor in the lower half.
+        long before = (stack[TOP] << 32) | stack[FLOOR];
+        if (hides) {
+            stack[FLOOR] = stack[TOP];
+        }
         for (AdmittedAttempt each : entered) {
             push(stack, each.id() | SHARED, each.ticket());
             stack = ofThread(); // The push may have replaced the array.
             attempts(stack)[(int) stack[TOP]] = each;
         }
         return before;
+    }
+
+    /** Undoes {@link #bind}, on the same thread. */
+    public static void unbind(long before) {
+        if (before != NOT_BOUND) {
+            long[] stack = ofThread();
+            truncate(stack, (int) (before >>> 32));
+            stack[FLOOR] = (int) before;
+        }
     }
 
     /**
@@ -356,14 +388,7 @@ public final class AdmissionStack extends WeakReference<Thread> {
         return attempts != null && attempts[ORIGIN] instanceof Thread origin ? origin : Thread.currentThread();
     }
 
-    /** Undoes {@link #bind}, on the same thread. */
-    public static void unbind(long before) {
-        if (before != NOT_BOUND) {
-            long[] stack = ofThread();
-            truncate(stack, (int) (before >>> 32));
-            stack[FLOOR] = (int) before;
-        }
-    }
+    // ---- frames and their attempts
 
     /** Removes the frames above an index. */
     private static void truncate(long[] stack, int top) {
