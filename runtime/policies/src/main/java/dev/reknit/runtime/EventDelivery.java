@@ -156,9 +156,7 @@ final class EventDelivery {
         List<Listener> enabled = List.of();
         for (int i = 0; i < all.size(); i++) {
             Listener each = all.get(i);
-            if (each instanceof Slf4jListener own
-                    ? own.isDebugEnabled(topic)
-                    : each instanceof DebugLog ofAgent && ofAgent.isDebugEnabled(owner, topic)) {
+            if (logsDebug(each, owner, topic)) {
                 enabled = new ArrayList<>(enabled);
                 enabled.add(each);
             }
@@ -166,10 +164,18 @@ final class EventDelivery {
         return enabled;
     }
 
+    private static boolean logsDebug(Listener listener, Class<?> owner, String topic) {
+        if (listener instanceof Slf4jListener own) {
+            return own.isDebugEnabled(topic);
+        }
+        return listener instanceof DebugLog ofAgent && ofAgent.isDebugEnabled(owner, topic);
+    }
+
     /** Notifies the given listeners, except those that have caused the event; see {@link ListenerFrame}. */
     void deliver(List<Listener> all, Event event, @Nullable Throwable failure, @Nullable Run run) {
         ListenerFrame current = ListenerFrame.current();
-        ListenerFrame cause = current != null || run == null ? current : run.causedBy();
+        // The cause is the listener that this thread is in, or else the one that made the call.
+        ListenerFrame cause = current == null && run != null ? run.causedBy() : current;
         Occurrence occurrence = null;
         for (int i = 0; i < all.size(); i++) {
             Listener each = all.get(i);

@@ -50,6 +50,7 @@ final class JfrType {
         for (RecordComponent each : type.getRecordComponents()) {
             addFields(each);
         }
+        // Every type ends with two further fields, the call and the code, which write() sets by their indexes.
         List<ValueDescriptor> descriptors =
                 new ArrayList<>(fields.stream().map(Field::descriptor).toList());
         descriptors.add(new ValueDescriptor(
@@ -61,14 +62,6 @@ final class JfrType {
         descriptors.add(new ValueDescriptor(
                 String.class, codeField(), List.of(new AnnotationElement(Label.class, "Event code"))));
         factory = EventFactory.create(describe(type), descriptors);
-    }
-
-    /**
-     * Returns the name of the field that holds the event code. Field names must be unique, and an application's record
-     * may already have a component named {@code code}.
-     */
-    private String codeField() {
-        return fields.stream().anyMatch(each -> each.descriptor().getName().equals("code")) ? "eventCode" : "code";
     }
 
     /** Returns whether a recording has enabled the events of a record type. */
@@ -109,22 +102,24 @@ final class JfrType {
         }
     }
 
+    // ---- defining the type
+
+    /** Returns the annotations of the recorder's type. */
     private static List<AnnotationElement> describe(Class<?> type) {
         Optional<Kind> kind = kind(type);
         String label = label(name(type));
+        String typeName = ExtensionEvent.class.isAssignableFrom(type) ? type.getName() : PREFIX + name(type);
+        // The messages of these two kinds fit only the events that have no more specific code.
+        String description = kind.filter(each -> each != Kind.STORE_NOTICED && each != Kind.ANNOTATION_DOUBTFUL)
+                .map(Kind::message)
+                .orElse(label);
+        String[] category =
+                kind.map(each -> new String[] {"Reknit", label(each.topic())}).orElse(new String[] {"Reknit"});
         return List.of(
-                new AnnotationElement(
-                        Name.class, ExtensionEvent.class.isAssignableFrom(type) ? type.getName() : PREFIX + name(type)),
+                new AnnotationElement(Name.class, typeName),
                 new AnnotationElement(Label.class, label),
-                new AnnotationElement(
-                        Description.class,
-                        kind.filter(each -> each != Kind.STORE_NOTICED && each != Kind.ANNOTATION_DOUBTFUL)
-                                .map(Kind::message)
-                                .orElse(label)),
-                new AnnotationElement(
-                        Category.class,
-                        kind.map(each -> new String[] {"Reknit", label(each.topic())})
-                                .orElse(new String[] {"Reknit"})),
+                new AnnotationElement(Description.class, description),
+                new AnnotationElement(Category.class, category),
                 new AnnotationElement(StackTrace.class, false));
     }
 
@@ -152,6 +147,14 @@ final class JfrType {
     private static String label(String name) {
         String words = name.replaceAll("(?<=[a-z])([A-Z])", " $1").toLowerCase(Locale.ROOT);
         return Character.toUpperCase(words.charAt(0)) + words.substring(1);
+    }
+
+    /**
+     * Returns the name of the field that holds the event code. Field names must be unique, and an application's record
+     * may already have a component named {@code code}.
+     */
+    private String codeField() {
+        return fields.stream().anyMatch(each -> each.descriptor().getName().equals("code")) ? "eventCode" : "code";
     }
 
     private void addFields(RecordComponent component) {

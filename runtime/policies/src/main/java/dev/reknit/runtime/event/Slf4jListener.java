@@ -38,7 +38,9 @@ public final class Slf4jListener implements Listener {
     private static final Set<String> NOTICES_AT_A_SITE =
             Set.of("INSTANCE_DEMOTED", "POOL_FAILED", "POOL_RECOVERED", "FAILURE_NOT_RETRIED");
 
+    /** Whether this version of SLF4J supports key-value pairs. */
     private final boolean knowsPairs = StructuredLine.isPossible();
+
     private final Map<String, Logger> loggers = new ConcurrentHashMap<>();
 
     /** The log budgets by member and code. They are garbage-collected with the class that owns the site. */
@@ -84,23 +86,48 @@ public final class Slf4jListener implements Listener {
             }
             return;
         }
-        long suppressed = 0;
+        long suppressed = takeFromBudget(event);
+        if (suppressed >= 0) {
+            write(logger, event, suppressed);
+        }
+    }
+
+    /**
+     * Charges a line to the budget of an event's code and site. Events without a site have no limit.
+     *
+     * @return the number of lines that were omitted before this one; negative if this one must be omitted
+     */
+    private long takeFromBudget(Event event) {
         Site site = event.site();
         EventCode code = event.eventCode();
         if (site == null && NOTICES_AT_A_SITE.contains(code.name())) {
             site = new Site(Notice.class, String.valueOf(Events.values(event).get("at")));
         }
-        if (site != null) {
-            long now = System.nanoTime();
-            LogBudget budget = budget(event, code, site);
-            suppressed = INSTANCE_STATES.contains(code.name())
-                    ? budget.take(String.valueOf(Events.values(event).get("instance")), now)
-                    : budget.take(now);
-            if (suppressed < 0) {
-                return;
-            }
+        if (site == null) {
+            return 0;
         }
-        write(logger, event, suppressed);
+        long now = System.nanoTime();
+        LogBudget budget = budget(event, code, site);
+        return INSTANCE_STATES.contains(code.name())
+                ? budget.take(String.valueOf(Events.values(event).get("instance")), now)
+                : budget.take(now);
+    }
+
+    private LogBudget budget(Event event, EventCode code, Site site) {
+        Map<String, Map<Object, LogBudget>> ofOwner = budgets.get(site.owner());
+        Map<Object, LogBudget> ofSite = ofOwner.get(site.member());
+        if (ofSite == null) {
+            Map<Object, LogBudget> empty = new ConcurrentHashMap<>();
+            ofSite = Objects.requireNonNullElse(ofOwner.putIfAbsent(site.member(), empty), empty);
+        }
+        // A kind is its own key, so that a suppressed line allocates nothing. Records of applications may share a code.
+        Object source = code instanceof Kind ? code : List.of(event.getClass(), code.name());
+        LogBudget known = ofSite.get(source);
+        if (known != null) {
+            return known;
+        }
+        LogBudget created = new LogBudget();
+        return Objects.requireNonNullElse(ofSite.putIfAbsent(source, created), created);
     }
 
     private static boolean isEnabled(Logger logger, Severity severity) {
@@ -127,23 +154,6 @@ public final class Slf4jListener implements Listener {
      */
     static boolean dropsAll(Logger logger) {
         return logger instanceof NOPLogger || (logger instanceof SubstituteLogger early && early.isDelegateNOP());
-    }
-
-    private LogBudget budget(Event event, EventCode code, Site site) {
-        Map<String, Map<Object, LogBudget>> ofOwner = budgets.get(site.owner());
-        Map<Object, LogBudget> ofSite = ofOwner.get(site.member());
-        if (ofSite == null) {
-            Map<Object, LogBudget> empty = new ConcurrentHashMap<>();
-            ofSite = Objects.requireNonNullElse(ofOwner.putIfAbsent(site.member(), empty), empty);
-        }
-        // A kind is its own key, so that a suppressed line allocates nothing. Records of applications may share a code.
-        Object source = code instanceof Kind ? code : List.of(event.getClass(), code.name());
-        LogBudget known = ofSite.get(source);
-        if (known != null) {
-            return known;
-        }
-        LogBudget created = new LogBudget();
-        return Objects.requireNonNullElse(ofSite.putIfAbsent(source, created), created);
     }
 
     private void write(Logger logger, Event event, long suppressed) {

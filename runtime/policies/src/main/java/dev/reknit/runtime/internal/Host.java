@@ -13,9 +13,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * A container that owns the application's lifecycle, such as a Spring context. Retries stop when it begins to close,
  * and {@link ExitHook}s wait until it has closed. Thread-safe.
+ *
+ * <p>An instance stands for one container, which reports {@link #open}, {@link #closing} and {@link #closed} in this
+ * order. The objects that it {@linkplain #manage manages} are its <i>components</i>. The static methods answer for all
+ * containers of the process.
  */
 public final class Host {
+    /** The containers that have not closed yet, including those that are closing. */
     private static final List<Host> OPEN = new CopyOnWriteArrayList<>();
+
     private static final Map<Component, Host> OWNERS = new ConcurrentHashMap<>();
 
     /** The parts of durable objects. They are treated as state even if a container also manages them. */
@@ -31,7 +37,9 @@ public final class Host {
     private static final Set<Runnable> LISTENERS = ConcurrentHashMap.newKeySet();
     private static volatile Object generation = new Object();
 
+    /** Whether this container is closing or closed. */
     private volatile boolean stopped;
+
     private volatile @Nullable Thread closingThread;
 
     private Host() {}
@@ -42,6 +50,28 @@ public final class Host {
         OPEN.add(host);
         return host;
     }
+
+    /** Reports that the current thread begins to close the container. */
+    public void closing() {
+        closingThread = Thread.currentThread();
+        stopped = true;
+        LISTENERS.forEach(Runnable::run);
+    }
+
+    /** Reports that the container has closed, or has failed to start. */
+    public void closed() {
+        synchronized (Host.class) {
+            stopped = true;
+            if (OPEN.equals(List.of(this))) {
+                generation = new Object();
+            }
+            OPEN.remove(this);
+            closingThread = null;
+        }
+        LISTENERS.forEach(Runnable::run);
+    }
+
+    // ---- components
 
     /** Records that the container manages an object. The object is referenced only weakly. */
     public void manage(Object component) {
@@ -82,25 +112,7 @@ public final class Host {
         return OWNERS.containsKey(key) && !STATE.contains(key);
     }
 
-    /** Reports that the current thread begins to close the container. */
-    public void closing() {
-        closingThread = Thread.currentThread();
-        stopped = true;
-        LISTENERS.forEach(Runnable::run);
-    }
-
-    /** Reports that the container has closed, or has failed to start. */
-    public void closed() {
-        synchronized (Host.class) {
-            stopped = true;
-            if (OPEN.equals(List.of(this))) {
-                generation = new Object();
-            }
-            OPEN.remove(this);
-            closingThread = null;
-        }
-        LISTENERS.forEach(Runnable::run);
-    }
+    // ---- the state of all containers
 
     /** Returns a token that changes whenever the last container has closed. */
     public static Object generation() {
@@ -118,7 +130,8 @@ public final class Host {
         if (owner != null) {
             return owner.stopped;
         }
-        return (!OPEN.isEmpty() && OPEN.stream().allMatch(each -> each.stopped)) || begun != generation;
+        boolean areAllClosing = !OPEN.isEmpty() && OPEN.stream().allMatch(each -> each.stopped);
+        return areAllClosing || begun != generation;
     }
 
     /** Returns whether the current thread is closing a container, and so runs its destruction callbacks. */
@@ -148,14 +161,16 @@ public final class Host {
     static boolean isAnyClosing() {
         for (Host each : OPEN) {
             Thread thread = each.closingThread;
-            if (thread != null
-                    && thread.isAlive()
-                    && List.of(thread.getStackTrace()).stream()
-                            .noneMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"))) {
+            if (thread != null && thread.isAlive() && !isInSystemExit(thread)) {
                 return true;
             }
         }
         return false;
+    }
+
+    private static boolean isInSystemExit(Thread thread) {
+        return List.of(thread.getStackTrace()).stream()
+                .anyMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"));
     }
 
     /** A weak key that compares by identity. */

@@ -113,10 +113,9 @@ record LocationParser(Path base, String home, boolean windows) {
      * checked.
      */
     private static Location remote(String value, String text) {
-        String checked = Redaction.of(text)
-                .replaceFirst("(?s)(?<!\\s)#.*", "")
-                .replaceAll(
-                        "([=,])\\$user\\b", "$1"); // Allow $user, which PostgreSQL itself resolves in a search path.
+        String withoutKey = Redaction.of(text).replaceFirst("(?s)(?<!\\s)#.*", "");
+        // Allow $user, which PostgreSQL itself resolves in a search path.
+        String checked = withoutKey.replaceAll("([=,])\\$user\\b", "$1");
         for (Mistake each : List.of(Mistake.VARIABLE, Mistake.COMMENT)) {
             if (each.in(checked).findAny().isPresent()) {
                 throw new LocationException(value, each.reason());

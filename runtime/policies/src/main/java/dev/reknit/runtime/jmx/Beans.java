@@ -41,6 +41,8 @@ final class Beans {
     private final Set<Object> known = Collections.newSetFromMap(new WeakHashMap<>());
 
     private final List<Registered> registered = new ArrayList<>();
+
+    /** Whether an update is scheduled. */
     private final AtomicBoolean pending = new AtomicBoolean();
 
     /** A registered bean and its subject. */
@@ -84,16 +86,29 @@ final class Beans {
             scheduleUpdate();
             return;
         }
+        registerRuntime();
+        unregisterGone();
+        registerMethods();
+        registerStates();
+    }
+
+    private void registerRuntime() {
         if (known.add(environment)) {
             StandardMBean runtimeBean = new DescribedBean(new ReknitView(environment), ReknitMXBean.class);
             register(new BeanName("Runtime", Map.of()), environment, runtimeBean, Environment.class.getClassLoader());
         }
+    }
+
+    private void unregisterGone() {
         Set<Object> current = Collections.newSetFromMap(new IdentityHashMap<>());
         current.add(environment);
         current.addAll(environment.states().methods());
         environment.states().managed().forEach(each -> current.add(each.state()));
         known.retainAll(current);
         registered.removeIf(each -> !current.contains(each.subject.get()) && unregister(each.name));
+    }
+
+    private void registerMethods() {
         for (MethodStatus each : environment.states().methods()) {
             if (known.add(each)) {
                 register(
@@ -103,6 +118,9 @@ final class Beans {
                         each.bean().getClassLoader());
             }
         }
+    }
+
+    private void registerStates() {
         for (States.Entry<Managed> each : environment.states().managed()) {
             if (known.add(each.state())) {
                 register(
@@ -129,6 +147,7 @@ final class Beans {
         }
     }
 
+    /** Registers a bean under its plain name or, if that is taken, under a name that includes the class loader. */
     private ObjectName register(BeanName name, StandardMBean bean, @Nullable ClassLoader loader) throws JMException {
         try {
             return server.registerMBean(bean, name.plain()).getObjectName();

@@ -21,13 +21,28 @@ public final class Lifeline {
 
     private static final long STEP = TimeUnit.MINUTES.toNanos(1);
 
+    /** The time at which recording began. Minutes are counted from it. */
     private final long since;
+
     private final LongAdder failures = new LongAdder();
+
+    // This object's monitor guards the remaining fields. The volatile ones are also read without it.
+
+    /** The snapshots, oldest first. */
     private final Deque<Snapshot> snapshots = new ArrayDeque<>(0);
+
+    /** The number of outages that have ended. */
     private long repairs;
+
+    /** The total duration of the outages that have ended. */
     private long repairedNanos;
+
+    /** The time of the last change between up and down. */
     private long changedAt;
+
     private volatile boolean down;
+
+    /** The start of the minute after that of the latest snapshot. */
     private volatile long nextSnapshotAt;
 
     /**
@@ -61,6 +76,7 @@ public final class Lifeline {
      * A snapshot of the counters. It is valid from {@code changedAt}, the time of the last change, to {@code until}.
      */
     private record Snapshot(long until, long failures, long repairs, long repairedNanos, boolean down, long changedAt) {
+        /** Returns the totals from the start of recording up to a time. */
         Tally at(long time, long since) {
             long downNanos = repairedNanos + (down ? Math.max(0, time - changedAt) : 0);
             return new Tally(failures, Math.max(0, time - since - downNanos), repairs, downNanos);
@@ -82,21 +98,21 @@ public final class Lifeline {
     /** Records a failure, unless the component is down. */
     public void fails(long at) {
         if (!down) {
-            change(true, at);
+            change(/* fails= */ true, at);
         }
     }
 
     /** Records a recovery, if the component is down. */
     public void works(long at) {
         if (down) {
-            change(false, at);
+            change(/* fails= */ false, at);
         }
     }
 
     /** Counts a failure whose recovery will not be reported. */
     void failsOnce(long at) {
         if (at - nextSnapshotAt >= 0) {
-            mark(at);
+            snapshotIfDue(at);
         }
         failures.increment();
     }
@@ -110,7 +126,7 @@ public final class Lifeline {
             return;
         }
         long passed = Math.max(0, at - changedAt);
-        mark(at);
+        snapshotIfDue(at);
         if (fails) {
             failures.increment();
         } else {
@@ -122,7 +138,7 @@ public final class Lifeline {
     }
 
     /** Takes a snapshot unless this minute has one, and drops those that no window needs. */
-    private synchronized void mark(long at) {
+    private synchronized void snapshotIfDue(long at) {
         if (at - nextSnapshotAt >= 0) {
             snapshots.add(currentCounters(at));
             nextSnapshotAt = minuteOf(at) + STEP;
@@ -132,6 +148,7 @@ public final class Lifeline {
         }
     }
 
+    /** Returns the start of the minute that contains a time. */
     private long minuteOf(long time) {
         return since + Math.max(0, time - since) / STEP * STEP;
     }
@@ -151,6 +168,7 @@ public final class Lifeline {
             return present.at(now, since);
         }
         long from = minuteOf(now - windowNanos);
+        // The first snapshot from then on has the counters as they were at the start of the window.
         Snapshot then = snapshots.stream()
                 .filter(each -> each.until - from >= 0)
                 .findFirst()

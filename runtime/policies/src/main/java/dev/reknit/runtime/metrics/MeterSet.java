@@ -33,6 +33,7 @@ public final class MeterSet {
     /** The instruments, keyed by the meter's name followed by the values of all tags except the first. */
     private final Map<List<String>, Instrument> instruments = new ConcurrentHashMap<>();
 
+    /** The types of the instruments, by name. Those of the {@link Catalogue} may be missing until the first reading. */
     private final Map<String, MeterType> types = new ConcurrentHashMap<>();
 
     /** The success counts, keyed by the counters that they add to, so that successive plans share them. */
@@ -68,10 +69,17 @@ public final class MeterSet {
         this.subject = subject;
     }
 
+    /** Returns the value of the first tag of all its meters. */
+    public String subject() {
+        return subject;
+    }
+
     /** See {@link Metrics#countsSuccesses}. */
     public boolean countsSuccesses() {
         return metrics.countsSuccesses();
     }
+
+    // ---- instruments
 
     /**
      * Returns a counter, creating it on first use.
@@ -119,6 +127,39 @@ public final class MeterSet {
         return successes.computeIfAbsent(List.copyOf(counters), all -> new SuccessCount(all, watched));
     }
 
+    private Instrument instrument(MeterType type, String[] tags, Supplier<Instrument> create) {
+        List<String> key = key(declare(type, tags), tags);
+        Instrument known = instruments.get(key);
+        return known != null ? known : add(key, create.get());
+    }
+
+    /** Checks the tags, registers the type, and returns its name. */
+    private String declare(MeterType type, String[] tags) {
+        if (tags.length != type.tags().size() - 1) {
+            throw new IllegalArgumentException(type.name() + " has the tags " + type.tags()
+                    + "; values for those after the first were " + Arrays.toString(tags));
+        }
+        types.putIfAbsent(type.name(), type);
+        return type.name();
+    }
+
+    private static List<String> key(String name, String[] tags) {
+        List<String> key = new ArrayList<>(tags.length + 1);
+        key.add(name);
+        key.addAll(Arrays.asList(tags));
+        return key;
+    }
+
+    private Instrument add(List<String> key, Instrument created) {
+        Instrument added = Objects.requireNonNullElse(instruments.putIfAbsent(key, created), created);
+        if (shown) {
+            metrics.changed(this);
+        }
+        return added;
+    }
+
+    // ---- sampling and outages
+
     /**
      * Returns the sampler that selects the calls to time.
      *
@@ -129,6 +170,14 @@ public final class MeterSet {
             sampling = new Sampling(metrics, nanoTime);
         }
         return sampling;
+    }
+
+    /** Times every call again, until the call rate makes sampling necessary. */
+    void restartSampling() {
+        Sampling known = sampling;
+        if (known != null) {
+            known.restart();
+        }
     }
 
     /** Records the outages of the subject from now on, and returns the record. */
@@ -168,44 +217,7 @@ public final class MeterSet {
         return outages;
     }
 
-    /** Times every call again, until the call rate makes sampling necessary. */
-    void restartSampling() {
-        Sampling known = sampling;
-        if (known != null) {
-            known.restart();
-        }
-    }
-
-    private Instrument instrument(MeterType type, String[] tags, Supplier<Instrument> create) {
-        List<String> key = key(declare(type, tags), tags);
-        Instrument known = instruments.get(key);
-        return known != null ? known : add(key, create.get());
-    }
-
-    /** Checks the tags, registers the type, and returns its name. */
-    private String declare(MeterType type, String[] tags) {
-        if (tags.length != type.tags().size() - 1) {
-            throw new IllegalArgumentException(type.name() + " has the tags " + type.tags()
-                    + "; values for those after the first were " + Arrays.toString(tags));
-        }
-        types.putIfAbsent(type.name(), type);
-        return type.name();
-    }
-
-    private static List<String> key(String name, String[] tags) {
-        List<String> key = new ArrayList<>(tags.length + 1);
-        key.add(name);
-        key.addAll(Arrays.asList(tags));
-        return key;
-    }
-
-    private Instrument add(List<String> key, Instrument created) {
-        Instrument added = Objects.requireNonNullElse(instruments.putIfAbsent(key, created), created);
-        if (shown) {
-            metrics.changed(this);
-        }
-        return added;
-    }
+    // ---- reading the set
 
     /** Sets the names of the subject's policies, keyed by the prefix of their meters, such as {@code ft.retry.}. */
     public void nameBy(Map<String, String> names) {
@@ -251,11 +263,6 @@ public final class MeterSet {
                 hasBeenRead = true;
             }
         }
-    }
-
-    /** Returns the value of the first tag of all its meters. */
-    public String subject() {
-        return subject;
     }
 
     /** Returns the sum of the meters of the given type whose given tag has the given value. */
