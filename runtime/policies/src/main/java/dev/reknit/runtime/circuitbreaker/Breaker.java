@@ -23,33 +23,27 @@ import org.jspecify.annotations.Nullable;
  * clock is an argument, and is read only where a decision needs it: a closed breaker with a count-based window and
  * without slow-call detection never reads it.
  *
- * <p>Each state, with its windows, is one {@link CircuitState}, and a transition replaces that object. A late outcome
- * is therefore recorded in a discarded window, or ignored because its ticket is of an older generation. A successful
- * call on a healthy breaker reads the state and its window, and writes nothing.
+ * <p>A closed breaker opens when too many calls fail or are slow. The first call after the delay makes it half-open,
+ * and its trials then close or reopen it. An operator can make a manual transition from any state.
  *
- * <p>An admitted call holds a {@link Ticket}. The calls of a half-open breaker are <i>trials</i>. An <i>inner</i> call
- * is nested in another call of the same breaker; {@link NestedCounting} decides which of the two counts.
- *
- * <p>{@link BreakerPolicy} admits a call. It tries the methods that need no clock first: {@link #passQuietly} for the
- * first attempt of a blocking call, then {@link #passWithin} for an inner call or {@link #pass} for any other. If they
- * yield no ticket, {@link #enter} decides. A window is <i>clean</i> while a success would not change it; a call that
- * is admitted then may get a <i>quiet</i> ticket, and its success is ignored if the window is still clean at its end.
- *
- * <p>The end of a call is reported, mostly through {@link NestedCounting}, by one of these methods:
+ * <p>A call gets a {@link Ticket} from {@link #enter} or one of its {@code tryEnter} shortcuts, and returns it to
+ * {@link #ended}. Three cases end otherwise: {@link #outerEnded} if its inner calls count in its place,
+ * {@link #cancelled} if its caller has given up, and {@link #forget} if it says nothing about the callee. The terms
+ * are:
  *
  * <ul>
- *   <li>{@link #ended}: its success or failure counts.
- *   <li>{@link #outerEnded}: its inner calls count in its place; {@link #innerEnded} records those.
- *   <li>{@link #cancelled}: its caller has given up.
- *   <li>{@link #forget}: it says nothing about the callee.
+ *   <li>A <i>window</i> holds the recent outcomes of a closed breaker. It is <i>clean</i> while a success would not
+ *       change it. A successful call then writes nothing.
+ *   <li>A <i>trial</i> is a call that a half-open breaker has admitted.
+ *   <li>An <i>inner</i> call is nested in an <i>outer</i> call of the same breaker. {@link NestedCounting} decides
+ *       which of the two counts; this class only records its decision.
  * </ul>
  *
- * <p>A closed breaker opens when failures or slow calls reach their ratio, or when a {@link FailureSeries} (outermost
- * calls that fail in a row, and whose inner calls count in their place) would fill the window. The first call after the
- * delay makes it half-open, and the trials then close or reopen it. The manual transitions apply in any state.
- *
- * <p>One race is accepted. Between recording the outcome that opens the breaker and replacing the state, other calls
- * may still pass; their outcomes are discarded with the old window.
+ * <p>Each state, with its windows, is one {@link CircuitState}. A transition replaces that object by compare-and-set,
+ * and the loops in this class retry if another thread was first. A late outcome is therefore recorded in a discarded
+ * window, or ignored because the current state did not issue its ticket. One race is accepted: between recording the
+ * outcome that opens the breaker and replacing the state, other calls may still pass. Their outcomes are discarded with
+ * the old window.
  *
  * <ol>
  *   <li>M. Nygard, <cite>Release It!</cite>, 2nd ed. 2018, section 5.2.
@@ -86,7 +80,10 @@ public final class Breaker implements Viewed {
     /** The current state. Only {@link #replace} changes it. */
     private volatile CircuitState phase;
 
-    /** The last failure. The reference is soft, because a failure may refer to the object that owns this breaker. */
+    /**
+     * The last failure, which rejections report; cleared when the breaker closes. The reference is soft, because a
+     * failure may refer to the object that owns this breaker.
+     */
     private volatile @Nullable SoftReference<Throwable> lastFailure;
 
     /** Null until a call has failed or was nested. */
@@ -102,60 +99,91 @@ public final class Breaker implements Viewed {
      * @param numbers the source of ticket numbers; shared by breakers that may replace one another
      */
     Breaker(String name, BreakerSettings settings, BreakerListener listener, AtomicLong numbers, Clock clock) {
-        this.name = new String(name); // See hasThrown.
+        this.name = new String(name); // A copy, by whose identity hasThrown recognizes this breaker's rejections.
         this.listener = listener;
         this.numbers = numbers;
         this.phase = Closed.empty(settings, numbers.incrementAndGet(), clock.nanoTime());
     }
 
-    @Override
-    public List<BreakerView> views(String ignored, Clock clock) {
-        long now = clock.nanoTime();
-        CircuitState current = phase;
-        BreakerSettings settings = current.settings;
-        return List.of(new BreakerView(
-                name,
-                current.state.name(),
-                untilHalfOpenNanos(now) / 1_000_000,
-                PackedCounts.total(current.failures(now)),
-                PackedCounts.marked(current.failures(now)),
-                PackedCounts.marked(current.slow(now)),
-                settings.windowNanos() > 0 ? settings.minimumCalls() : settings.volume(),
-                settings.failureRatio(),
-                settings.slowCallNanos() / 1_000_000,
-                settings.slowCallRatio(),
-                settings.delayNanos() / 1_000_000,
-                settings.successThreshold(),
-                counters.failures(),
-                counters.rejected(),
-                counters.opened()));
-    }
-
     // ---- admitting a call
-
-    /** Returns a ticket if admission needs no clock. A negative result means that {@link #enter} must decide. */
-    long pass() {
-        return phase.pass;
-    }
 
     /** Admits a call and returns its ticket, or returns {@link #REJECTED}. */
     long enter(Clock clock) {
-        long pass = phase.pass;
-        return pass == CircuitState.ASK ? decideAdmission(clock) : pass;
+        long ticket = phase.sharedTicket;
+        return ticket == CircuitState.UNDECIDED ? decideAdmission(clock) : ticket;
     }
 
-    /** Returns a {@linkplain Ticket#quiet quiet} ticket if the window is clean; otherwise a negative number. */
-    long passQuietly() {
+    /** Returns a ticket if admission needs no clock. A negative result means that {@link #enter} must decide. */
+    long tryEnter() {
+        return phase.sharedTicket;
+    }
+
+    /**
+     * Like {@link #tryEnter}, but succeeds only while the window is clean. The ticket is {@linkplain Ticket#quiet
+     * quiet}: the call's success need not be reported if the window is still clean by then.
+     */
+    long tryEnterQuietly() {
         CircuitState current = phase;
-        return current.quiet.isClean() ? Ticket.quiet(current.pass) : CircuitState.ASK;
+        return current.isClean() ? Ticket.quiet(current.sharedTicket) : CircuitState.UNDECIDED;
     }
 
-    /** Returns the ticket of a call within an admitted call. A negative result means that {@link #enter} must decide. */
-    long passWithin(long enclosing) {
-        if (isOnTrial(enclosing)) {
-            return Ticket.nested(Ticket.number(enclosing));
+    /** Like {@link #tryEnter}, for an inner call. If the outer call is a running trial, the inner call shares it. */
+    long tryEnterWithin(long outerTicket) {
+        if (isOnTrial(outerTicket)) {
+            return Ticket.nested(Ticket.number(outerTicket));
         }
-        return phase instanceof Closed closed ? closed.nested() : CircuitState.ASK;
+        return phase instanceof Closed closed ? closed.innerTicket() : CircuitState.UNDECIDED;
+    }
+
+    /** Returns a ticket or {@link #REJECTED}, after making the transitions that are due by now. */
+    private long decideAdmission(Clock clock) {
+        long now = clock.nanoTime();
+        while (true) {
+            CircuitState current = phase;
+            if (current.sharedTicket != CircuitState.UNDECIDED) {
+                return current.sharedTicket;
+            } else if (current instanceof Closed closed) {
+                String reason = closed.slowTooOften(now);
+                if (reason == null) {
+                    return closed.begin(now);
+                }
+                open(closed, reason, now);
+            } else if (current instanceof Open open) {
+                if (open.remaining(now) > 0) {
+                    return REJECTED;
+                }
+                transition(open, open.halfOpened(now), "delay is over");
+            } else if (current instanceof HalfOpen halfOpen) {
+                long ticket = admitTrial(halfOpen, now);
+                if (ticket != CircuitState.UNDECIDED) {
+                    return ticket;
+                }
+            }
+        }
+    }
+
+    /**
+     * Returns a trial's ticket, {@link #REJECTED}, or {@link CircuitState#UNDECIDED} if the state has changed
+     * meanwhile.
+     */
+    private long admitTrial(HalfOpen current, long now) {
+        if (current.hasSlowTrials(now)) {
+            transition(current, current.reopened(now), "a trial is slow");
+            return CircuitState.UNDECIDED;
+        }
+        long ticket = Ticket.trial(numbers.incrementAndGet());
+        HalfOpen next = current.admit(ticket, now);
+        if (next == null) {
+            return REJECTED;
+        }
+        return replace(current, next) ? ticket : CircuitState.UNDECIDED;
+    }
+
+    // ---- queries and notes for judging an outcome
+
+    /** Returns whether the window is clean, so that a successful call may skip {@link #ended}. */
+    boolean isQuiet() {
+        return phase.isClean();
     }
 
     /** Returns whether a call is a running trial, or shares one. */
@@ -163,7 +191,7 @@ public final class Breaker implements Viewed {
         return phase instanceof HalfOpen current && current.holds(Ticket.trialOf(ticket));
     }
 
-    /** Returns whether an interrupt leaves a trial without an outcome. */
+    /** Returns whether an interrupted trial counts as cancelled instead of failed. */
     boolean excusesInterrupt(long ticket) {
         return phase instanceof HalfOpen current && current.excusesInterrupt(Ticket.trialOf(ticket));
     }
@@ -188,159 +216,6 @@ public final class Breaker implements Viewed {
         return known;
     }
 
-    /** Returns whether a successful call may skip {@link #ended}, because it would change nothing. */
-    boolean isQuiet() {
-        return phase.quiet.isClean();
-    }
-
-    /** Returns a ticket or {@link #REJECTED}, after making the transitions that are due by now. */
-    private long decideAdmission(Clock clock) {
-        long now = clock.nanoTime();
-        while (true) {
-            CircuitState current = phase;
-            if (current.pass != CircuitState.ASK) {
-                return current.pass;
-            } else if (current instanceof Closed closed) {
-                String reason = closed.slowTooOften(now);
-                if (reason == null) {
-                    return closed.begin(now);
-                }
-                open(closed, reason, now);
-            } else if (current instanceof Open open) {
-                if (open.remaining(now) > 0) {
-                    return REJECTED;
-                }
-                transition(open, open.halfOpened(now), "delay is over");
-            } else if (current instanceof HalfOpen halfOpen) {
-                long ticket = admitTrial(halfOpen, now);
-                if (ticket != CircuitState.ASK) {
-                    return ticket;
-                }
-            }
-        }
-    }
-
-    /** Returns a trial's ticket, {@link #REJECTED}, or {@link CircuitState#ASK} if the state has changed meanwhile. */
-    private long admitTrial(HalfOpen current, long now) {
-        if (current.hasSlowTrials(now)) {
-            transition(current, current.reopened(now), "a trial is slow");
-            return CircuitState.ASK;
-        }
-        long ticket = Ticket.trial(numbers.incrementAndGet());
-        HalfOpen next = current.admit(ticket, now);
-        if (next == null) {
-            return REJECTED;
-        }
-        return replace(current, next) ? ticket : CircuitState.ASK;
-    }
-
-    // ---- ending a call
-
-    /** Records the outcome of an admitted call. Each ticket of {@link #enter} must be ended once. */
-    void ended(long ticket, boolean failed, Clock clock) {
-        CircuitState current = phase;
-        // A call that was admitted while the breaker was forced closed or disabled affects at most the counters.
-        if (ticket == Ticket.UNWATCHED) {
-            if (failed && current.state == BreakerState.FORCED_CLOSED) {
-                counters.failed();
-            }
-        } else if (Ticket.kind(ticket) == Ticket.TRIAL) {
-            trialEnded(ticket, failed, clock.nanoTime());
-        } else if (current instanceof Closed closed && closed.gave(ticket)) {
-            boolean readsClock = closed.readsClock();
-            long now = readsClock ? clock.nanoTime() : 0;
-            boolean slow = closed.end(ticket, now);
-            count(failed, slow);
-            if (!failed) {
-                closed.endSeries();
-            }
-            String failureReason = closed.recordFailed(failed, now);
-            String slowReason = closed.recordSlow(slow, now);
-            // Too many failures do not open the breaker while running attempts may still outweigh them. Slow calls do.
-            EarlyFailures known = earlyFailures;
-            boolean failuresInconclusive = known != null
-                    && !known.opens(failed, failureReason != null, PackedCounts.marked(closed.failures(now)));
-            String reason = failureReason == null || failuresInconclusive ? slowReason : failureReason;
-            if (reason != null) {
-                open(closed, reason, readsClock ? now : clock.nanoTime());
-            }
-        }
-    }
-
-    /**
-     * Records a number of inner calls that all succeeded or all failed. They end a trial only after a whole window of
-     * failures: one bad item of a batch must not keep the breaker open, and a successful inner call must not close it
-     * for a call that then fails. The trial then counts as failed unless one of its inner calls has succeeded.
-     *
-     * @param ticket that of an inner call or of the outer call
-     */
-    void innerEnded(long ticket, boolean failed, int calls, Clock clock) {
-        CircuitState current = phase;
-        if (current instanceof HalfOpen halfOpen && calls > 0) {
-            long trial = Ticket.trialOf(ticket);
-            if (!failed) {
-                halfOpen.noteInnerSuccess(trial);
-            } else if (halfOpen.countInnerFailure(trial)) {
-                trialEnded(trial, !halfOpen.hasInnerSuccess(trial), clock.nanoTime());
-            }
-        } else if (current instanceof Closed closed && (ticket == closed.nested() || closed.gave(ticket))) {
-            long now = closed.readsClock() ? clock.nanoTime() : 0;
-            String reason = null;
-            // Further successes change nothing once the window is clean.
-            for (int i = 0; i < calls && (failed || !closed.quiet.isClean()); i++) {
-                count(failed, /* slow= */ false);
-                reason = closed.recordFailed(failed, now);
-            }
-            if (reason != null) {
-                open(closed, reason, clock.nanoTime());
-            }
-        }
-    }
-
-    /**
-     * Ends a call, other than a trial, whose inner calls were counted in its place. It may still be slow. Its success
-     * counts only until the window has its minimum of calls, so that it cannot outweigh the failures that it hides.
-     *
-     * @param outermost false if the call may be one of many levels that pass on a single failure
-     */
-    void outerEnded(long ticket, boolean failed, boolean outermost, Clock clock) {
-        if (phase instanceof Closed closed && closed.gave(ticket)) {
-            long now = closed.readsClock() ? clock.nanoTime() : 0;
-            boolean slow = closed.end(ticket, now);
-            count(/* failed= */ false, slow);
-            boolean fillsWindow = !failed && PackedCounts.total(closed.failures(now)) < closed.settings.minimumCalls();
-            String reason = fillsWindow ? closed.record(false, slow, now) : closed.recordSlow(slow, now);
-            if (!failed) {
-                closed.endSeries();
-            } else if (outermost && reason == null) {
-                reason = closed.extendSeries(now);
-            }
-            if (reason != null) {
-                open(closed, reason, clock.nanoTime());
-            }
-        }
-    }
-
-    /** Records the outcome of a trial that the state still holds, and reopens, closes or stays half-open. */
-    private void trialEnded(long ticket, boolean failed, long now) {
-        while (phase instanceof HalfOpen current && current.holds(ticket)) {
-            boolean slow = current.isSlow(ticket, now);
-            CircuitState next;
-            String reason = current.reasonToOpen(failed, slow);
-            if (reason != null) {
-                next = current.reopened(now);
-            } else {
-                next = current.needsOnlyOne()
-                        ? Closed.empty(current.settings, numbers.incrementAndGet(), now)
-                        : current.ended(ticket, failed, slow);
-            }
-            if (transition(current, next, reason != null ? reason : "trials succeeded")) {
-                count(failed, slow);
-                return;
-            }
-        }
-    }
-
     /** Reports how many other attempts are running, for {@link EarlyFailures}. Call it before {@link #ended}. */
     void stillRunning(int attempts) {
         EarlyFailures known = earlyFailures;
@@ -362,16 +237,152 @@ public final class Breaker implements Viewed {
         return kept == null ? null : kept.get();
     }
 
+    // ---- ending a call
+
+    /** Records the outcome of an admitted call. Each ticket of {@link #enter} must be ended once. */
+    void ended(long ticket, boolean failed, Clock clock) {
+        CircuitState current = phase;
+        if (ticket == Ticket.UNWATCHED) {
+            // The breaker was forced closed or disabled at the admission, so the call affects at most the counters.
+            if (failed && current.state == BreakerState.FORCED_CLOSED) {
+                counters.failed();
+            }
+        } else if (Ticket.isTrial(ticket)) {
+            trialEnded(ticket, failed, clock.nanoTime());
+        } else if (current instanceof Closed closed && closed.issued(ticket)) {
+            endedWhileClosed(closed, ticket, failed, clock);
+        }
+    }
+
+    /** Records an outcome in the windows, and opens the breaker if failures or slow calls have reached their ratio. */
+    private void endedWhileClosed(Closed closed, long ticket, boolean failed, Clock clock) {
+        long now = nowIfNeeded(closed, clock);
+        boolean slow = closed.end(ticket, now);
+        count(failed, slow);
+        if (!failed) {
+            closed.endSeries();
+        }
+        String failureReason = closed.recordFailed(failed, now);
+        String slowReason = closed.recordSlow(slow, now);
+        boolean opensForFailures = confirmFailures(closed, failed, /* ratioReached= */ failureReason != null, now);
+        String reason = opensForFailures ? failureReason : slowReason;
+        if (reason != null) {
+            open(closed, reason, closed.readsClock() ? now : clock.nanoTime());
+        }
+    }
+
     /**
-     * Ends a call that its caller has cancelled or interrupted. A caller of parallel calls may cancel every trial,
-     * because its other calls are rejected. The breaker can then learn the callee's state only by closing.
+     * Passes an outcome to {@link EarlyFailures}, if that applies, and returns whether the failures open the breaker.
+     * They do not while running attempts may still outweigh them.
+     */
+    private boolean confirmFailures(Closed closed, boolean failed, boolean ratioReached, long now) {
+        EarlyFailures known = earlyFailures;
+        return known == null
+                ? ratioReached
+                : known.opens(failed, ratioReached, PackedCounts.marked(closed.failures(now)));
+    }
+
+    /** Records the outcome of a trial that is still running, and reopens, closes or stays half-open. */
+    private void trialEnded(long ticket, boolean failed, long now) {
+        while (phase instanceof HalfOpen current && current.holds(ticket)) {
+            boolean slow = current.isSlow(ticket, now);
+            String reasonToOpen = current.reasonToOpen(failed, slow);
+            CircuitState next;
+            if (reasonToOpen != null) {
+                next = current.reopened(now);
+            } else if (current.needsOneMoreOutcome()) {
+                next = newClosed(current, now);
+            } else {
+                next = current.ended(ticket, failed, slow);
+            }
+            if (transition(current, next, reasonToOpen != null ? reasonToOpen : "trials succeeded")) {
+                count(failed, slow);
+                return;
+            }
+        }
+    }
+
+    /**
+     * Records a number of inner calls that all succeeded or all failed.
+     *
+     * @param ticket the ticket of an inner call or of the outer call
+     */
+    void innerEnded(long ticket, boolean failed, int calls, Clock clock) {
+        CircuitState current = phase;
+        if (current instanceof HalfOpen halfOpen && calls > 0) {
+            innerEndedInTrial(halfOpen, Ticket.trialOf(ticket), failed, clock);
+        } else if (current instanceof Closed closed && (ticket == closed.innerTicket() || closed.issued(ticket))) {
+            innerEndedWhileClosed(closed, failed, calls, clock);
+        }
+    }
+
+    /**
+     * Inner calls end a trial only after a whole window of failures: one bad item of a batch must not keep the breaker
+     * open, and a successful inner call must not close it for a call that then fails. The trial then counts as failed
+     * unless one of its inner calls has succeeded.
+     */
+    private void innerEndedInTrial(HalfOpen halfOpen, long trial, boolean failed, Clock clock) {
+        if (!failed) {
+            halfOpen.noteInnerSuccess(trial);
+            return;
+        }
+        boolean wholeWindowFailed = halfOpen.countInnerFailure(trial);
+        if (wholeWindowFailed) {
+            trialEnded(trial, /* failed= */ !halfOpen.hasInnerSuccess(trial), clock.nanoTime());
+        }
+    }
+
+    private void innerEndedWhileClosed(Closed closed, boolean failed, int calls, Clock clock) {
+        long now = nowIfNeeded(closed, clock);
+        String reason = null;
+        for (int i = 0; i < calls; i++) {
+            if (!failed && closed.isClean()) {
+                break; // Further successes would change nothing.
+            }
+            count(failed, /* slow= */ false);
+            reason = closed.recordFailed(failed, now);
+        }
+        if (reason != null) {
+            open(closed, reason, clock.nanoTime());
+        }
+    }
+
+    /**
+     * Ends an outer call, other than a trial, whose inner calls were counted in its place. The call may still count as
+     * slow. Its success counts only until the window has its minimum of calls, so that it cannot outweigh the failures
+     * that it hides. Its failure extends the {@link FailureSeries}, which opens the breaker once it would fill the
+     * window.
+     *
+     * @param outermost false if the call may be one of many levels that pass on a single failure
+     */
+    void outerEnded(long ticket, boolean failed, boolean outermost, Clock clock) {
+        if (!(phase instanceof Closed closed) || !closed.issued(ticket)) {
+            return;
+        }
+        long now = nowIfNeeded(closed, clock);
+        boolean slow = closed.end(ticket, now);
+        count(/* failed= */ false, slow);
+        boolean successCounts = !failed && PackedCounts.total(closed.failures(now)) < closed.settings.minimumCalls();
+        String reason = successCounts ? closed.record(/* failed= */ false, slow, now) : closed.recordSlow(slow, now);
+        if (!failed) {
+            closed.endSeries();
+        } else if (outermost && reason == null) {
+            reason = closed.extendSeries(now);
+        }
+        if (reason != null) {
+            open(closed, reason, clock.nanoTime());
+        }
+    }
+
+    /**
+     * Ends a call that its caller has cancelled or interrupted. Normally it has no outcome. But a caller of parallel
+     * calls may cancel every trial, because its other calls are rejected. If trials stay inconclusive in this way, the
+     * breaker closes, since it cannot learn the callee's state otherwise.
      */
     void cancelled(long ticket, Clock clock) {
         while (phase instanceof HalfOpen current && current.holds(ticket)) {
             long now = clock.nanoTime();
-            CircuitState next = current.isInconclusive(now)
-                    ? Closed.empty(current.settings, numbers.incrementAndGet(), now)
-                    : current.cancelled(ticket);
+            CircuitState next = current.isInconclusive(now) ? newClosed(current, now) : current.cancelled(ticket);
             if (transition(current, next, "trials were cancelled")) {
                 return;
             }
@@ -381,16 +392,21 @@ public final class Breaker implements Viewed {
 
     /** Ends a call without an outcome, such as one that never reached the callee. */
     void forget(long ticket, Clock clock) {
-        if (Ticket.kind(ticket) == Ticket.TRIAL) {
+        if (Ticket.isTrial(ticket)) {
             while (phase instanceof HalfOpen current && current.holds(ticket)) {
                 if (replace(current, current.forgotten(ticket))) {
                     return;
                 }
             }
-        } else if (phase instanceof Closed closed && closed.gave(ticket)) {
+        } else if (phase instanceof Closed closed && closed.issued(ticket)) {
             // Stop timing the call, so that it does not count as a running slow call.
-            boolean unused = closed.end(ticket, closed.readsClock() ? clock.nanoTime() : 0);
+            boolean unused = closed.end(ticket, nowIfNeeded(closed, clock));
         }
+    }
+
+    /** Reads the clock if a closed state needs the time to record outcomes; otherwise returns 0, which it ignores. */
+    private static long nowIfNeeded(Closed closed, Clock clock) {
+        return closed.readsClock() ? clock.nanoTime() : 0;
     }
 
     private void count(boolean failed, boolean slow) {
@@ -402,24 +418,16 @@ public final class Breaker implements Viewed {
         }
     }
 
-    /** Opens the breaker if it is still in the given closed state, even if the settings have changed. */
-    private void open(Closed from, String reason, long now) {
-        while (phase instanceof Closed current && current.isSameAs(from)) {
-            if (transition(current, new Open(current.settings, now, 0), reason)) {
-                return;
-            }
-        }
-    }
-
     // ---- settings and transitions
 
     /** Applies new settings. Recorded outcomes are kept if they have the same meaning under the new settings. */
     void adopt(BreakerSettings settings, Clock clock) {
         while (true) {
             CircuitState current = phase;
-            if (current.settings == settings
-                    || current.settings.equals(settings)
-                    || replace(current, current.with(settings, numbers.incrementAndGet(), clock.nanoTime()))) {
+            if (current.settings == settings || current.settings.equals(settings)) {
+                return;
+            }
+            if (replace(current, current.with(settings, numbers.incrementAndGet(), clock.nanoTime()))) {
                 return;
             }
         }
@@ -438,18 +446,24 @@ public final class Breaker implements Viewed {
 
     /** Opens from any state; the delay starts now. */
     void openNow(Clock clock) {
-        CircuitState current;
-        do {
-            current = phase;
-        } while (!transition(current, new Open(current.settings, clock.nanoTime(), 0), "opened manually"));
+        while (true) {
+            CircuitState current = phase;
+            Open next = new Open(current.settings, clock.nanoTime(), /* failedTrials= */ 0);
+            if (transition(current, next, "opened manually")) {
+                return;
+            }
+        }
     }
 
     /** Becomes half-open from any state, with no trial under way. */
     void halfOpenNow(Clock clock) {
-        CircuitState current;
-        do {
-            current = phase;
-        } while (!transition(current, new HalfOpen(current.settings, clock.nanoTime(), 0), "half-opened manually"));
+        while (true) {
+            CircuitState current = phase;
+            HalfOpen next = new HalfOpen(current.settings, clock.nanoTime(), /* failedTrials= */ 0);
+            if (transition(current, next, "half-opened manually")) {
+                return;
+            }
+        }
     }
 
     /** Closes the breaker with an empty window, from any state. */
@@ -457,15 +471,24 @@ public final class Breaker implements Viewed {
         while (true) {
             CircuitState current = phase;
             long now = clock.nanoTime();
-            if (transition(current, Closed.empty(current.settings, numbers.incrementAndGet(), now), "reset")) {
+            if (transition(current, newClosed(current, now), "reset")) {
                 return;
             }
         }
     }
 
-    /** Replaces the state, unless it has changed meanwhile. Unlike {@link #transition}, it reports nothing. */
-    private boolean replace(CircuitState from, CircuitState to) {
-        return PHASE.compareAndSet(this, from, to);
+    /** Opens the breaker if it is still in the given closed state, even if the settings have changed. */
+    private void open(Closed from, String reason, long now) {
+        while (phase instanceof Closed current && current.hasWindowsOf(from)) {
+            if (transition(current, new Open(current.settings, now, /* failedTrials= */ 0), reason)) {
+                return;
+            }
+        }
+    }
+
+    /** Creates the closed state that follows another state: it has the same settings, and empty windows. */
+    private Closed newClosed(CircuitState previous, long now) {
+        return Closed.empty(previous.settings, numbers.incrementAndGet(), now);
     }
 
     /** Replaces the state, unless it has changed meanwhile, and then counts and reports the transition. */
@@ -486,6 +509,11 @@ public final class Breaker implements Viewed {
         return true;
     }
 
+    /** Replaces the state, unless it has changed meanwhile. Unlike {@link #transition}, it reports nothing. */
+    private boolean replace(CircuitState from, CircuitState to) {
+        return PHASE.compareAndSet(this, from, to);
+    }
+
     // ---- rejections and monitoring
 
     /** Counts a rejected call, and creates its exception. */
@@ -495,10 +523,13 @@ public final class Breaker implements Viewed {
         if (current instanceof Forced) {
             return new CircuitBreakerOpenException(name, BreakerState.FORCED_OPEN, Duration.ZERO);
         }
-        BreakerState state = current instanceof Open ? BreakerState.OPEN : BreakerState.HALF_OPEN;
-        Duration left =
-                Duration.ofNanos(current instanceof Open open ? Math.max(0, open.remaining(clock.nanoTime())) : 0);
-        // The message of the last failure may contain the data of another caller.
+        BreakerState state = BreakerState.HALF_OPEN;
+        Duration left = Duration.ZERO;
+        if (current instanceof Open open) {
+            state = BreakerState.OPEN;
+            left = Duration.ofNanos(Math.max(0, open.remaining(clock.nanoTime())));
+        }
+        // Show only the class of the last failure, because its message may contain the data of another caller.
         Throwable last = lastFailure();
         return last == null
                 ? new CircuitBreakerOpenException(name, state, left)
@@ -513,6 +544,29 @@ public final class Breaker implements Viewed {
     @SuppressWarnings("ReferenceEquality")
     boolean hasThrown(CircuitBreakerOpenException rejection) {
         return rejection.breaker() == name;
+    }
+
+    @Override
+    public List<BreakerView> views(String ignored, Clock clock) {
+        long now = clock.nanoTime();
+        CircuitState current = phase;
+        BreakerSettings settings = current.settings;
+        return List.of(new BreakerView(
+                name,
+                current.state.name(),
+                untilHalfOpenNanos(now) / 1_000_000,
+                PackedCounts.total(current.failures(now)),
+                PackedCounts.marked(current.failures(now)),
+                PackedCounts.marked(current.slow(now)),
+                settings.windowNanos() > 0 ? settings.minimumCalls() : settings.volume(),
+                settings.failureRatio(),
+                settings.slowCallNanos() / 1_000_000,
+                settings.slowCallRatio(),
+                settings.delayNanos() / 1_000_000,
+                settings.successThreshold(),
+                counters.failures(),
+                counters.rejected(),
+                counters.opened()));
     }
 
     /** Returns the name in messages: the method, with the key if it has one, or the name that was given. */

@@ -89,11 +89,6 @@ final class BreakerPolicy implements Policy {
                 : context.named(name, NamedSettings.class, NamedSettings::new).new Use(name, settings, context);
     }
 
-    /** Returns whether {@link EarlyFailures} applies, as it does to the breaker of {@code @Resilient}. */
-    boolean awaitsRunning() {
-        return awaitsRunning;
-    }
-
     /**
      * Registers the gauges and the bean. Both describe a single breaker, so a method with many breakers has no bean,
      * and its gauges read 0.
@@ -106,6 +101,11 @@ final class BreakerPolicy implements Policy {
         } else {
             BreakerMeters.addGauges(context.meters(), () -> null, () -> 0, () -> 0, () -> 0);
         }
+    }
+
+    /** Returns whether {@link EarlyFailures} applies, as it does to the breaker of {@code @Resilient}. */
+    boolean awaitsRunning() {
+        return awaitsRunning;
     }
 
     @Override
@@ -144,9 +144,25 @@ final class BreakerPolicy implements Policy {
         return breakers.of(self, key);
     }
 
+    /** Returns the positive number that identifies this method among those of its breaker. */
+    int number() {
+        return number;
+    }
+
+    /** Returns whether other calls can be nested in an admitted attempt. */
+    boolean hasInnerCalls(long ticket) {
+        return nests && ticket != Ticket.UNWATCHED;
+    }
+
+    Clock clock() {
+        return environment.clock();
+    }
+
+    // ---- admitting an attempt
+
     /** Admits a first attempt and returns its ticket, or throws the rejection. */
     long enterFirst(Breaker breaker) {
-        long ticket = breaker.passQuietly();
+        long ticket = breaker.tryEnterQuietly();
         return ticket > 0 && passesQuietly ? ticket : enterWithFrame(breaker);
     }
 
@@ -155,26 +171,16 @@ final class BreakerPolicy implements Policy {
         long ticket = enter(breaker, stack);
         if (hasInnerCalls(ticket)) {
             // A listener of a transition may have made calls that replaced the stack.
-            AdmissionStack.push(
-                    Ticket.kind(ticket) == Ticket.TRIAL ? AdmissionStack.ofThread() : stack, breaker.id, ticket);
+            long[] currentStack = Ticket.isTrial(ticket) ? AdmissionStack.ofThread() : stack;
+            AdmissionStack.push(currentStack, breaker.id, ticket);
         }
         return ticket;
-    }
-
-    /** Returns whether other calls can be nested in an admitted attempt. */
-    boolean hasInnerCalls(long ticket) {
-        return nests && ticket != Ticket.UNWATCHED;
-    }
-
-    /** Returns the positive number that identifies this method among those of its breaker. */
-    int number() {
-        return number;
     }
 
     /** Admits an attempt on the thread of a stack and returns its ticket, or throws the rejection. */
     long enter(Breaker breaker, long[] stack) {
         long enclosing = nests ? AdmissionStack.enclosingTicket(stack, breaker.id) : 0;
-        long ticket = enclosing == 0 ? breaker.pass() : breaker.passWithin(enclosing);
+        long ticket = enclosing == 0 ? breaker.tryEnter() : breaker.tryEnterWithin(enclosing);
         // A negative result is not a ticket: the breaker needs the clock to decide, or rejects all calls.
         return ticket >= 0 ? ticket : enterOrReject(breaker);
     }
@@ -205,6 +211,27 @@ final class BreakerPolicy implements Policy {
         };
     }
 
+    // ---- ending an attempt
+
+    /** Records a success on the fast path. */
+    void succeeded(Breaker breaker, long ticket) {
+        // A quiet call has no frame, and counts only if the window has stopped being clean meanwhile.
+        if (!Ticket.isQuiet(ticket)) {
+            succeededWithFrame(breaker, ticket);
+        } else if (!breaker.isQuiet()) {
+            breaker.counting().quietSucceeded(ticket, number, clock());
+        }
+    }
+
+    private void succeededWithFrame(Breaker breaker, long ticket) {
+        long tally = nests ? AdmissionStack.popTally(breaker.id, ticket) : 0;
+        if (tally != 0 || Ticket.isNested(ticket)) {
+            breaker.counting().succeeded(ticket, tally, number, clock());
+        } else if (!breaker.isQuiet()) {
+            breaker.ended(ticket, /* failed= */ false, clock());
+        }
+    }
+
     /** Classifies and meters the outcome of an attempt that has a layer. */
     Ending judge(Breaker breaker, long ticket, Run run) {
         Throwable failure = run.failure();
@@ -213,8 +240,7 @@ final class BreakerPolicy implements Policy {
             if (isOwnRejection(breaker, failure)) {
                 return Ending.SUCCESS;
             }
-            if (isInterruptedByCaller(failure)
-                    && (failures.isNeutral(run) || (failures.isFailure(run) && breaker.excusesInterrupt(ticket)))) {
+            if (isInterruptedByCaller(failure) && cancelsTrial(breaker, ticket, run)) {
                 return Ending.CANCELLED;
             }
         }
@@ -227,6 +253,11 @@ final class BreakerPolicy implements Policy {
             remember(breaker, run);
         }
         return failed ? Ending.FAILURE : Ending.SUCCESS;
+    }
+
+    /** Returns whether an interrupted trial counts as cancelled: its failure is neutral, or the breaker excuses it. */
+    private boolean cancelsTrial(Breaker breaker, long ticket, Run run) {
+        return failures.isNeutral(run) || (failures.isFailure(run) && breaker.excusesInterrupt(ticket));
     }
 
     /**
@@ -261,28 +292,5 @@ final class BreakerPolicy implements Policy {
                         each -> each instanceof CircuitBreakerOpenException open
                                 && open.state() == BreakerState.HALF_OPEN
                                 && open.breaker().equals(breaker.name()));
-    }
-
-    /** Records a success on the fast path. */
-    void succeeded(Breaker breaker, long ticket) {
-        // A quiet call has no frame, and counts only if the window has stopped being clean meanwhile.
-        if (!Ticket.isQuiet(ticket)) {
-            succeededWithFrame(breaker, ticket);
-        } else if (!breaker.isQuiet()) {
-            breaker.counting().quietSucceeded(ticket, number, clock());
-        }
-    }
-
-    private void succeededWithFrame(Breaker breaker, long ticket) {
-        long tally = nests ? AdmissionStack.popTally(breaker.id, ticket) : 0;
-        if (tally != 0 || Ticket.isNested(ticket)) {
-            breaker.counting().succeeded(ticket, tally, number, clock());
-        } else if (!breaker.isQuiet()) {
-            breaker.ended(ticket, /* failed= */ false, clock());
-        }
-    }
-
-    Clock clock() {
-        return environment.clock();
     }
 }

@@ -101,7 +101,10 @@ record BreakerSettings(
     @Nullable
     String trialsFailed(int trials, int failed, int slow) {
         if (trialWindow == 0) {
-            return failed > 0 ? "a trial failed" : slow > 0 ? "a trial was slow" : null;
+            if (failed > 0) {
+                return "a trial failed";
+            }
+            return slow > 0 ? "a trial was slow" : null;
         }
         if (PackedCounts.reaches(PackedCounts.of(trials, failed), trialWindow, failureRatio)) {
             return failed + " of " + trials + " trials failed";

@@ -18,25 +18,22 @@ import org.jspecify.annotations.Nullable;
  */
 abstract sealed class CircuitState {
     /** Used instead of a ticket if admission depends on the time or on other calls. */
-    static final long ASK = -1;
-
-    /** A window that is never clean, because nothing is recorded in it. */
-    private static final Window NEVER_CLEAN = new BitWindow(1);
+    static final long UNDECIDED = -1;
 
     /** Used instead of a ticket if the call is rejected. */
     static final long REJECTED = -2;
 
-    /**
-     * The ticket that every call gets in this state; {@link #ASK} if each call needs its own decision, or
-     * {@link #REJECTED} if all calls are rejected.
-     */
-    final long pass;
+    /** A window that is never clean, because nothing is recorded in it. */
+    private static final Window NEVER_CLEAN = new BitWindow(1);
 
     /**
-     * The window that shows whether successes can be ignored. While it is clean, a success changes nothing and need not
-     * be recorded, whichever state admitted the call.
+     * The ticket that every call gets in this state; {@link #UNDECIDED} if each call needs its own decision, or
+     * {@link #REJECTED} if all calls are rejected.
      */
-    final Window quiet;
+    final long sharedTicket;
+
+    /** The window that {@link #isClean} checks; {@link #NEVER_CLEAN} in a state that must see every success. */
+    private final Window watched;
 
     final BreakerState state;
     final BreakerSettings settings;
@@ -44,12 +41,17 @@ abstract sealed class CircuitState {
     /** When this state began. A change of the settings does not restart it. */
     final long since;
 
-    private CircuitState(long pass, Window quiet, BreakerState state, BreakerSettings settings, long since) {
-        this.pass = pass;
-        this.quiet = quiet;
+    private CircuitState(long sharedTicket, Window watched, BreakerState state, BreakerSettings settings, long since) {
+        this.sharedTicket = sharedTicket;
+        this.watched = watched;
         this.state = state;
         this.settings = settings;
         this.since = since;
+    }
+
+    /** Returns whether a success would change nothing, and need not be recorded, whichever state admitted the call. */
+    final boolean isClean() {
+        return watched.isClean();
     }
 
     /** Returns the {@link PackedCounts} of failures in the window; 0 in a state that has no window. */
@@ -68,7 +70,10 @@ abstract sealed class CircuitState {
     /** Returns the same state with other settings. */
     abstract CircuitState with(BreakerSettings other, long generation, long now);
 
-    /** Admits calls and records their outcomes. */
+    /**
+     * Admits calls and records their outcomes: in a window of failures and, if slow calls are detected, in a second
+     * window of slow calls. A <i>reason to open</i> is a message such as "5 of 10 calls failed".
+     */
     static final class Closed extends CircuitState {
         /** Identifies the windows, so that a ticket that was issued for earlier ones is ignored. */
         private final long generation;
@@ -91,7 +96,7 @@ abstract sealed class CircuitState {
         private Closed(
                 BreakerSettings settings, long since, long generation, Window failures, @Nullable Timing timing) {
             super(
-                    timing == null ? Ticket.counted(generation) : ASK,
+                    timing == null ? Ticket.counted(generation) : UNDECIDED,
                     timing == null ? failures : NEVER_CLEAN,
                     BreakerState.CLOSED,
                     settings,
@@ -131,21 +136,21 @@ abstract sealed class CircuitState {
         }
 
         /** Returns whether this generation issued a ticket, perhaps under other settings. */
-        boolean gave(long ticket) {
+        boolean issued(long ticket) {
             return Ticket.kind(ticket) == Ticket.COUNTED
-                    ? ticket == pass
+                    ? ticket == sharedTicket
                     : Ticket.kind(ticket) == Ticket.TIMED && Ticket.isOf(ticket, generation);
         }
 
-        /** Returns the ticket of inner calls, which are not timed. */
-        long nested() {
+        /** Returns the ticket that all inner calls share. They are not timed. */
+        long innerTicket() {
             return Ticket.nested(generation);
         }
 
         /** Admits a call, starts timing it if necessary, and returns its ticket. */
         long begin(long now) {
             if (timing == null) {
-                return pass;
+                return sharedTicket;
             }
             long step = timing.step(now);
             timing.running.begin(step);
@@ -174,7 +179,7 @@ abstract sealed class CircuitState {
         /** Like {@link #record}, for the window of failures alone. */
         @Nullable
         String recordFailed(boolean failed, long now) {
-            if (failed && quiet.isClean()) {
+            if (failed && isClean()) {
                 endSeries(); // Calls may have succeeded without being recorded.
             }
             return settings.failedTooOften(failures.record(failed, now));
@@ -220,7 +225,7 @@ abstract sealed class CircuitState {
         }
 
         /** Returns whether both states have the same windows; their settings may differ. */
-        boolean isSameAs(Closed other) {
+        boolean hasWindowsOf(Closed other) {
             return generation == other.generation;
         }
     }
@@ -231,7 +236,7 @@ abstract sealed class CircuitState {
         private final int failedTrials;
 
         Open(BreakerSettings settings, long since, int failedTrials) {
-            super(ASK, NEVER_CLEAN, BreakerState.OPEN, settings, since);
+            super(UNDECIDED, NEVER_CLEAN, BreakerState.OPEN, settings, since);
             this.failedTrials = failedTrials;
         }
 
@@ -250,7 +255,11 @@ abstract sealed class CircuitState {
         }
     }
 
-    /** Admits a limited number of trial calls, whose outcomes decide whether the breaker closes. */
+    /**
+     * Admits a limited number of trial calls, whose outcomes decide whether the breaker closes. The running and the
+     * ended trials together may not exceed {@code successThreshold}. Each trial that begins or ends yields a new
+     * instance.
+     */
     static final class HalfOpen extends CircuitState {
         /** How often trials have reopened the breaker since it was last closed. */
         private final int failedTrials;
@@ -274,9 +283,9 @@ abstract sealed class CircuitState {
                 int kept = Math.min(all, other.neededTrials() - 1);
                 // Successes alone can be truncated. Failed or slow trials are kept only if all outcomes fit and a
                 // window of trials judges them; otherwise the count starts again.
-                return failed + slow == 0 || (kept == all && other.trialWindow() > 0)
-                        ? new Outcomes(kept, failed, slow)
-                        : new Outcomes(0, 0, 0);
+                boolean onlySuccesses = failed + slow == 0;
+                boolean fitsTrialWindow = kept == all && other.trialWindow() > 0;
+                return onlySuccesses || fitsTrialWindow ? new Outcomes(kept, failed, slow) : new Outcomes(0, 0, 0);
             }
 
             @Nullable
@@ -312,7 +321,7 @@ abstract sealed class CircuitState {
                 int cancelled,
                 Outcomes outcomes,
                 List<Trial> trials) {
-            super(ASK, NEVER_CLEAN, BreakerState.HALF_OPEN, settings, since);
+            super(UNDECIDED, NEVER_CLEAN, BreakerState.HALF_OPEN, settings, since);
             this.failedTrials = failedTrials;
             this.cancelled = cancelled;
             this.outcomes = outcomes;
@@ -337,9 +346,9 @@ abstract sealed class CircuitState {
         boolean hasSlowTrials(long now) {
             Outcomes expected = outcomes;
             for (Trial each : trials) {
-                expected = settings.isSlow(now - each.began)
-                        ? expected.plus(/* hasFailed= */ false, /* wasSlow= */ true)
-                        : expected;
+                if (settings.isSlow(now - each.began)) {
+                    expected = expected.plus(/* hasFailed= */ false, /* wasSlow= */ true);
+                }
             }
             return expected.reasonToOpen(settings) != null;
         }
@@ -354,7 +363,9 @@ abstract sealed class CircuitState {
             return trials.stream().anyMatch(each -> each.ticket == ticket && settings.isSlow(now - each.began));
         }
 
-        /** Returns the state with one more trial, dropping those that have timed out; null if all places are taken. */
+        /**
+         * Returns the state with one more trial, dropping those that have timed out; null if there are enough trials.
+         */
         @Nullable
         HalfOpen admit(long ticket, long now) {
             List<Trial> live = trials.stream()
@@ -375,7 +386,7 @@ abstract sealed class CircuitState {
         }
 
         /** Returns whether one more outcome closes the breaker, unless it opens it. */
-        boolean needsOnlyOne() {
+        boolean needsOneMoreOutcome() {
             return outcomes.all + 1 >= settings.neededTrials();
         }
 
@@ -383,7 +394,7 @@ abstract sealed class CircuitState {
             return without(ticket, cancelled, outcomes.plus(failed, slow));
         }
 
-        /** Returns the state without a trial that has no outcome, which frees its place. */
+        /** Returns the state without a trial that has no outcome, so that another can begin. */
         HalfOpen forgotten(long ticket) {
             return without(ticket, cancelled, outcomes);
         }

@@ -15,6 +15,10 @@ import org.jspecify.annotations.Nullable;
  * helpers hide an outage, and multiply a failure by the depth of a recursion. Counting only the outermost call would
  * hide the failures that it handles. Thread-safe.
  *
+ * <p>An attempt's <i>frame</i> is its entry in the {@link AdmissionStack}, by which inner calls find it. Its
+ * <i>tally</i> sums up their outcomes, in the form of an {@link InnerTally}. A <i>method</i> is given by its positive
+ * {@linkplain BreakerPolicy#number number}.
+ *
  * <p>A failure counts in both cases, so it is recorded at once, and the enclosing attempts do not record it again.
  * Successes are held in the {@link InnerTally} of the enclosing attempt until that attempt is known to have survived.
  * The exception is the inner method at which the latest failure has stopped. Its successes are recorded at once too,
@@ -62,8 +66,8 @@ final class NestedCounting {
     }
 
     /**
-     * Returns whether a quiet call fails by the failure that another method has just had, perhaps on the application's
-     * executor.
+     * Returns whether the failure of a quiet call is caused by the failure that another method has just had, perhaps on
+     * the application's executor.
      */
     boolean passesOn(Throwable failure, int method) {
         Throwable last = breaker.lastFailure();
@@ -114,6 +118,7 @@ final class NestedCounting {
         if (failed) {
             lastFailed = Ticket.isNested(ticket) ? method : -method;
         } else if (innerFailed && ending == Ending.SUCCESS) {
+            // The attempt has survived a failure, so the successes that it holds count.
             breaker.innerEnded(ticket, /* failed= */ false, InnerTally.held(tally), clock);
         }
         if (!Ticket.isNested(ticket)) {
@@ -122,42 +127,60 @@ final class NestedCounting {
             }
             outermostEnded(ticket, tally, ending, clock);
         } else if (failed || innerFailed) {
-            long before = report(enclosing, InnerTally.failure(method));
-            breaker.innerEnded(ticket, /* failed= */ false, InnerTally.releasedByFailure(before, method), clock);
-            noteFailure(caller);
-            if (!innerFailed && !InnerTally.hasEndedInFailure(before)) {
-                breaker.innerEnded(ticket, /* failed= */ true, /* calls= */ 1, clock);
-            }
+            innerHadFailure(ticket, tally, method, enclosing, caller, clock);
         } else if (ending == Ending.SUCCESS) {
             innerSucceeded(ticket, tally, method, enclosing, clock);
         }
     }
 
+    /** Ends an attempt that is not nested in another. */
     private void outermostEnded(long ticket, long tally, Ending ending, Clock clock) {
         boolean failed = ending == Ending.FAILURE;
-        boolean trial = Ticket.kind(ticket) == Ticket.TRIAL;
+        boolean trial = Ticket.isTrial(ticket);
         if (trial && InnerTally.hasFailure(tally)) {
             breaker.ended(ticket, failed || !breaker.hasInnerSuccess(ticket), clock);
         } else if (ending == Ending.CANCELLED) {
             breaker.cancelled(ticket, clock);
         } else if (ending == Ending.NEUTRAL) {
             breaker.forget(ticket, clock);
-        } else if (!trial && (failed ? InnerTally.hasFailure(tally) : InnerTally.replacesSuccess(tally))) {
+        } else if (!trial && innerCallsCountInstead(tally, failed)) {
             breaker.outerEnded(ticket, failed, /* outermost= */ (tally & InnerTally.QUIET) == 0, clock);
         } else {
             breaker.ended(ticket, failed, clock);
         }
     }
 
+    private static boolean innerCallsCountInstead(long tally, boolean failed) {
+        return failed ? InnerTally.hasFailure(tally) : InnerTally.replacesSuccess(tally);
+    }
+
+    /** Ends an inner attempt that has failed, or within which a call has failed. */
+    private void innerHadFailure(
+            long ticket, long tally, int method, @Nullable AdmittedAttempt enclosing, Thread caller, Clock clock) {
+        long enclosingTally = report(enclosing, InnerTally.failure(method));
+        breaker.innerEnded(ticket, /* failed= */ false, InnerTally.releasedByFailure(enclosingTally, method), clock);
+        noteFailure(caller);
+        // A failure counts once: not if a deeper call, or the enclosing attempt, has already failed.
+        if (!InnerTally.hasFailure(tally) && !InnerTally.hasEndedInFailure(enclosingTally)) {
+            breaker.innerEnded(ticket, /* failed= */ true, /* calls= */ 1, clock);
+        }
+    }
+
+    /** Ends an inner attempt that has succeeded without any failure within it. Its success is held or recorded. */
     private void innerSucceeded(long ticket, long tally, int method, @Nullable AdmittedAttempt enclosing, Clock clock) {
         boolean replaced = InnerTally.replacesSuccess(tally);
         boolean atOnce = countsAtOnce(ticket, method);
-        long before = report(enclosing, replaced || atOnce ? InnerTally.COUNTED : InnerTally.success(method));
-        if (!replaced && (atOnce || InnerTally.hasEnded(before)) && !InnerTally.hasEndedInFailure(before)) {
+        long enclosingTally = report(enclosing, replaced || atOnce ? InnerTally.COUNTED : InnerTally.success(method));
+        if (replaced || InnerTally.hasEndedInFailure(enclosingTally)) {
+            return; // Its own inner calls, or the failure of the enclosing attempt, count in its place.
+        }
+        // An enclosing attempt that has ended cannot hold the success.
+        if (atOnce || InnerTally.hasEnded(enclosingTally)) {
             breaker.innerEnded(ticket, /* failed= */ false, /* calls= */ 1, clock);
         }
     }
 
+    /** Returns whether the successes of an inner method are not held, because the latest failure has stopped there. */
     private boolean countsAtOnce(long ticket, int method) {
         return method == lastFailed && !breaker.isOnTrial(ticket);
     }

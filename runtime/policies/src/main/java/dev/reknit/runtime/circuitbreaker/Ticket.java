@@ -44,6 +44,10 @@ final class Ticket {
         return number << 2 | TRIAL;
     }
 
+    static boolean isTrial(long ticket) {
+        return kind(ticket) == TRIAL;
+    }
+
     /** Returns the ticket of a call that was admitted while the window was clean, instead of its counted ticket. */
     static long quiet(long counted) {
         return counted >>> 2 << 3;
