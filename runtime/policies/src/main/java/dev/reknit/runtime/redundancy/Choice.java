@@ -43,15 +43,15 @@ final class Choice {
     }
 
     /** Counts the member as busy, and keeps it open; returns false if it is closed. */
-    boolean begun() {
+    boolean acquire() {
         if (!held.get()) {
             held.set(record().acquire());
         }
         return held.get();
     }
 
-    /** Undoes {@link #begun}. Idempotent. */
-    void ended() {
+    /** Undoes {@link #acquire}. Idempotent. */
+    void release() {
         if (held.getAndSet(false)) {
             record().release();
         }
@@ -60,11 +60,11 @@ final class Choice {
     /**
      * Releases the member when the rest of a streamed result has completed, or immediately if there is no such stream.
      */
-    void endAfter(@Nullable CompletableFuture<?> rest) {
+    void releaseAfter(@Nullable CompletableFuture<?> rest) {
         if (rest == null) {
-            ended();
+            release();
         } else {
-            var unused = rest.whenComplete((value, failure) -> ended());
+            var unused = rest.whenComplete((value, failure) -> release());
         }
     }
 
@@ -72,7 +72,7 @@ final class Choice {
      * Returns true on the first call only, so that the attempt is not counted against the member twice: once for the
      * caller's deadline and once for the member's answer.
      */
-    boolean judge() {
+    boolean markJudged() {
         return !judged.getAndSet(true);
     }
 }

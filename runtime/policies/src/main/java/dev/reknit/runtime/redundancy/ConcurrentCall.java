@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
  * and may call application code, such as a result predicate. Starting new attempts and completing the caller's future
  * happen outside decisions, since those may take any time.
  *
- * <p>{@link #begun} or {@link #await} starts the call. Each {@link Attempt} is <i>settled</i> once: by {@link #ended}
- * if the instance answers, by {@link #hung} if its time is up, by {@link #notStarted} if it gets no thread, or by being
- * <i>left</i>, which means cancelled. The first three normally lead to {@link #judge}.
+ * <p>{@link #launch} or {@link #await} starts the call. Each {@link Attempt} is <i>settled</i> once: by {@link #ended}
+ * if the instance answers, by {@link #hung} if its time is up, by {@link #notStarted} if it gets no thread, or by
+ * {@link Attempt#cancel}. The first three normally lead to {@link #judge}.
  */
 final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
     private final Failover failover;
@@ -86,13 +86,13 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         this.election = plan.strategy() == Strategy.VOTE ? new Election(failover, this) : null;
     }
 
-    /** Begins the call. */
-    ConcurrentCall begun() {
+    /** Begins the call, and returns it as the future of its outcome. */
+    ConcurrentCall launch() {
         decide(() -> {
             if (election != null) {
                 election.begin();
             } else {
-                begin(failover.first());
+                schedule(failover.first());
             }
         });
         return this;
@@ -101,7 +101,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
     /** Begins the call and waits for its outcome. */
     @Nullable
     Object await() throws Throwable {
-        begun();
+        launch();
         try {
             return AttemptThreads.await(this, environment);
         } catch (ExecutionException failed) {
@@ -119,7 +119,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         if (completeExceptionally(new CancellationException())) {
             decide(() -> {
                 running.forEach(each -> failover.abandoned(each.choice));
-                leaveAll();
+                endAndCancelAttempts();
             });
         }
         return isCancelled();
@@ -177,8 +177,10 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         }
     }
 
+    // ---- Actions of decisions, including those of the Election
+
     /** Schedules a call of an instance, to start after this decision. */
-    void begin(Choice choice) {
+    void schedule(Choice choice) {
         Attempt attempt = new Attempt(choice);
         running.add(attempt);
         scheduledAttempts.add(attempt);
@@ -198,18 +200,19 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
                 step.run();
             }
         };
-        awaited.thenRun(new DetachedAttempt(carried, () -> {
+        DetachedAttempt onOtherThread = new DetachedAttempt(carried, () -> {
             decide(unlessOver);
             return null;
-        })::start);
+        });
+        awaited.thenRun(onOtherThread::start);
     }
 
     /**
-     * Runs a task for an instance on another thread, with a time limit.
+     * Runs a task that brings a stateful instance up to date, on another thread and with a time limit.
      *
      * @param then the decision that follows, unless the call has ended; it receives the failure, or null
      */
-    void prepare(Choice choice, long limitNanos, CapturedContext.Task task, Consumer<@Nullable Throwable> then) {
+    void synchronize(Choice choice, long limitNanos, CapturedContext.Task task, Consumer<@Nullable Throwable> then) {
         DetachedAttempt work = new DetachedAttempt(carried, task);
         CompletableFuture<@Nullable Throwable> outcome = new CompletableFuture<>();
         Cancellable timer = environment.scheduler().schedule(limitNanos, () -> {
@@ -219,7 +222,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
                     Duration.ofNanos(limitNanos)));
             threads(choice).abandon(work, true);
         });
-        choice.begun();
+        choice.acquire();
         try {
             threads(choice).start(work);
         } catch (RuntimeException noThread) {
@@ -227,7 +230,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
             work.withdraw();
         }
         work.whenComplete((none, failure) -> {
-            choice.ended();
+            choice.release();
             timer.cancel();
             outcome.complete(failure);
         });
@@ -267,15 +270,29 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         if (!over) {
             completion.set(() -> completeExceptionally(failure));
         }
-        leaveAll();
+        endAndCancelAttempts();
     }
 
-    /** Cancels all attempts. */
-    void leaveAll() {
+    /** Marks the call as over, and cancels all attempts. */
+    void endAndCancelAttempts() {
         over = true;
         for (Attempt each : List.copyOf(running)) {
-            each.leave();
+            each.cancel();
         }
+    }
+
+    /** Limits the remaining time of the attempts that are still running. */
+    void limitRunning(long nanos) {
+        for (Attempt each : running) {
+            each.limit(nanos);
+        }
+    }
+
+    /** Invokes a member, and starts the work of an asynchronous result. */
+    @Nullable
+    Object start(Choice choice) throws Throwable {
+        Object result = failover.invoke(choice);
+        return failover.target().asynchronous() ? run.staged(result) : result;
     }
 
     // ---- Outcomes of attempts
@@ -301,31 +318,29 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         } else if (failed == null) {
             failover.succeeded(attempt.choice);
             succeed(value);
-            leaveAll();
-        } else if (!failover.failed(attempt.choice, failed, false)) {
+            endAndCancelAttempts();
+        } else if (!failover.failed(attempt.choice, failed, /* callerWaits= */ false)) {
             succeed(failover.deliver(failed));
-            leaveAll();
+            endAndCancelAttempts();
         } else {
-            Choice next = failover.next();
-            if (next != null) {
-                failover.reportFailover(next);
-                begin(next);
-            } else if (running.isEmpty()) {
-                succeed(failover.giveUp());
-            }
+            failOver();
         }
     }
 
-    /** Invokes a member, and starts the work of an asynchronous result. */
-    @Nullable
-    Object start(Choice choice) throws Throwable {
-        Object result = failover.invoke(choice);
-        return failover.target().asynchronous() ? run.staged(result) : result;
+    /** Schedules the next member. If there is none, the call ends, unless another attempt may still succeed. */
+    private void failOver() throws Throwable {
+        Choice next = failover.next();
+        if (next != null) {
+            failover.reportFailover(next);
+            schedule(next);
+        } else if (running.isEmpty()) {
+            succeed(failover.giveUp());
+        }
     }
 
     /** Handles an instance that has exceeded its time limit. */
     private void hung(Attempt attempt, long limitNanos) throws Throwable {
-        if (!attempt.leave()) {
+        if (!attempt.cancel()) {
             return;
         }
         TimeoutException failure = new TimeoutException(
@@ -350,11 +365,12 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
     }
 
     /** Hedges a slow instance by calling another one as well. */
-    private void slow(Attempt attempt) {
-        if (attempt.settled
-                || over
-                || failover.target().consumes()
-                || !failover.permits(Repeat.IF_IDEMPOTENT, attempt.choice)) {
+    private void hedge(Attempt attempt) {
+        if (attempt.settled || over) {
+            return;
+        }
+        boolean mayRunTwice = !failover.target().consumes() && failover.permits(Repeat.IF_IDEMPOTENT, attempt.choice);
+        if (!mayRunTwice) {
             return;
         }
         Choice next = failover.next();
@@ -367,14 +383,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
                         next.name(),
                         now() - attempt.beganNanos));
             }
-            begin(next);
-        }
-    }
-
-    /** Limits the remaining time of the attempts that are still running. */
-    void leaveLater(long nanos) {
-        for (Attempt each : running) {
-            each.limit(nanos);
+            schedule(next);
         }
     }
 
@@ -389,8 +398,8 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         private volatile long beganNanos;
         /** Whether the instance is or was called, so that the duration of this attempt is recorded. */
         private volatile boolean begun;
-        /** Whether {@link #leave} has cancelled this attempt. {@link #begin} checks it, since the two may race. */
-        private volatile boolean left;
+        /** Whether {@link #cancel} has ended this attempt. {@link #begin} checks it, since the two may race. */
+        private volatile boolean cancelled;
         /** The pending outcome; null until the instance has been called. */
         private volatile @Nullable CompletionStage<?> stage;
 
@@ -407,41 +416,42 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
 
         /** Starts the timers and calls the instance. Runs outside decisions. */
         private void begin() {
-            if (left) {
-                choice.ended();
+            if (cancelled) {
+                choice.release();
                 return;
             }
             beganNanos = now();
             begun = true;
-            choice.begun();
+            choice.acquire();
             if (plan.timeoutNanos() > 0) {
                 limit(plan.timeoutNanos());
             }
             if (plan.strategy() == Strategy.FASTEST) {
-                after(plan.delayNanos(), () -> slow(this));
+                decideAfter(plan.delayNanos(), () -> hedge(this));
             }
             if (election == null && failover.target().asynchronous()) {
-                keep(failover.watchDeadline(choice));
+                addTimer(failover.watchDeadline(choice));
             }
             CompletionStage<?> outcome;
             try {
                 outcome = call();
             } catch (RuntimeException noThread) {
                 begun = false;
-                choice.ended();
+                choice.release();
                 decide(() -> notStarted(this, noThread));
                 return;
             }
             stage = outcome;
-            if (left) {
+            if (cancelled) {
                 cancelStage(outcome);
             }
             outcome.whenComplete((value, failure) -> {
-                choice.endAfter(run.rest(value));
+                choice.releaseAfter(run.rest(value));
                 decide(() -> ended(this, value, failure == null ? null : Stages.unwrapped(failure)));
             });
         }
 
+        /** Calls the instance: a blocking method on another thread, an asynchronous one on this thread. */
         private CompletionStage<?> call() {
             if (!failover.target().asynchronous()) {
                 DetachedAttempt attempt = new DetachedAttempt(carried, () -> failover.invoke(choice));
@@ -456,15 +466,16 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
             }
         }
 
+        /** Lets the attempt count as hung if it is not settled within a time. */
         private void limit(long nanos) {
-            after(nanos, () -> hung(this, nanos));
+            decideAfter(nanos, () -> hung(this, nanos));
         }
 
-        private void after(long nanos, Step step) {
-            keep(environment.scheduler().schedule(nanos, () -> decide(step)));
+        private void decideAfter(long nanos, Step step) {
+            addTimer(environment.scheduler().schedule(nanos, () -> decide(step)));
         }
 
-        private void keep(Cancellable timer) {
+        private void addTimer(Cancellable timer) {
             synchronized (timers) {
                 timers.add(timer);
             }
@@ -487,11 +498,11 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
         }
 
         /** Cancels this attempt. Returns false if it has already finished. */
-        private boolean leave() {
+        private boolean cancel() {
             if (!settle()) {
                 return false;
             }
-            left = true;
+            cancelled = true;
             CompletionStage<?> outcome = stage;
             if (outcome != null) {
                 cancelStage(outcome);

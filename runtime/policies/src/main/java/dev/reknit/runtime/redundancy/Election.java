@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +57,16 @@ final class Election {
     }
 
     void begin() throws Throwable {
+        refuseStreams();
+        StateTransfer transfer = Lockstep.transfer(failover.roster().instances(), failover.environment());
+        if (transfer == null) {
+            beginStateless();
+        } else {
+            beginStateful(transfer);
+        }
+    }
+
+    private void refuseStreams() {
         if (failover.target().consumes()) {
             throw new RefusedCallException(
                     plan.site() + ": " + failover.target().name()
@@ -69,21 +78,24 @@ final class Election {
                     plan.site() + ": " + failover.target().name()
                             + " returns a stream, of which a vote could compare only the first element; return a list");
         }
-        StateTransfer transfer = Lockstep.transfer(failover.roster().instances(), failover.environment());
-        // Without a state transfer, the instances count as stateless.
-        if (transfer == null) {
-            if (!failover.permits(Repeat.IF_IDEMPOTENT, failover.choice(0))) {
-                throw new RefusedCallException(
-                        plan.site() + ": " + failover.target().name()
-                                + " is not idempotent, and a vote would execute it on every instance; use another strategy");
-            }
-            ask(failover.nextAll());
-            return;
+    }
+
+    private void beginStateless() {
+        if (!failover.permits(Repeat.IF_IDEMPOTENT, failover.choice(0))) {
+            throw new RefusedCallException(
+                    plan.site() + ": " + failover.target().name()
+                            + " is not idempotent, and a vote would execute it on every instance; use another strategy");
         }
+        ask(failover.nextAll());
+    }
+
+    /** Waits until the earlier calls of the group have ended, and then chooses and synchronizes the voters. */
+    private void beginStateful(StateTransfer transfer) throws Throwable {
         turnEnded = new CompletableFuture<>();
         call.after(failover.lockstep().enqueue(turnEnded), () -> {
             List<Choice> voters = new ArrayList<>(failover.nextAll());
             if (failover.lockstep().isDisputed() || !canDecide(voters)) {
+                // With the fit instances taken, this returns the ejected ones.
                 voters.addAll(failover.nextAll());
             }
             synchronize(voters.iterator(), voters, transfer);
@@ -91,54 +103,67 @@ final class Election {
     }
 
     /**
-     * Synchronizes the voters one after another, and then calls those that are up to date. An instance that is still
-     * busy with an earlier call cannot be synchronized.
+     * Synchronizes the remaining voters one after another, and then calls those that are up to date. An instance that
+     * is still busy with an earlier call cannot be synchronized.
      */
     private void synchronize(Iterator<Choice> rest, List<Choice> voters, StateTransfer transfer) {
         MemberRecord donor = failover.lockstep().donor(failover.roster());
         while (rest.hasNext()) {
             Choice next = rest.next();
             MemberRecord record = failover.roster().record(next.index());
-            boolean copies = record.behind && donor != null;
-            if ((copies || (!record.behind && !record.missed.isEmpty())) && record.running.get() == 0) {
-                call.prepare(
-                        next,
-                        plan.timeoutNanos() > 0 ? plan.timeoutNanos() : MAX_TRANSFER_NANOS,
-                        () -> {
-                            if (copies) {
-                                copy(Objects.requireNonNull(donor), record, transfer);
-                            } else {
-                                runMissedCalls(record);
-                            }
-                            return null;
-                        },
-                        failure -> {
-                            if (failure == null) {
-                                record.behind = false;
-                            } else {
-                                failover.note(
-                                        next, failure instanceof TimeoutException ? Fault.HUNG : Fault.THREW, failure);
-                            }
-                            synchronize(rest, voters, transfer);
-                        });
+            CapturedContext.Task update = update(record, donor, transfer);
+            if (update != null && record.running.get() == 0) {
+                long limitNanos = plan.timeoutNanos() > 0 ? plan.timeoutNanos() : MAX_TRANSFER_NANOS;
+                call.synchronize(next, limitNanos, update, failure -> {
+                    updateEnded(next, record, failure);
+                    synchronize(rest, voters, transfer);
+                });
                 return;
             }
         }
-        voters.removeIf(each -> failover.roster().record(each.index()).behind
-                || !failover.roster().record(each.index()).missed.isEmpty());
+        voters.removeIf(each -> isOutOfDate(failover.roster().record(each.index())));
         if (!canDecide(voters) && failover.roster().size() > 0) {
             throw failover.tooFew(voters.size());
         }
         ask(voters);
     }
 
+    /** Returns the task that brings an instance up to date; null if it needs none, or needs a donor and has none. */
+    private CapturedContext.@Nullable Task update(
+            MemberRecord record, @Nullable MemberRecord donor, StateTransfer transfer) {
+        if (record.behind && donor != null) {
+            return () -> {
+                copy(donor, record, transfer);
+                return null;
+            };
+        }
+        if (!record.behind && !record.missed.isEmpty()) {
+            return () -> {
+                runMissedCalls(record);
+                return null;
+            };
+        }
+        return null;
+    }
+
+    private void updateEnded(Choice choice, MemberRecord record, @Nullable Throwable failure) {
+        if (failure == null) {
+            record.behind = false;
+        } else {
+            failover.recordFault(choice, failure instanceof TimeoutException ? Fault.HUNG : Fault.THREW, failure);
+        }
+    }
+
+    private static boolean isOutOfDate(MemberRecord record) {
+        return record.behind || !record.missed.isEmpty();
+    }
+
     /** Returns whether the voters together have more than half of the total weight. */
     private boolean canDecide(List<Choice> voters) {
-        return 2
-                        * voters.stream()
-                                .mapToDouble(each -> failover.weight(each.index()))
-                                .sum()
-                > failover.totalWeight();
+        double weight = voters.stream()
+                .mapToDouble(each -> failover.weight(each.index()))
+                .sum();
+        return 2 * weight > failover.totalWeight();
     }
 
     private void copy(MemberRecord from, MemberRecord to, StateTransfer transfer) throws Exception {
@@ -156,27 +181,13 @@ final class Election {
         }
     }
 
-    /** Lets the next call begin, once the caller has its outcome and no instance is awaited. */
-    void closed() {
-        CompletableFuture<@Nullable Void> turn = turnEnded;
-        if (turn == null || turn.isDone()) {
-            return;
-        }
-        if (agreeing.isEmpty()) {
-            failover.lockstep().disagreed(failover, call, mayHaveExecuted);
-        } else {
-            failover.lockstep().agreed(failover.roster(), agreeing);
-        }
-        turn.complete(null);
-    }
-
     private void ask(List<Choice> voters) {
         if (voters.isEmpty()) {
             throw failover.exhausted();
         }
         ballot = new Ballot(plan.agreement(), failover.owner(), failover.totalWeight());
         voters.forEach(each -> mayHaveExecuted.set(each.index()));
-        voters.forEach(call::begin);
+        voters.forEach(call::schedule);
     }
 
     /** Handles an instance that has answered, failed or timed out. */
@@ -199,7 +210,7 @@ final class Election {
             if (winner == null) {
                 failover.record(choice, failed);
             } else {
-                failover.note(choice, failed.fault(), failed.failure());
+                failover.recordFault(choice, failed.fault(), failed.failure());
             }
         }
         if (!call.isOver()) {
@@ -211,28 +222,16 @@ final class Election {
     private void decide(Ballot votes) throws Throwable {
         Vote best = votes.majority();
         if (best != null) {
-            winner = best;
-            if (best.failure() == null) {
-                call.succeed(best.value());
-            } else {
-                call.throwAnswer(best.failure());
-            }
-            call.leaveLater(plan.delayNanos());
-            for (Vote each : votes.votes()) {
-                compareWithMajority(votes, each, best);
-            }
+            accept(votes, best);
             return;
         }
-        double pendingWeight = 0;
-        for (Attempt each : call.running()) {
-            pendingWeight += failover.weight(each.choice().index());
-        }
-        if (votes.isOpen(pendingWeight)) {
+        if (votes.isOpen(pendingWeight())) {
             return;
         }
         // The running voters cannot make a majority. Only stateless instances can still join the vote.
-        List<Choice> ejected = turnEnded == null ? failover.nextAll() : List.of();
-        ejected.forEach(call::begin);
+        boolean stateless = turnEnded == null;
+        List<Choice> ejected = stateless ? failover.nextAll() : List.of();
+        ejected.forEach(call::schedule);
         if (!ejected.isEmpty()) {
             return;
         }
@@ -241,8 +240,31 @@ final class Election {
         }
         if (!majorityImpossible) {
             majorityImpossible = true;
-            call.leaveLater(plan.delayNanos());
+            call.limitRunning(plan.delayNanos());
         }
+    }
+
+    /** Gives the caller the answer of the majority, and judges the votes so far. Late voters get a time limit. */
+    private void accept(Ballot votes, Vote majority) throws Throwable {
+        winner = majority;
+        if (majority.failure() == null) {
+            call.succeed(majority.value());
+        } else {
+            call.throwAnswer(majority.failure());
+        }
+        call.limitRunning(plan.delayNanos());
+        for (Vote each : votes.votes()) {
+            compareWithMajority(votes, each, majority);
+        }
+    }
+
+    /** Returns the weight of the voters that have not answered yet. */
+    private double pendingWeight() {
+        double weight = 0;
+        for (Attempt each : call.running()) {
+            weight += failover.weight(each.choice().index());
+        }
+        return weight;
     }
 
     private void compareWithMajority(Ballot votes, Vote vote, Vote majority) throws Throwable {
@@ -253,5 +275,19 @@ final class Election {
             return;
         }
         failover.dissented(vote, majority);
+    }
+
+    /** Lets the next call begin, once the caller has its outcome and no instance is awaited. */
+    void closed() {
+        CompletableFuture<@Nullable Void> turn = turnEnded;
+        if (turn == null || turn.isDone()) {
+            return;
+        }
+        if (agreeing.isEmpty()) {
+            failover.lockstep().disagreed(failover, call, mayHaveExecuted);
+        } else {
+            failover.lockstep().agreed(failover.roster(), agreeing);
+        }
+        turn.complete(null);
     }
 }

@@ -27,16 +27,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The decisions of one call of a pool: which member is next, and what an outcome means for the call and for the member.
- * A member is tried at most once. Used by one thread at a time, except where noted.
+ * A member is tried at most once. {@link PoolCall}, {@link ConcurrentCall} and {@link ReplicaPool} drive the call. Used
+ * by one thread at a time, except where noted.
  *
- * <p>A call takes a member from {@link #first}, calls it by {@link #invoke}, and classifies the outcome by
- * {@link #assess}. It then records the outcome by {@link #succeeded} or {@link #failed}, and may continue with
- * {@link #next}. To <i>credit</i> or <i>blame</i> a member is to record a success or a failure in the
- * {@link GroupHealth}.
+ * <ol>
+ *   <li>{@link #first} chooses a member, and {@link #invoke} calls it. A vote takes its members from {@link #nextAll}.
+ *   <li>{@link #assess} classifies the outcome, and {@link #succeeded} or {@link #failed} records it.
+ *   <li>If a failure permits no failover, {@link #deliver} ends the call. Otherwise {@link #next} chooses another
+ *       member, and the steps repeat. If no member is left, {@link #giveUp} ends the call.
+ * </ol>
  *
- * <p>A failed call ends by {@link #deliver} if its outcome permits no failover, and by {@link #giveUp} if no member is
- * left. A vote takes its members from {@link #nextAll}. A <i>possible answer</i> is an exception that may be the
- * regular response to the call: its member is blamed if another member succeeds, and otherwise credited.
+ * <p>To <i>credit</i> or <i>blame</i> a member is to record a success or a failure in the {@link GroupHealth}. A
+ * <i>possible answer</i> is an exception that may be the regular response to the call: its member is blamed if another
+ * member succeeds, and otherwise credited.
  */
 final class Failover {
     private final Group group;
@@ -119,6 +122,23 @@ final class Failover {
         return arguments;
     }
 
+    @Nullable
+    Object owner() {
+        return group.owner();
+    }
+
+    Lockstep lockstep() {
+        return group.lockstep();
+    }
+
+    private GroupHealth health() {
+        return group.health(plan);
+    }
+
+    private long now() {
+        return environment.clock().nanoTime();
+    }
+
     /**
      * Waits for the first list of members and their first probes. For an asynchronous caller, which must not block,
      * returns a future instead.
@@ -126,7 +146,7 @@ final class Failover {
     @Nullable
     CompletableFuture<?> awaitMembers() {
         if (!target.asynchronous()) {
-            Prober.await(plan, roster());
+            Prober.awaitReady(plan, roster());
             return null;
         }
         CompletableFuture<?> listed =
@@ -134,9 +154,8 @@ final class Failover {
         if (listed != null) {
             return listed.thenCompose(any -> roster().ready);
         }
-        return plan.probe() == null || roster().ready.isDone()
-                ? null
-                : roster().ready.copy();
+        boolean awaitsProbes = plan.probe() != null && !roster().ready.isDone();
+        return awaitsProbes ? roster().ready.copy() : null;
     }
 
     @Nullable
@@ -153,6 +172,46 @@ final class Failover {
         return result;
     }
 
+    // ---- The members, as this call sees them
+
+    /** Returns the members. They are read once, and change only by {@link #followDiscovery}. */
+    Roster roster() {
+        return roster != null ? roster : adopt(group.roster(plan, sourceValue()));
+    }
+
+    private Object sourceValue() {
+        if (sourceValue == null) {
+            sourceValue = plan.source().read(owner());
+        }
+        return sourceValue;
+    }
+
+    private Roster adopt(Roster members) {
+        weights = plan.weights(owner(), members, environment.clock());
+        roster = members;
+        return members;
+    }
+
+    /**
+     * Switches to the latest discovered roster, because members may have been replaced and closed during an attempt.
+     */
+    private void followDiscovery() {
+        Roster latest = group.discovery() == null ? null : group.present();
+        if (latest != null && latest != roster) {
+            adopt(latest);
+        }
+    }
+
+    /** The weight of an instance. */
+    double weight(int index) {
+        return weights == null ? 1 : weights[index];
+    }
+
+    /** The weight of all instances of the group. */
+    double totalWeight() {
+        return weights == null ? roster().size() : Arrays.stream(weights).sum();
+    }
+
     // ---- Choosing members
 
     /**
@@ -164,11 +223,16 @@ final class Failover {
         plan.countCall();
         turn = group.turn(plan.strategy());
         Rotation rotation = group.rotation(plan, roster(), sourceValue());
-        boolean plain = weights == null && target.key() < 0 && plan.strategy() != Strategy.FASTEST;
-        Slot slot = plain ? rotation.pick(turn) : rotation.pick(selector());
-        Choice choice = slot != null && rotation.claim(slot) ? markTried(slot.index()) : null;
-        // begun() acquires the member. If the rotation offers none, or it is closed, choose among all.
-        choice = choice != null && choice.begun() ? choice : choose();
+        boolean needsSelector = weights != null || target.key() >= 0 || plan.strategy() == Strategy.FASTEST;
+        Slot slot = needsSelector ? rotation.pick(selector()) : rotation.pick(turn);
+        if (slot != null && rotation.claim(slot)) {
+            Choice offered = markTried(slot.index());
+            if (offered.acquire()) {
+                return offered;
+            }
+        }
+        // The rotation offers no member, or that member is closed, so choose among all.
+        Choice choice = choose();
         if (choice == null) {
             throw exhausted();
         }
@@ -183,7 +247,9 @@ final class Failover {
             return null;
         }
         whyNoFailover = consumables == null ? null : consumables.rewind();
-        whyNoFailover = whyNoFailover != null ? whyNoFailover : plan.deny(tried.size());
+        if (whyNoFailover == null) {
+            whyNoFailover = plan.deny(tried.size());
+        }
         return whyNoFailover == null ? choose() : null;
     }
 
@@ -201,20 +267,13 @@ final class Failover {
                 // the next call.
                 var unused = group.rotation(plan, all, sourceValue());
             }
-            Choice choice = index < 0 ? null : markTried(index);
-            if (choice == null || choice.begun()) {
+            if (index < 0) {
+                return null;
+            }
+            Choice choice = markTried(index);
+            if (choice.acquire()) {
                 return choice;
             }
-        }
-    }
-
-    /**
-     * Switches to the latest discovered roster, because members may have been replaced and closed during an attempt.
-     */
-    private void followDiscovery() {
-        Roster latest = group.discovery() == null ? null : group.present();
-        if (latest != null && latest != roster) {
-            adopt(latest);
         }
     }
 
@@ -317,21 +376,22 @@ final class Failover {
     boolean failed(Choice choice, FailedAttempt attempt, boolean callerWaits) {
         Classification classification = target.classification();
         Throwable failure = attempt.failure();
-        boolean continues = false;
-        // The cases: the caller has stopped waiting; the failure says nothing about the member; it goes straight to the
-        // caller; or it permits a failover.
-        if (FailoverRule.stops(failure, callerWaits) || (hadTime && deadline.leftNanos() == 0)) {
+        if (FailoverRule.stops(failure, callerWaits) || isOverdue()) {
             abandoned(choice);
-        } else if (classification.isNeutral(owner(), null, failure)) {
-            health().ejections().undecided(choice.instance(), now());
-        } else if (plan.rule().passesOn(classification, attempt)) {
-            recordPassedOn(choice, attempt);
-        } else {
-            record(choice, attempt);
-            continues = attempt.fault() != Fault.HUNG
-                    || !classification.excludes(plan.rule().matcher(), failure);
+            return false;
         }
-        return continues && permits(attempt.verdict().repeat(), choice, failure);
+        if (classification.isNeutral(owner(), null, failure)) {
+            health().ejections().undecided(choice.instance(), now());
+            return false;
+        }
+        if (plan.rule().passesOn(classification, attempt)) {
+            recordPassedOn(choice, attempt);
+            return false;
+        }
+        record(choice, attempt);
+        boolean skippedTimeout = attempt.fault() == Fault.HUNG
+                && classification.excludes(plan.rule().matcher(), failure);
+        return !skippedTimeout && permits(attempt.verdict().repeat(), choice, failure);
     }
 
     /** Records what an exception that goes straight to the caller shows about the health of the member. */
@@ -352,18 +412,44 @@ final class Failover {
         boolean mayBeAnswer = plan.rule().mayBeAnswer(target.method(), attempt.failure())
                 && !target.classification().recognizes(owner(), attempt.failure());
         // An exception that may be a regular answer is not replaced by the failure of a later member.
-        outcomeToDeliver = mayBeAnswer || possibleAnswers.isEmpty() ? attempt : outcomeToDeliver;
-        if (attempt.verdict().failure() && !mayBeAnswer) {
-            note(choice, attempt.fault(), attempt.failure());
-            return;
+        if (mayBeAnswer || possibleAnswers.isEmpty()) {
+            outcomeToDeliver = attempt;
         }
-        failures.add(choice.name(), attempt.failure());
         if (mayBeAnswer) {
+            failures.add(choice.name(), attempt.failure());
             possibleAnswers = new LinkedHashMap<>(possibleAnswers);
             possibleAnswers.put(choice, attempt);
+        } else if (attempt.verdict().failure()) {
+            recordFault(choice, attempt.fault(), attempt.failure());
         } else {
+            failures.add(choice.name(), attempt.failure());
             credit(choice);
         }
+    }
+
+    /** Adds a failure to those that the call reports, and blames the member. */
+    void recordFault(Choice choice, Fault fault, Throwable failure) {
+        if (consumables != null && fault == Fault.HUNG) {
+            consumables.leave();
+        }
+        failures.add(choice.name(), failure);
+        blame(choice, fault, failure);
+    }
+
+    /** Records a vote against the majority. */
+    void dissented(Ballot.Vote vote, Ballot.Vote majority) {
+        Choice choice = vote.choice();
+        if (environment.wants(InstanceEvent.Dissented.class)) {
+            environment.publish(new InstanceEvent.Dissented(
+                    plan.site(), target.name(), choice.name(), vote.text(), majority.text()));
+        }
+        Throwable failure = vote.failure() != null
+                ? vote.failure()
+                : new ResultRejectedException(
+                        plan.site() + ": the result of " + target.name() + " of " + choice.name()
+                                + " is not that of the majority",
+                        vote.value());
+        blame(choice, Fault.DISSENTED, failure);
     }
 
     /** Returns whether a call that has no outcome yet may be sent to another member too. */
@@ -390,12 +476,17 @@ final class Failover {
      * Thread-safe.
      */
     boolean blameIfOverdue(Choice choice) {
-        boolean overdue = hadTime && deadline.leftNanos() == 0;
-        if (overdue && choice.judge()) {
+        boolean overdue = isOverdue();
+        if (overdue && choice.markJudged()) {
             Prober.within(environment, () -> health().overdue(choice.roster(), choice.record()));
             requestEarlyRefresh();
         }
         return overdue;
+    }
+
+    /** Returns whether the caller's deadline has passed during this call. */
+    private boolean isOverdue() {
+        return hadTime && deadline.leftNanos() == 0;
     }
 
     /**
@@ -406,6 +497,27 @@ final class Failover {
         return deadline == Deadline.NONE || !hadTime
                 ? () -> {}
                 : environment.scheduler().schedule(deadline.leftNanos(), () -> blameIfOverdue(choice));
+    }
+
+    /** Records a success, unless the attempt has already been credited or blamed. */
+    private void credit(Choice choice) {
+        if (choice.markJudged()) {
+            health().succeeded(choice.roster(), choice.record());
+        }
+    }
+
+    private void blame(Choice choice, Fault fault, Throwable failure) {
+        if (choice.markJudged()) {
+            health().failed(roster(), choice.record(), fault, failure);
+            requestEarlyRefresh();
+        }
+    }
+
+    private void requestEarlyRefresh() {
+        Members<?> discovery = group.discovery();
+        if (discovery != null) {
+            discovery.memberFailed(environment);
+        }
     }
 
     // ---- Ending the call
@@ -432,17 +544,15 @@ final class Failover {
             health().failedAsAWhole(roster());
         }
         if (failures.isEmpty()) {
-            return new AllInstancesFailedException(
-                    plan.source()
-                            + (roster().size() == 0
-                                    ? " returned no instance; it must return at least one"
-                                    : " returned only drained or closed instances; resume or add one"),
-                    List.of());
+            String why = roster().size() == 0
+                    ? " returned no instance; it must return at least one"
+                    : " returned only drained or closed instances; resume or add one";
+            return new AllInstancesFailedException(plan.source() + why, List.of());
         }
-        return failures.allFailed(plan.site() + ": " + target.name()
-                + (whyNoFailover == null
-                        ? " failed on every instance"
-                        : " failed, and no other instance can be tried, since " + whyNoFailover));
+        String why = whyNoFailover == null
+                ? " failed on every instance"
+                : " failed, and no other instance can be tried, since " + whyNoFailover;
+        return failures.allFailed(plan.site() + ": " + target.name() + why);
     }
 
     /** Creates the exception for answers without a majority. */
@@ -459,95 +569,5 @@ final class Failover {
                         plan.site() + ": " + target.name() + " was not called, since only " + ready + " of "
                                 + roster().size() + " instances have the state",
                         failures);
-    }
-
-    /** The weight of an instance. */
-    double weight(int index) {
-        return weights == null ? 1 : weights[index];
-    }
-
-    /** The weight of all instances of the group. */
-    double totalWeight() {
-        return weights == null ? roster().size() : Arrays.stream(weights).sum();
-    }
-
-    @Nullable
-    Object owner() {
-        return group.owner();
-    }
-
-    /** Adds a failure to those that the call reports, and blames the member. */
-    void note(Choice choice, Fault fault, Throwable failure) {
-        if (consumables != null && fault == Fault.HUNG) {
-            consumables.leave();
-        }
-        failures.add(choice.name(), failure);
-        blame(choice, fault, failure);
-    }
-
-    /** Records a vote against the majority. */
-    void dissented(Ballot.Vote vote, Ballot.Vote majority) {
-        Choice choice = vote.choice();
-        if (environment.wants(InstanceEvent.Dissented.class)) {
-            environment.publish(new InstanceEvent.Dissented(
-                    plan.site(), target.name(), choice.name(), vote.text(), majority.text()));
-        }
-        Throwable failure = vote.failure() != null
-                ? vote.failure()
-                : new ResultRejectedException(
-                        plan.site() + ": the result of " + target.name() + " of " + choice.name()
-                                + " is not that of the majority",
-                        vote.value());
-        blame(choice, Fault.DISSENTED, failure);
-    }
-
-    /** Records a success, unless the attempt has already been credited or blamed. */
-    private void credit(Choice choice) {
-        if (choice.judge()) {
-            health().succeeded(choice.roster(), choice.record());
-        }
-    }
-
-    private void blame(Choice choice, Fault fault, Throwable failure) {
-        if (choice.judge()) {
-            health().failed(roster(), choice.record(), fault, failure);
-            requestEarlyRefresh();
-        }
-    }
-
-    private void requestEarlyRefresh() {
-        Members<?> discovery = group.discovery();
-        if (discovery != null) {
-            discovery.memberFailed(environment);
-        }
-    }
-
-    Lockstep lockstep() {
-        return group.lockstep();
-    }
-
-    private GroupHealth health() {
-        return group.health(plan);
-    }
-
-    private Object sourceValue() {
-        if (sourceValue == null) {
-            sourceValue = plan.source().read(owner());
-        }
-        return sourceValue;
-    }
-
-    Roster roster() {
-        return roster != null ? roster : adopt(group.roster(plan, sourceValue()));
-    }
-
-    private Roster adopt(Roster members) {
-        weights = plan.weights(owner(), members, environment.clock());
-        roster = members;
-        return members;
-    }
-
-    private long now() {
-        return environment.clock().nanoTime();
     }
 }

@@ -32,10 +32,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The validated settings of a redundant field, shared by all objects of its class.
+ * The validated settings of a redundant field, shared by all objects of its class. A change of the configuration
+ * creates a new plan.
  *
- * <p>A change of the configuration creates a new plan. Besides the settings, a plan holds the methods of the owner that
- * the annotation names, and a {@link Target} for each method of the field's interface.
+ * <p>Besides the settings, a plan holds the methods that the annotation names, and a {@link Target} for each method of
+ * the field's interface. The <i>owner</i> is the object that has the field. A <i>direct call</i> is one that the
+ * generated proxy makes itself; see {@link Group}. The replicas of a class have a plan too, but no field.
  */
 final class FieldPlan {
     private final MethodHandles.Lookup lookup;
@@ -43,36 +45,44 @@ final class FieldPlan {
     /** Whether the methods that the annotation names must be static: for a static field, and for replicas. */
     private final boolean ofStatic;
 
+    private final Environment environment;
+
+    // Where the instances come from.
+    private final Source source;
+    private final InstanceReader reader;
+
+    // How a member is chosen and judged.
     private final Strategy strategy;
     private final HealthSettings health;
     private final SuccessRates.@Nullable Settings outliers;
-    private final FailoverRule rule;
-    private final Source source;
-    private final InstanceReader reader;
-    /** The owner's method that {@code Redundant.accept} names, or null. Likewise {@link #weight} and {@link #id}. */
-    private final @Nullable OwnerMethod accept;
-
-    private final String acceptName;
-    private final @Nullable OwnerMethod weight;
-    private final Agreement agreement;
     private final @Nullable ProbePlan probe;
+    private final Agreement agreement;
     private final long slowStartNanos;
     private final long timeoutNanos;
     private final long delayNanos;
-    private final boolean direct;
-    private final int maxAttempts;
-    /** Whether a call that has no member left ends with a member's own outcome. */
-    private final boolean rethrows;
     /** False only for {@code FAILOVER} without {@code failBack}, where calls stay with the new primary. */
     private final boolean failsBack;
 
-    private final boolean inspectsResults;
-    private final @Nullable FirstAttempts firstAttempts;
-    private final boolean lendsResources;
-    private final @Nullable OwnerMethod id;
+    // When a call fails over, and when it gives up.
+    private final FailoverRule rule;
+    private final int maxAttempts;
     private final @Nullable BudgetShare budget;
     private final String budgetName;
-    private final Environment environment;
+    /** Whether a call that has no member left ends with a member's own outcome. */
+    private final boolean rethrows;
+
+    // The owner's methods that the attributes of the same names refer to; null if an attribute is not set.
+    private final @Nullable OwnerMethod accept;
+    private final String acceptName;
+    private final @Nullable OwnerMethod weight;
+    private final @Nullable OwnerMethod id;
+
+    // What holds for the methods of the interface as a whole.
+    private final boolean direct;
+    private final boolean inspectsResults;
+    private final boolean lendsResources;
+    private final @Nullable FirstAttempts firstAttempts;
+
     /** The call path of each method of the interface; empty for replicas. */
     private final Map<Method, PooledMethod> paths = new HashMap<>();
 
@@ -94,6 +104,7 @@ final class FieldPlan {
      * @param key the index of the parameter annotated with {@link Key}; -1 for none
      * @param tested whether its results may have the type that the {@code accept} method takes
      * @param consumes whether it has {@link Consumables}
+     * @param pooled its call path, which runs the attempts; null for replicas
      */
     record Target(
             Method method,
@@ -169,41 +180,17 @@ final class FieldPlan {
         this.source = source;
         this.reader = new InstanceReader(source, type);
         this.acceptName = redundant.accept();
-        this.accept = method("accept", acceptName, "boolean " + acceptName + "(result)", 1, boolean.class);
-        this.weight =
-                method("weight", redundant.weight(), "number " + redundant.weight() + "(instance)", 1, Number.class);
-        this.agreement = new Agreement(
-                method(
-                        "agree",
-                        redundant.agree(),
-                        "boolean " + redundant.agree() + "(result, result)",
-                        2,
-                        boolean.class),
-                redundant.tolerance(),
-                (one, other) -> false);
-        OwnerMethod prober = OwnerMethod.find(
-                lookup,
-                place(site, "probe", redundant.probe()),
-                redundant.probe(),
-                "boolean " + redundant.probe() + "(instance)",
-                1,
-                ProbePlan::isResult,
-                ofStatic);
-        this.probe = prober == null
-                ? ProbePlan.of(lookup, type, field)
-                : ProbePlan.of(prober.invoker(), prober.method(), field);
-        this.id = method("id", redundant.id(), "String " + redundant.id() + "(instance)", 1, String.class);
+        this.accept = ownerMethod("accept", acceptName, "boolean", "(result)", 1, boolean.class);
+        this.weight = ownerMethod("weight", redundant.weight(), "number", "(instance)", 1, Number.class);
+        OwnerMethod agree = ownerMethod("agree", redundant.agree(), "boolean", "(result, result)", 2, boolean.class);
+        this.agreement = new Agreement(agree, redundant.tolerance(), (one, other) -> false);
+        this.probe = findProbe(redundant.probe(), type);
+        this.id = ownerMethod("id", redundant.id(), "String", "(instance)", 1, String.class);
         this.maxAttempts = redundant.maxAttempts();
         this.rethrows = redundant.rethrow();
         this.failsBack = redundant.failBack() || strategy != Strategy.FAILOVER;
         this.budgetName = redundant.budget();
-        this.budget = field == null || budgetName.isEmpty()
-                ? null
-                : BudgetShare.of(
-                        field.context(),
-                        "Redundant",
-                        budgetName,
-                        new BudgetNumbers(redundant.budgetRatio(), redundant.budgetFloor()));
+        this.budget = field == null || budgetName.isEmpty() ? null : budgetShare(field, redundant);
         if (field != null) {
             Arrays.stream(type.getMethods())
                     .filter(each -> !Modifier.isStatic(each.getModifiers()))
@@ -220,25 +207,59 @@ final class FieldPlan {
         this.slowStartNanos = Nanos.of(redundant.slowStart(), redundant.ejectionTimeUnit());
         this.timeoutNanos = Nanos.of(redundant.timeout(), redundant.timeoutUnit());
         this.delayNanos = Nanos.of(redundant.delay(), redundant.delayUnit());
-        // A direct call injects no faults, cannot abandon an instance, and does not check primitive results.
-        this.direct = isPlain()
-                && paths.values().stream().noneMatch(PooledMethod::hasFaults)
-                && !isConcurrent()
-                && paths.values().stream()
-                        .noneMatch(each -> each.method().getReturnType().isPrimitive()
-                                && each.classification().inspectsResults());
+        this.direct = allowsDirectCalls();
     }
 
     private static String place(Site site, String attribute, String value) {
         return "Redundant." + attribute + " = \"" + value + "\" on " + site;
     }
 
-    /** Finds the method of the owner that an attribute names. {@code shape} is its signature, for error messages. */
-    private @Nullable OwnerMethod method(String attribute, String name, String shape, int parameters, Class<?> result) {
+    /**
+     * Finds the method of the owner that an attribute names; returns null if it names none. The two texts describe the
+     * expected declaration in error messages.
+     */
+    private @Nullable OwnerMethod ownerMethod(
+            String attribute, String name, String resultText, String parametersText, int parameters, Class<?> result) {
         Class<?> wanted = OwnerMethod.boxed(result);
+        String shape = resultText + " " + name + parametersText;
         return OwnerMethod.find(
                 lookup, place(site, attribute, name), name, shape, parameters, wanted::isAssignableFrom, ofStatic);
     }
+
+    /** Returns the probe that {@code Redundant.probe} names, or else that of the interface; null if there is none. */
+    private @Nullable ProbePlan findProbe(String name, Class<?> type) {
+        String shape = "boolean " + name + "(instance)";
+        OwnerMethod named =
+                OwnerMethod.find(lookup, place(site, "probe", name), name, shape, 1, ProbePlan::isResult, ofStatic);
+        return named == null ? ProbePlan.of(lookup, type, field) : ProbePlan.of(named.invoker(), named.method(), field);
+    }
+
+    private static BudgetShare budgetShare(GuardedField field, Redundant redundant) {
+        return BudgetShare.of(
+                field.context(),
+                "Redundant",
+                redundant.budget(),
+                new BudgetNumbers(redundant.budgetRatio(), redundant.budgetFloor()));
+    }
+
+    /**
+     * Returns whether the settings allow direct calls. Such a call chooses its member by the strategy alone, injects no
+     * faults, cannot abandon an instance, and does not check primitive results.
+     */
+    private boolean allowsDirectCalls() {
+        boolean strategyAlone = accept == null && weight == null && outliers == null && slowStartNanos == 0;
+        return strategyAlone
+                && paths.values().stream().noneMatch(PooledMethod::hasFaults)
+                && !isConcurrent()
+                && paths.values().stream().noneMatch(FieldPlan::inspectsPrimitiveResult);
+    }
+
+    private static boolean inspectsPrimitiveResult(PooledMethod path) {
+        return path.method().getReturnType().isPrimitive()
+                && path.classification().inspectsResults();
+    }
+
+    // ---- Settings
 
     Site site() {
         return site;
@@ -281,51 +302,6 @@ final class FieldPlan {
     /** Returns whether any method returns something that the caller must close. */
     boolean lendsResources() {
         return lendsResources;
-    }
-
-    /**
-     * Warns if a method that is declared to return {@code Object} has returned a result whose deferred work is not
-     * guarded.
-     */
-    void checkResult(Method method, @Nullable Object result) {
-        if (method.getReturnType() == Object.class && field != null) {
-            field.look(result);
-        }
-    }
-
-    boolean hasBudget() {
-        return budget != null;
-    }
-
-    /** Counts a call for the budget, if there is one. */
-    void countCall() {
-        if (budget != null) {
-            budget.called();
-        }
-    }
-
-    /** Requests another attempt; returns the reason if it is denied, and otherwise null. */
-    @Nullable
-    String deny(int attempts) {
-        if (attempts == maxAttempts) {
-            return "maxAttempts is " + maxAttempts;
-        }
-        return budget == null || budget.withdraw(environment) ? null : "budget " + budgetName + " is used up";
-    }
-
-    /** Returns the id of an instance, which need not be unique yet. */
-    MemberId id(@Nullable Object owner, Object instance, @Nullable DiscoveredMember discovered) {
-        if (id == null) {
-            return discovered == null ? MemberId.of(instance) : discovered.id();
-        }
-        try {
-            return MemberId.of(Objects.requireNonNull(id.call(owner, instance), "the id is null"));
-        } catch (Throwable failure) {
-            throw new IllegalStateException(
-                    "Redundant.id on " + site + " failed for a "
-                            + instance.getClass().getName() + "; return a string for every instance",
-                    failure);
-        }
     }
 
     Strategy strategy() {
@@ -380,14 +356,6 @@ final class FieldPlan {
     }
 
     /**
-     * Returns whether, while all instances are healthy, a call depends on the strategy alone: no result test, weights,
-     * outlier detection or slow start is configured.
-     */
-    private boolean isPlain() {
-        return accept == null && weight == null && outliers == null && slowStartNanos == 0;
-    }
-
-    /**
      * Returns the {@link FirstAttempts} that direct calls of all the pool's methods share; null if the pool has no
      * methods.
      */
@@ -404,6 +372,45 @@ final class FieldPlan {
     /** Returns whether a call may have to abandon an instance that has not answered. */
     boolean isConcurrent() {
         return strategy == Strategy.FASTEST || strategy == Strategy.VOTE || timeoutNanos > 0;
+    }
+
+    // ---- Limits of failovers
+
+    boolean hasBudget() {
+        return budget != null;
+    }
+
+    /** Counts a call for the budget, if there is one. */
+    void countCall() {
+        if (budget != null) {
+            budget.called();
+        }
+    }
+
+    /** Requests another attempt; returns the reason if it is denied, and otherwise null. */
+    @Nullable
+    String deny(int attempts) {
+        if (attempts == maxAttempts) {
+            return "maxAttempts is " + maxAttempts;
+        }
+        return budget == null || budget.withdraw(environment) ? null : "budget " + budgetName + " is used up";
+    }
+
+    // ---- Calls of the owner's methods
+
+    /** Returns the id of an instance, which need not be unique yet. */
+    MemberId id(@Nullable Object owner, Object instance, @Nullable DiscoveredMember discovered) {
+        if (id == null) {
+            return discovered == null ? MemberId.of(instance) : discovered.id();
+        }
+        try {
+            return MemberId.of(Objects.requireNonNull(id.call(owner, instance), "the id is null"));
+        } catch (Throwable failure) {
+            throw new IllegalStateException(
+                    "Redundant.id on " + site + " failed for a "
+                            + instance.getClass().getName() + "; return a string for every instance",
+                    failure);
+        }
     }
 
     /** Returns why {@code accept} rejects a result, or null. An exception of that method is propagated. */
@@ -429,7 +436,7 @@ final class FieldPlan {
         double[] weights = new double[roster.size()];
         for (int i = 0; i < weights.length; i++) {
             double own = weight == null ? 1 : weight(weight, owner, roster.record(i));
-            weights[i] = !warmsUp ? own : own * roster.record(i).warmth(slowStartNanos, now);
+            weights[i] = warmsUp ? own * roster.record(i).warmth(slowStartNanos, now) : own;
         }
         return weights;
     }
@@ -450,6 +457,8 @@ final class FieldPlan {
         throw new IllegalStateException("Redundant.weight on " + site + " returned " + given + " for " + member.name()
                 + "; it must return a number of 0 or more");
     }
+
+    // ---- Methods of the interface
 
     Target target(Method method) {
         Target known = targets.get(method);
@@ -487,6 +496,13 @@ final class FieldPlan {
         if (accept == null) {
             return false;
         }
+        Class<?> given = OwnerMethod.boxed(valueClass(method, asynchronous));
+        Class<?> taken = OwnerMethod.boxed(accept.parameter());
+        return given != Void.class && (taken.isAssignableFrom(given) || given.isAssignableFrom(taken));
+    }
+
+    /** Returns the class of a method's result, or of the value of its stage; {@code Object} if that is unknown. */
+    private static Class<?> valueClass(Method method, boolean asynchronous) {
         Type value = method.getGenericReturnType();
         if (asynchronous && SuspendFunction.isSuspend(method)) {
             value = SuspendFunction.valueType(method);
@@ -494,8 +510,16 @@ final class FieldPlan {
             value = value instanceof ParameterizedType stage ? stage.getActualTypeArguments()[0] : Object.class;
         }
         Type raw = value instanceof ParameterizedType generic ? generic.getRawType() : value;
-        Class<?> given = OwnerMethod.boxed(raw instanceof Class<?> type ? type : Object.class);
-        Class<?> taken = OwnerMethod.boxed(accept.parameter());
-        return given != Void.class && (taken.isAssignableFrom(given) || given.isAssignableFrom(taken));
+        return raw instanceof Class<?> type ? type : Object.class;
+    }
+
+    /**
+     * Warns if a method that is declared to return {@code Object} has returned a result whose deferred work is not
+     * guarded.
+     */
+    void checkResult(Method method, @Nullable Object result) {
+        if (method.getReturnType() == Object.class && field != null) {
+            field.look(result);
+        }
     }
 }

@@ -14,12 +14,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members behind a redundant field of one object. A call goes directly to the member that the {@link Rotation}
- * picks. A {@link PoolCall} takes over if a direct call is not sufficient. Thread-safe.
+ * The pool behind a redundant field of one object. It receives the calls of the field's proxy, and holds what they
+ * share. Thread-safe.
  *
- * <p>A <i>direct call</i> is made by the generated {@link Front} itself, without allocation. It takes a member from
- * {@link #first}, and ends with {@link #succeeded} or {@link #resume}. Throughout, the value that the source of the
- * members has returned is called {@code given}.
+ * <ul>
+ *   <li>The {@link Roster} lists the <i>members</i>: the instances that the field's {@link Source} has supplied.
+ *   <li>The {@link GroupHealth} knows which members are fit, from calls and from the {@link Prober}.
+ *   <li>The {@link Routing} has the operator's drains and preference.
+ *   <li>The {@link Rotation} is computed from these three, and caches the members that first attempts go to.
+ * </ul>
+ *
+ * <p>A <i>direct call</i> is made by the generated proxy, {@link Front}, without allocation. It takes a member from
+ * {@link #first}, and ends with {@link #succeeded}, or with {@link #resume} if the member fails. Every other call is a
+ * {@link PoolCall}, and begins at {@link #call}.
  */
 final class Group implements InvocationHandler {
     private static final Object[] NO_ARGUMENTS = {};
@@ -59,6 +66,14 @@ final class Group implements InvocationHandler {
                 : call(method, arguments);
     }
 
+    private Object invokeObjectMethod(Object proxy, Method method, @Nullable Object[] arguments) {
+        return switch (method.getName()) {
+            case "equals" -> proxy == arguments[0];
+            case "hashCode" -> System.identityHashCode(proxy);
+            default -> toString();
+        };
+    }
+
     /** Calls a method of the interface. */
     @Nullable
     Object call(Method method, @Nullable Object[] arguments) throws Throwable {
@@ -74,17 +89,20 @@ final class Group implements InvocationHandler {
         });
     }
 
+    // ---- Direct calls
+
     /** Picks the member for a direct call; returns null if the call needs a {@link PoolCall}. */
     @Nullable
     Slot first() {
         SystemTime.resume();
         Rotation known = rotation;
-        if (known != null && known.isFixed() && known.isSimple()) {
+        if (known == null || !known.isFixed()) {
+            return firstOfSource();
+        }
+        if (known.isSimple()) {
             return known.next(turns);
         }
-        return known != null && known.isFixed() && known.isValid()
-                ? acquireForDirectCall(known, known.pick(turn(known.strategy())))
-                : firstOfSource();
+        return known.isValid() ? acquireForDirectCall(known, known.pick(turn(known.strategy()))) : firstOfSource();
     }
 
     /** Like {@link #first}, but reads the source, because its members may have changed or the rotation is outdated. */
@@ -93,19 +111,19 @@ final class Group implements InvocationHandler {
         if (!plan.isDirect()) {
             return null;
         }
-        Object given = plan.source().read(owner);
+        Object sourceValue = plan.source().read(owner);
         int turn = turn(plan.strategy());
         Rotation known = rotation;
         // While all members are healthy, it suffices to check that the source still has the one that is picked.
         if (known != null && (known.isSimple() || known.isValid()) && known.isComplete()) {
             Slot slot = known.pick(turn);
-            if (slot != null && known.roster().holdsAt(given, slot.index())) {
+            if (slot != null && known.roster().holdsAt(sourceValue, slot.index())) {
                 return acquireForDirectCall(known, slot);
             }
         }
-        Roster all = roster(plan, given);
-        Prober.await(plan, all);
-        known = rotation(plan, all, given);
+        Roster all = roster(plan, sourceValue);
+        Prober.awaitReady(plan, all);
+        known = rotation(plan, all, sourceValue);
         return acquireForDirectCall(known, known.pick(turn));
     }
 
@@ -150,13 +168,15 @@ final class Group implements InvocationHandler {
         return new PoolCall(failover, failover.resume(slot, turns.get() - 1));
     }
 
+    // ---- The state that calls share
+
     /** Takes the next position in the round-robin order; 0 for other strategies. */
     int turn(Strategy strategy) {
         return strategy == Strategy.ROUND_ROBIN ? turns.getAndIncrement() : 0;
     }
 
     /** Returns the cached rotation, or computes a new one if the roster has changed or the cached one is invalid. */
-    Rotation rotation(FieldPlan plan, Roster all, Object given) {
+    Rotation rotation(FieldPlan plan, Roster all, Object sourceValue) {
         Rotation known = rotation;
         if (known == null || known.roster() != all || !known.isValid()) {
             known = new Rotation(
@@ -164,11 +184,79 @@ final class Group implements InvocationHandler {
                     all,
                     health(plan),
                     routing,
-                    plan.isDirect() && plan.source().isForGood(given));
+                    plan.isDirect() && plan.source().isConstant(sourceValue));
             rotation = known;
             health(plan).reportPanic(all);
         }
         return known;
+    }
+
+    /**
+     * Returns the roster for the value of a source.
+     *
+     * @throws IllegalStateException if the value does not consist of instances of the interface
+     */
+    Roster roster(FieldPlan plan, Object sourceValue) {
+        while (true) {
+            Roster before = roster;
+            // The source either is a Members object, which discovers the instances, or lists them itself.
+            Members<?> members = sourceValue instanceof Members<?> source ? source : null;
+            Members.Listing listing = members == null ? null : members.listing();
+            Object listed = listing == null ? sourceValue : listing.instances();
+            if (before != null && before.holds(listed)) {
+                return before;
+            }
+            Object[] all = plan.reader().all(listed);
+            if (before != null && before.holds(all)) {
+                return before;
+            }
+            GroupHealth groupHealth = health(plan);
+            // Build the roster outside the lock, because doing so calls application code to get the ids.
+            Roster made = Roster.of(
+                    all,
+                    listing,
+                    before,
+                    plan,
+                    owner,
+                    Environment.current().clock().nanoTime());
+            prober.markNewMembers(plan, made);
+            if (replace(before, made, members)) {
+                groupHealth.ejections().invalidate();
+                groupHealth.numbers().watch(this, made, before);
+                plan.warnings().check(made, before, Environment.current());
+                prober.probeNewMembers(plan, made, before);
+                return made;
+            }
+            // Reuse the instances already read, because the source may be a stream, which cannot be read again.
+            sourceValue = members != null ? members : all;
+        }
+    }
+
+    /** Installs a roster, unless another thread has replaced {@code before} in the meantime. */
+    private synchronized boolean replace(@Nullable Roster before, Roster after, @Nullable Members<?> source) {
+        if (roster != before) {
+            return false;
+        }
+        roster = after;
+        discovery = source;
+        return true;
+    }
+
+    /** Returns the roster that was read last; null if none was. */
+    @Nullable
+    Roster latest() {
+        return roster;
+    }
+
+    /** Returns the current roster, read from the source; null if that fails, which the next call reports. */
+    @Nullable
+    Roster present() {
+        FieldPlan plan = plan();
+        try {
+            return roster(plan, plan.source().read(owner));
+        } catch (RuntimeException unreadable) {
+            return null;
+        }
     }
 
     /**
@@ -228,99 +316,30 @@ final class Group implements InvocationHandler {
         Environment.current().publish(routing.notice(plan().site()));
     }
 
-    /**
-     * Returns the roster for the value of a source.
-     *
-     * @throws IllegalStateException if the value does not consist of instances of the interface
-     */
-    Roster roster(FieldPlan plan, Object given) {
-        while (true) {
-            Roster before = roster;
-            Members<?> members = given instanceof Members<?> source ? source : null;
-            Members.Listing listing = members == null ? null : members.listing();
-            Object listed = listing == null ? given : listing.instances();
-            if (before != null && before.holds(listed)) {
-                return before;
-            }
-            Object[] all = plan.reader().all(listed);
-            if (before != null && before.holds(all)) {
-                return before;
-            }
-            GroupHealth groupHealth = health(plan);
-            // Build the roster outside the lock, because doing so calls application code to get the ids.
-            Roster made = Roster.of(
-                    all,
-                    listing,
-                    before,
-                    plan,
-                    owner,
-                    Environment.current().clock().nanoTime());
-            prober.hold(plan, made);
-            if (replace(before, made, members)) {
-                groupHealth.ejections().invalidate();
-                groupHealth.numbers().watch(this, made, before);
-                plan.warnings().check(made, before, Environment.current());
-                prober.joined(plan, made, before);
-                return made;
-            }
-            // Reuse the instances already read, because the source may be a stream, which cannot be read again.
-            given = members != null ? members : all;
-        }
-    }
-
-    /** Installs a roster, unless another thread has replaced {@code before} in the meantime. */
-    private synchronized boolean replace(@Nullable Roster before, Roster after, @Nullable Members<?> source) {
-        if (roster != before) {
-            return false;
-        }
-        roster = after;
-        discovery = source;
-        return true;
-    }
-
-    /** Returns the roster that was read last; null if none was. */
-    @Nullable
-    Roster latest() {
-        return roster;
-    }
-
-    /** Returns the current roster, read from the source; null if that fails, which the next call reports. */
-    @Nullable
-    Roster present() {
-        FieldPlan plan = plan();
-        try {
-            return roster(plan, plan.source().read(owner));
-        } catch (RuntimeException unreadable) {
-            return null;
-        }
-    }
-
     PoolView view(long now) {
         FieldPlan plan = plan();
         Roster all = present();
         List<PoolView.Member> members = new ArrayList<>();
-        for (MemberRecord each : all == null ? List.<MemberRecord>of() : all.records()) {
-            PoolView.Member member = health(plan).ejections().view(each.instance(), each.name(), now);
-            if (routing.isDrained(each) || (each.starting && !each.down)) {
-                PoolView.State state = routing.isDrained(each) ? PoolView.State.DRAINED : PoolView.State.STARTING;
-                members.add(new PoolView.Member(each.name(), state, member.failures(), member.ejections(), 0));
-            } else {
-                members.add(each.down ? member.asDown() : member);
+        if (all != null) {
+            for (MemberRecord each : all.records()) {
+                members.add(view(plan, each, now));
             }
         }
         return new PoolView(plan.site().toString(), plan.strategy().name(), members);
     }
 
+    /** Returns the state of a member. The verdicts of the operator and of probes take precedence over an ejection. */
+    private PoolView.Member view(FieldPlan plan, MemberRecord record, long now) {
+        PoolView.Member member = health(plan).ejections().view(record.instance(), record.name(), now);
+        if (routing.isDrained(record) || (record.starting && !record.down)) {
+            PoolView.State state = routing.isDrained(record) ? PoolView.State.DRAINED : PoolView.State.STARTING;
+            return new PoolView.Member(record.name(), state, member.failures(), member.ejections(), 0);
+        }
+        return record.down ? member.asDown() : member;
+    }
+
     @Override
     public String toString() {
         return "Redundant[" + field + "]";
-    }
-
-    private Object invokeObjectMethod(Object proxy, Method method, @Nullable Object[] arguments) {
-        return switch (method.getName()) {
-            case "equals" -> proxy == arguments[0];
-            case "hashCode" -> System.identityHashCode(proxy);
-            default -> toString();
-        };
     }
 }

@@ -12,7 +12,6 @@ import dev.reknit.runtime.event.RuntimeCode;
 import dev.reknit.runtime.metrics.Lifeline;
 import dev.reknit.runtime.view.PoolView;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -91,6 +90,8 @@ final class GroupHealth {
         return whole;
     }
 
+    // ---- Outcomes of calls
+
     void succeeded(Roster roster, MemberRecord record) {
         if (rates != null) {
             record.successes.incrementAndGet();
@@ -123,7 +124,7 @@ final class GroupHealth {
                 ? ejections.eject(record.instance(), roster.instances(), now)
                 : ejections.failed(record.instance(), roster.instances(), now);
         record.troubled = true;
-        report(roster, record, ejection, failure);
+        reportEjection(roster, record, ejection, failure);
         reportOutage(roster);
         if (rates != null) {
             record.failed(failure);
@@ -150,6 +151,31 @@ final class GroupHealth {
         line.show();
         reportOutage(roster);
     }
+
+    /** Ejects the members that {@link SuccessRates} finds to be outliers. */
+    private void ejectOutliers(Roster roster) {
+        SuccessRates judge = rates;
+        long now = now();
+        if (judge == null) {
+            return;
+        }
+        for (SuccessRates.Outlier each : judge.judge(roster, now)) {
+            MemberRecord record = roster.record(each.index());
+            OutlierDetector.Ejection ejection = ejections.eject(record.instance(), roster.instances(), now);
+            record.troubled = true;
+            if (ejection != null) {
+                Environment.current()
+                        .publish(new Outlying(plan.site(), record.name(), percent(each.rate()), percent(each.mean())));
+            }
+            reportEjection(roster, record, ejection, record.lastFailure());
+        }
+    }
+
+    private static double percent(double share) {
+        return Math.round(1000 * share) / 10.0;
+    }
+
+    // ---- Results of probes
 
     /** Records a successful probe of a member that is up, which ends any outage. */
     void up(Roster roster, MemberRecord record) {
@@ -201,8 +227,10 @@ final class GroupHealth {
         return needed == 0;
     }
 
+    // ---- Reports
+
     private void reportOutage(Roster roster) {
-        if (updateReportedState(true, roster)) {
+        if (updateReportedState(/* failed= */ true, roster)) {
             // A member that an operator resumes may have no failure of its own.
             roster.records().forEach(each -> each.troubled = true);
             Environment.current().publish(RuntimeCode.POOL_FAILED.with(plan.site(), roster.size()));
@@ -210,14 +238,18 @@ final class GroupHealth {
     }
 
     private void reportRecovery(Roster roster, MemberRecord by) {
-        if (updateReportedState(false, roster)) {
+        if (updateReportedState(/* failed= */ false, roster)) {
             Environment.current().publish(RuntimeCode.POOL_RECOVERED.with(plan.site(), by.name()));
         }
     }
 
     /** Sets {@link #reportedAsFailed} to a value if the members are in that state, and returns whether it has changed. */
     private synchronized boolean updateReportedState(boolean failed, Roster roster) {
-        if (reportedAsFailed == failed || enoughMembers(roster, this::works) == failed) {
+        if (reportedAsFailed == failed) {
+            return false;
+        }
+        boolean hasFailed = !enoughMembers(roster, this::works);
+        if (hasFailed != failed) {
             return false;
         }
         reportedAsFailed = failed;
@@ -258,7 +290,7 @@ final class GroupHealth {
     }
 
     /** Publishes the ejection of a member, or else a demotion that has not been reported yet. */
-    private void report(
+    private void reportEjection(
             Roster roster,
             MemberRecord record,
             OutlierDetector.@Nullable Ejection ejection,
@@ -271,26 +303,6 @@ final class GroupHealth {
             Environment.current()
                     .publish(RuntimeCode.INSTANCE_DEMOTED.with(plan.site(), record.name(), inUse(roster), failure));
         }
-    }
-
-    /** Ejects the members that {@link SuccessRates} finds to be outliers. */
-    private void ejectOutliers(Roster roster) {
-        SuccessRates judge = rates;
-        long now = now();
-        for (SuccessRates.Outlier each : judge == null ? List.<SuccessRates.Outlier>of() : judge.judge(roster, now)) {
-            MemberRecord record = roster.record(each.index());
-            OutlierDetector.Ejection ejection = ejections.eject(record.instance(), roster.instances(), now);
-            record.troubled = true;
-            if (ejection != null) {
-                Environment.current()
-                        .publish(new Outlying(plan.site(), record.name(), percent(each.rate()), percent(each.mean())));
-            }
-            report(roster, record, ejection, record.lastFailure());
-        }
-    }
-
-    private static double percent(double share) {
-        return Math.round(1000 * share) / 10.0;
     }
 
     private static long now() {

@@ -236,9 +236,12 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
     }
 
     private void refreshIfDue(Environment environment) {
-        if (!closed
-                && environment.clock().nanoTime() - readAt
-                        >= (memberHasFailed ? Math.min(MIN_GAP_NANOS, everyNanos) : everyNanos)) {
+        if (closed) {
+            return;
+        }
+        long sinceRead = environment.clock().nanoTime() - readAt;
+        long gapNanos = memberHasFailed ? Math.min(MIN_GAP_NANOS, everyNanos) : everyNanos;
+        if (sinceRead >= gapNanos) {
             var unused = startRead(environment, /* inBackground= */ true);
         }
     }
@@ -291,6 +294,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
         timer.cancel();
     }
 
+    /** Performs a read, and completes its future. A failure leaves the known list in place. */
     private void refresh(Environment environment, CompletableFuture<Listing> result) {
         Listing before = known;
         memberHasFailed = false;
@@ -322,6 +326,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
         reading.set(null);
     }
 
+    /** Reads the names, creates the instances of the new ones, and installs the result. Fails if it is empty. */
     private Listing read(Listing before, Environment environment) throws Throwable {
         Map<Object, DiscoveredMember> byName = new LinkedHashMap<>();
         IdentityHashMap<Object, DiscoveredMember> byInstance = new IdentityHashMap<>(before.byInstance());
@@ -351,10 +356,13 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
     }
 
     private static MemberId id(@Nullable Object name) {
-        return MemberId.of(
-                name instanceof InetAddress address ? address.getHostAddress() : name == null ? "null" : name);
+        if (name instanceof InetAddress address) {
+            return MemberId.of(address.getHostAddress());
+        }
+        return MemberId.of(name == null ? "null" : name);
     }
 
+    /** Installs a list and retires the members that have left, or the new ones if this object is closed by now. */
     private void replace(Listing before, Listing after, Environment environment) {
         List<DiscoveredMember> joined = after.without(before);
         List<DiscoveredMember> left = before.without(after);

@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * try, or fewer than the panic threshold are in use, ejected instances are tried anyway (panic mode in [1]), since a
  * doubtful answer is better than none.
  *
+ * <p>An instance is <em>kept away</em> while it is ejected or another call has its trial, and <em>in use</em> if it is
+ * neither kept away nor found down by probes. It is <em>fit</em> for a call if it is in use and that call has not tried
+ * it. The {@code boolean} arrays of a choice are indexed like its {@code group}.
+ *
  * <p>Two things differ from [1] and [2]. A trial is exclusive, and a single failure in it ejects, as in a half-open
  * circuit breaker. And a success clears all earlier ejections at once instead of counting them down over time, because
  * every relevant call is observed here.
@@ -119,6 +123,28 @@ final class OutlierDetector {
         boolean keptAway(long now) {
             return ejections > 0 && until - now > 0;
         }
+
+        /** Returns the time until the instance stops being kept away, or else demoted; 0 or less if it is neither. */
+        long avoidedNanos(long now) {
+            if (keptAway(now)) {
+                return until - now;
+            }
+            return demoted ? demotedUntil - now : 0;
+        }
+
+        /** Returns whether the instance has been ejected or demoted since its last success. */
+        boolean isSuspect() {
+            return ejections > 0 || demoted;
+        }
+
+        /** Returns the state that monitoring shows, which does not distinguish a demotion from a trial. */
+        State state(long now) {
+            boolean awaitsTrial = ejections > 0 && !keptAway(now);
+            if (onTrial || awaitsTrial || isDemoted(now)) {
+                return State.ON_TRIAL;
+            }
+            return keptAway(now) ? State.EJECTED : State.IN_USE;
+        }
     }
 
     OutlierDetector(HealthSettings settings) {
@@ -147,8 +173,8 @@ final class OutlierDetector {
     }
 
     /** Invalidates the snapshots if they depend on an entry, which they do once it is ejected or demoted. */
-    private void changed(Entry entry) {
-        if (entry.ejections > 0 || entry.demoted) {
+    private void invalidateFor(Entry entry) {
+        if (entry.isSuspect()) {
             invalidate();
         }
     }
@@ -159,60 +185,7 @@ final class OutlierDetector {
         invalidate();
     }
 
-    /**
-     * The candidates for first attempts, valid while the {@link #version} stays the same.
-     *
-     * @param fit their indices; empty if only doubtful instances are left
-     * @param trials the indices that a call must {@link #claim}
-     * @param validNanos the time until an ejection or demotion ends; {@link Long#MAX_VALUE} if there is none
-     */
-    record Snapshot(int[] fit, BitSet trials, long validNanos) {}
-
-    /**
-     * Returns the candidates that {@link #choose} would pick from, so that calls can choose without taking the lock.
-     */
-    synchronized Snapshot snapshot(Object[] group, boolean[] excluded, boolean[] down, long now) {
-        int[] fit = preferred(group, fit(group, excluded, down, now), now);
-        BitSet trials = new BitSet();
-        long valid = Long.MAX_VALUE;
-        for (int i = 0; !clean && i < group.length; i++) {
-            Entry entry = entries.get(group[i]);
-            if (entry != null) {
-                long left = entry.keptAway(now) ? entry.until - now : entry.demoted ? entry.demotedUntil - now : 0;
-                valid = left > 0 ? Math.min(valid, left) : valid;
-                // A call must claim the instance if choosing it begins a trial, or makes successes count again.
-                trials.set(i, entry.ignoresSuccess || (!panics && left <= 0 && (entry.ejections > 0 || entry.demoted)));
-            }
-        }
-        return new Snapshot(fit, trials, valid);
-    }
-
-    /**
-     * Claims the trial call of an ejected instance. Returns false if the snapshot that offered the trial is outdated.
-     */
-    synchronized boolean claim(Object[] group, int index, int snapshotVersion, long now) {
-        if (version != snapshotVersion) {
-            return false;
-        }
-        putOnTrial(group, index, now);
-        return true;
-    }
-
-    /** Leaves out the demoted instances, unless that leaves none, or fewer than the panic threshold. */
-    @GuardedBy("this")
-    private int[] preferred(Object[] group, int[] fit, long now) {
-        int[] working = new int[fit.length];
-        int count = 0;
-        for (int each : fit) {
-            Entry entry = entries.get(group[each]);
-            if (entry == null || !entry.isDemoted(now)) {
-                working[count++] = each;
-            }
-        }
-        return count == 0 || count == fit.length || panics || settings.panics(count, group.length)
-                ? fit
-                : Arrays.copyOf(working, count);
-    }
+    // ---- Choosing instances
 
     /** Picks one of several instances. Called with the lock held, so it must not run code of the application. */
     @FunctionalInterface
@@ -220,8 +193,6 @@ final class OutlierDetector {
         /** Returns one of the candidate indices, of which there is at least one. */
         int of(int[] candidates);
     }
-
-    // ---- Choosing instances
 
     /**
      * Chooses the instance that a call tries next.
@@ -232,7 +203,7 @@ final class OutlierDetector {
      * @return its index; -1 if all were tried
      */
     synchronized int choose(Object[] group, boolean[] tried, boolean[] down, Pick pick, long now) {
-        int[] fit = preferred(group, fit(group, tried, down, now), now);
+        int[] fit = withoutDemoted(group, fit(group, tried, down, now), now);
         if (fit.length == 0) {
             int[] doubtful = untried(tried);
             return doubtful.length == 0 ? -1 : pick.of(doubtful);
@@ -252,6 +223,49 @@ final class OutlierDetector {
             putOnTrial(group, each, now);
         }
         return fit.length > 0 ? fit : untried(tried);
+    }
+
+    /**
+     * The candidates for first attempts, valid while the {@link #version} stays the same.
+     *
+     * @param fit their indices; empty if only doubtful instances are left
+     * @param trials the indices that a call must {@link #claim}
+     * @param validNanos the time until an ejection or demotion ends; {@link Long#MAX_VALUE} if there is none
+     */
+    record Snapshot(int[] fit, BitSet trials, long validNanos) {}
+
+    /**
+     * Returns the candidates that {@link #choose} would pick from, so that calls can choose without taking the lock.
+     */
+    synchronized Snapshot snapshot(Object[] group, boolean[] excluded, boolean[] down, long now) {
+        int[] fit = withoutDemoted(group, fit(group, excluded, down, now), now);
+        BitSet trials = new BitSet();
+        long validNanos = Long.MAX_VALUE;
+        for (int i = 0; !clean && i < group.length; i++) {
+            Entry entry = entries.get(group[i]);
+            if (entry == null) {
+                continue;
+            }
+            long avoidedNanos = entry.avoidedNanos(now);
+            if (avoidedNanos > 0) {
+                validNanos = Math.min(validNanos, avoidedNanos);
+            }
+            // A call must claim the instance if choosing it begins a trial, or makes successes count again.
+            boolean beginsTrial = !panics && avoidedNanos <= 0 && entry.isSuspect();
+            trials.set(i, beginsTrial || entry.ignoresSuccess);
+        }
+        return new Snapshot(fit, trials, validNanos);
+    }
+
+    /**
+     * Claims the trial call of an ejected instance. Returns false if the snapshot that offered the trial is outdated.
+     */
+    synchronized boolean claim(Object[] group, int index, int snapshotVersion, long now) {
+        if (version != snapshotVersion) {
+            return false;
+        }
+        putOnTrial(group, index, now);
+        return true;
     }
 
     /** Returns the untried instances that are neither down nor kept away; in panic mode, all untried ones. */
@@ -276,6 +290,24 @@ final class OutlierDetector {
         return tooFew ? untried(tried) : Arrays.copyOf(fit, count);
     }
 
+    /** Leaves out the demoted instances, unless that leaves none, or fewer than the panic threshold. */
+    @GuardedBy("this")
+    private int[] withoutDemoted(Object[] group, int[] fit, long now) {
+        int[] working = new int[fit.length];
+        int count = 0;
+        for (int each : fit) {
+            Entry entry = entries.get(group[each]);
+            if (entry == null || !entry.isDemoted(now)) {
+                working[count++] = each;
+            }
+        }
+        boolean noneDemoted = count == fit.length;
+        if (count == 0 || noneDemoted || panics || settings.panics(count, group.length)) {
+            return fit;
+        }
+        return Arrays.copyOf(working, count);
+    }
+
     private static int[] untried(boolean[] tried) {
         int[] untried = new int[tried.length];
         int count = 0;
@@ -291,44 +323,21 @@ final class OutlierDetector {
     @GuardedBy("this")
     private void putOnTrial(Object[] group, int choice, long now) {
         Entry entry = entries.get(group[choice]);
-        if (entry != null) {
-            entry.ignoresSuccess = false;
-            if (entry.demoted && entry.demotedUntil - now <= 0) {
-                entry.demotedUntil = now + settings.ejectionNanos();
-            }
-            changed(entry);
+        if (entry == null) {
+            return;
         }
-        if (!panics && entry != null && entry.ejections > 0) {
+        entry.ignoresSuccess = false;
+        if (entry.demoted && !entry.isDemoted(now)) {
+            // The demotion has expired. Renew it, so that other calls prefer other instances during this one.
+            entry.demotedUntil = now + settings.ejectionNanos();
+        }
+        invalidateFor(entry);
+        if (!panics && entry.ejections > 0) {
             entry.onTrial = true;
+            // The trial excludes other calls only if the allowed share has room for that.
             if (countKeptAway(group, now) < settings.share(group.length)) {
                 entry.until = now + settings.ejectionNanos(entry.ejections);
             }
-        }
-    }
-
-    /** Returns true once when panic mode has begun, so that it is reported once. */
-    synchronized boolean isNewPanic() {
-        boolean began = panicUnreported;
-        panicUnreported = false;
-        return began;
-    }
-
-    /** Returns true for a demoted instance, but only once until its next success. */
-    synchronized boolean isNewDemotion(Object instance) {
-        Entry entry = entries.get(instance);
-        if (entry == null || !entry.demoted || entry.demotionReported) {
-            return false;
-        }
-        entry.demotionReported = true;
-        return true;
-    }
-
-    /** Ends the time for which an instance is ejected. Its record stays, so a failed trial ejects it for longer. */
-    synchronized void offerTrial(Object instance, long now) {
-        Entry entry = entries.get(instance);
-        if (entry != null) {
-            entry.until = now;
-            changed(entry);
         }
     }
 
@@ -341,7 +350,7 @@ final class OutlierDetector {
             return false;
         }
         entries.remove(instance);
-        changed(entry);
+        invalidateFor(entry);
         updateSummaryFlags();
         return entry.ejections > 0;
     }
@@ -380,7 +389,7 @@ final class OutlierDetector {
         if (away >= settings.share(group.length)) {
             entry.demoted = settings.maxEjectedPercent() > 0;
             entry.demotedUntil = now + settings.ejectionNanos();
-            changed(entry);
+            invalidateFor(entry);
             return null;
         }
         entry.demoted = false;
@@ -412,18 +421,45 @@ final class OutlierDetector {
         }
     }
 
+    /** Ends the time for which an instance is ejected. Its record stays, so a failed trial ejects it for longer. */
+    synchronized void offerTrial(Object instance, long now) {
+        Entry entry = entries.get(instance);
+        if (entry != null) {
+            entry.until = now;
+            invalidateFor(entry);
+        }
+    }
+
+    // ---- Reporting
+
+    /** Returns true once when panic mode has begun, so that it is reported once. */
+    synchronized boolean isNewPanic() {
+        boolean began = panicUnreported;
+        panicUnreported = false;
+        return began;
+    }
+
+    /** Returns true for a demoted instance, but only once until its next success. */
+    synchronized boolean isNewDemotion(Object instance) {
+        Entry entry = entries.get(instance);
+        if (entry == null || !entry.demoted || entry.demotionReported) {
+            return false;
+        }
+        entry.demotionReported = true;
+        return true;
+    }
+
     /** Returns the state of an instance, for monitoring. */
     synchronized Member view(Object instance, String name, long now) {
         Entry entry = entries.get(instance);
         if (entry == null) {
             return new Member(name, State.IN_USE, 0, 0, 0);
         }
-        State state = entry.onTrial || entry.isDemoted(now) || (entry.ejections > 0 && !entry.keptAway(now))
-                ? State.ON_TRIAL
-                : entry.keptAway(now) ? State.EJECTED : State.IN_USE;
-        long left = entry.keptAway(now) ? (entry.until - now) / 1_000_000 : 0;
-        return new Member(name, state, entry.failures, entry.ejections, left);
+        long leftMillis = entry.keptAway(now) ? (entry.until - now) / 1_000_000 : 0;
+        return new Member(name, entry.state(now), entry.failures, entry.ejections, leftMillis);
     }
+
+    // ---- Bookkeeping of the entries
 
     @GuardedBy("this")
     private boolean isKeptAway(Object instance, long now) {
@@ -443,18 +479,25 @@ final class OutlierDetector {
     /** Ends the ejections that are closest to their end, until no more than the allowed share is kept away. */
     @GuardedBy("this")
     private void limitExclusions(Object[] group, long now) {
-        for (int over = countKeptAway(group, now) - settings.share(group.length); over > 0; over--) {
-            Entry next = null;
-            for (Object instance : group) {
-                Entry each = entries.get(instance);
-                if (each != null && each.keptAway(now) && (next == null || each.until - next.until < 0)) {
-                    next = each;
-                }
-            }
+        int excess = countKeptAway(group, now) - settings.share(group.length);
+        for (int i = 0; i < excess; i++) {
+            Entry next = nextToReturn(group, now);
             if (next != null) {
                 next.until = now;
             }
         }
+    }
+
+    @GuardedBy("this")
+    private @Nullable Entry nextToReturn(Object[] group, long now) {
+        Entry next = null;
+        for (Object instance : group) {
+            Entry each = entries.get(instance);
+            if (each != null && each.keptAway(now) && (next == null || each.until - next.until < 0)) {
+                next = each;
+            }
+        }
+        return next;
     }
 
     @GuardedBy("this")

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One call of a pool, executed in the same way as a call of a guarded method. An attempt either invokes one member, or
- * is a {@link ConcurrentCall} of several members. As a layer, this object requests another attempt whenever its
- * {@link Failover} has another member to try.
+ * is a {@link ConcurrentCall} of several members. The {@link Failover} makes the decisions.
  *
- * <p>The first attempt normally runs without a {@link Run}. If it does not succeed at once, the {@link PooledMethod}
- * creates one. That calls {@link #after} with each outcome, and {@link #make} for each further attempt.
+ * <p>The <i>fast path</i> is {@link #call}: a first attempt that succeeds at once. Any other call takes the <i>slow
+ * path</i>, on which the {@link PooledMethod} creates a {@link Run} with this object as a {@link Layer}. The run calls
+ * {@link #after} with each outcome, and {@link #make} for each further attempt that {@code after} requests.
  */
 final class PoolCall implements PooledMethod.Call, Layer {
     private final Failover failover;
@@ -55,16 +55,13 @@ final class PoolCall implements PooledMethod.Call, Layer {
         if (failover.plan().isConcurrent()) {
             return path.start(this);
         }
-        Object result;
+        Object result = null;
         try {
             pendingMembers = failover.awaitMembers();
-            // Detour.TAKEN is no failure: it moves a first attempt that is not admitted to the slow path.
-            if (pendingMembers == null
-                    && AttemptMark.isUsed()
-                    && !path.firstAttempts().enter()) {
-                throw Detour.TAKEN;
+            if (pendingMembers == null) {
+                enterFirstAttempt();
+                result = make();
             }
-            result = pendingMembers == null ? make() : null;
         } catch (Throwable failure) {
             return failed(failure);
         }
@@ -80,21 +77,31 @@ final class PoolCall implements PooledMethod.Call, Layer {
         return result;
     }
 
+    /**
+     * Admits a first attempt to the fast path. Only a process that uses {@link AttemptMark}s needs to check.
+     *
+     * @throws Detour to move the attempt to the slow path; it is no failure
+     */
+    private void enterFirstAttempt() {
+        if (AttemptMark.isUsed() && !path.firstAttempts().enter()) {
+            throw Detour.TAKEN;
+        }
+    }
+
+    /** Credits and releases the member if the first result is complete and good, and returns whether it is. */
     private boolean succeedsAtOnce(@Nullable Object result) {
         Choice choice = Objects.requireNonNull(current);
         if (path.asynchronous() && !Gate.succeededAlready(result)) {
             return false;
         }
         try {
-            rejection = failover.assess(
-                    choice,
-                    path.asynchronous() && result instanceof CompletableFuture<?> done ? done.join() : result,
-                    null);
+            Object value = path.asynchronous() && result instanceof CompletableFuture<?> done ? done.join() : result;
+            rejection = failover.assess(choice, value, /* thrown= */ null);
         } catch (Throwable broken) {
             return false; // The layer will test the result again, and then fail the call.
         }
         if (rejection == null) {
-            choice.ended();
+            choice.release();
             succeeded(choice);
         }
         return rejection == null;
@@ -123,7 +130,7 @@ final class PoolCall implements PooledMethod.Call, Layer {
     public @Nullable Object make() throws Throwable {
         if (failover.plan().isConcurrent()) {
             ConcurrentCall race = new ConcurrentCall(failover, Objects.requireNonNull(run));
-            return path.asynchronous() ? race.begun() : race.await();
+            return path.asynchronous() ? race.launch() : race.await();
         }
         if (current == null) {
             current = failover.first();
@@ -159,14 +166,14 @@ final class PoolCall implements PooledMethod.Call, Layer {
         if (choice == null) {
             return PASS;
         }
-        choice.endAfter(call.rest(call.value()));
+        choice.releaseAfter(call.rest(call.value()));
         FailedAttempt attempt = rejection != null ? rejection : failover.assess(choice, call.value(), call.failure());
         rejection = null;
         if (attempt == null) {
             succeeded(choice);
             return PASS;
         }
-        if (!failover.failed(choice, attempt, !path.asynchronous())) {
+        if (!failover.failed(choice, attempt, /* callerWaits= */ !path.asynchronous())) {
             call.succeed(failover.deliver(attempt));
             return PASS;
         }
@@ -189,7 +196,7 @@ final class PoolCall implements PooledMethod.Call, Layer {
     public @Nullable Runnable abandoned() {
         Choice choice = endAttempt();
         if (choice != null) {
-            choice.ended();
+            choice.release();
             failover.abandoned(choice);
         }
         return null;

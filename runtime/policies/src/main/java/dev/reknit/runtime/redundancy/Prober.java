@@ -20,23 +20,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Probes the members of a group when they join and once in each interval, until it is stopped or the group is garbage
- * collected. A member has one probe at a time. Thread-safe.
+ * Runs the active health checks of a {@link Group}: it probes each member when it joins, and then once in each
+ * interval, until the prober is stopped or the group is garbage collected. Thread-safe.
  *
- * <p>A <i>round</i> is a timer task that probes every member. {@link #start} schedules the first, and each {@link
- * #round} the next. If the rounds move to another environment, a round of the old one recognizes by its number that it
- * is obsolete. A probe goes through {@link #probe}, {@link #prepareProbe} and {@link #ended}. The member's
- * {@link Pulse} collects the results, and decides when it goes up or down.
+ * <p>There are three parts, in this order:
  *
- * <p>{@link Group} calls {@link #hold} before it installs a roster, and {@link #joined} afterwards. The flags of a
- * {@link MemberRecord} mean:
- *
- * <ul>
- *   <li>{@code listed}: {@code hold} has seen the member, so it is not new in a later roster;
- *   <li>{@code starting}: it is new, and has not been found up yet;
- *   <li>{@code probed}: at least one of its probes has ended;
- *   <li>{@code down}: probes have found it down, and not up since.
- * </ul>
+ * <ol>
+ *   <li><i>New members.</i> Calls avoid a member while it is {@link MemberRecord#starting starting}, which lasts until
+ *       it is found up. They wait until their {@link Roster}, the current list of members, is <i>ready</i>: until
+ *       enough first probes have ended to choose a member.
+ *   <li><i>Rounds.</i> A round is a timer task that schedules the next round, and probes every member.
+ *   <li><i>Probes.</i> A probe races with its timeout; the first to end passes a result to {@link #ended}. The member's
+ *       {@link Pulse} decides from the results when it goes up or down, and {@link GroupHealth} applies that.
+ * </ol>
  */
 final class Prober {
     /**
@@ -64,116 +60,27 @@ final class Prober {
         this.group = group;
     }
 
-    /**
-     * Schedules the next round of probes, unless it is already scheduled. A call in a test moves the rounds to the
-     * test's environment, which may differ from the one in which the object was constructed.
-     */
-    synchronized void start(FieldPlan plan) {
-        Environment environment = plan.environment();
-        if (nextRound != null && environment != scheduledIn && environment != Environment.system()) {
-            nextRound.cancel();
-            forgetNextRound();
-        }
-        ProbePlan probe = plan.probe();
-        if (probe != null && nextRound == null && !stopped) {
-            scheduledIn = environment;
-            nextRound =
-                    schedule(new WeakReference<>(this), environment, probe.intervalNanos(), scheduledRoundNumber + 1);
-            scheduledRoundNumber++;
-        }
-    }
+    // ---- New members
 
-    /** Schedules a round. The timer holds the prober weakly, so that the group can be garbage collected. */
-    private static Cancellable schedule(
-            WeakReference<Prober> reference, Environment environment, long nanos, long number) {
-        long due = environment.clock().nanoTime() + nanos;
-        Runnable round = () -> {
-            Prober prober = reference.get();
-            if (prober != null) {
-                within(
-                        environment,
-                        () -> prober.round(
-                                environment, number, environment.clock().nanoTime() - due > nanos / 2));
-            }
-        };
-        if (environment.scheduler() != SystemTime.INSTANCE) {
-            return environment.scheduler().schedule(nanos, new Discardable(round, () -> {
-                Prober prober = reference.get();
-                if (prober != null) {
-                    prober.forgetNextRound();
-                }
-            }));
-        }
-        // Rounds go through a queue, because pools that were created together all become due at the same time.
-        Runnable supervised = Daemons.supervised(environment.scheduler(), round);
-        return Daemons.scheduleUpkeep(environment.scheduler(), nanos, () -> ProbeQueue.ROUNDS.add(supervised));
-    }
-
-    /** A timer that may be pending when a test ends. */
-    private record Discardable(Runnable whenDue, Runnable whenDiscarded) implements BackgroundTask {
-        @Override
-        public void run() {
-            whenDue.run();
-        }
-
-        @Override
-        public void discard() {
-            whenDiscarded.run();
-        }
-    }
-
-    /** Forgets the next round. A call in another environment starts the rounds again. */
-    private synchronized void forgetNextRound() {
-        nextRound = null;
-        scheduledIn = null;
-    }
-
-    /** Runs a callback of a timer or of another thread in the environment of its pool. */
-    static void within(Environment environment, Runnable callback) {
-        try (Environment.Binding ignored = environment == Environment.current() ? () -> {} : environment.bind()) {
-            callback.run();
-        }
-    }
-
-    void stop() {
-        synchronized (this) {
-            stopped = true;
-            if (nextRound != null) {
-                nextRound.cancel();
-            }
-        }
-        admitAll();
-    }
-
-    /** Marks all members as up, because no probe will do so any more. */
-    private void admitAll() {
-        Roster roster = group.latest();
-        if (roster != null) {
-            roster.records().stream()
-                    .filter(each -> !each.isUp())
-                    .forEach(each -> group.health(group.plan()).up(roster, each));
-            roster.ready.complete(null);
-        }
-    }
-
-    /** Marks the newly joined members of a roster as starting, so that calls avoid them until a probe succeeds. */
-    void hold(FieldPlan plan, Roster roster) {
+    /** Marks the new members of a roster as starting. Call it before the roster takes effect. */
+    void markNewMembers(FieldPlan plan, Roster roster) {
         if (plan.probe() != null && !stopped) {
             roster.records().stream().filter(each -> !each.listed).forEach(each -> each.starting = true);
         }
         roster.records().forEach(each -> each.listed = true);
     }
 
-    /** Probes the new members of a roster that has taken effect. */
-    void joined(FieldPlan plan, Roster roster, @Nullable Roster before) {
-        if (before != null) {
-            var unused = roster.ready.thenRun(() -> before.ready.complete(null));
+    /** Probes the new members of a roster that has taken effect, and marks it as ready if calls need not wait. */
+    void probeNewMembers(FieldPlan plan, Roster roster, @Nullable Roster previous) {
+        if (previous != null) {
+            // Calls may still be waiting for the previous roster.
+            var unused = roster.ready.thenRun(() -> previous.ready.complete(null));
             if (roster.records().stream().anyMatch(MemberRecord::isUp) && plan.strategy() != Strategy.VOTE) {
                 roster.ready.complete(null);
             }
         }
         checkReady(plan, roster);
-        roster.records().stream().filter(each -> each.starting && !each.probed).forEach(each -> probe(plan, each));
+        roster.records().stream().filter(Prober::awaitsFirstProbe).forEach(each -> probe(plan, each));
     }
 
     /**
@@ -182,7 +89,7 @@ final class Prober {
      */
     private static void checkReady(FieldPlan plan, Roster roster) {
         for (MemberRecord each : roster.records()) {
-            if (each.starting && !each.probed) {
+            if (awaitsFirstProbe(each)) {
                 return;
             }
             if (each.isUp() && plan.strategy() != Strategy.VOTE) {
@@ -192,8 +99,12 @@ final class Prober {
         roster.ready.complete(null);
     }
 
+    private static boolean awaitsFirstProbe(MemberRecord record) {
+        return record.starting && !record.probed;
+    }
+
     /** Blocks until a roster is ready, at most for the timeout of a probe. */
-    static void await(FieldPlan plan, Roster roster) {
+    static void awaitReady(FieldPlan plan, Roster roster) {
         ProbePlan probe = plan.probe();
         if (probe == null || roster.ready.isDone()) {
             return;
@@ -207,24 +118,78 @@ final class Prober {
         }
     }
 
+    // ---- Rounds
+
+    /**
+     * Schedules the next round of probes, unless it is already scheduled. A call in a test moves the rounds to the
+     * test's environment, which may differ from the one in which the object was constructed.
+     */
+    synchronized void start(FieldPlan plan) {
+        Environment environment = plan.environment();
+        if (nextRound != null && environment != scheduledIn && environment != Environment.system()) {
+            nextRound.cancel();
+            forgetNextRound();
+        }
+        ProbePlan probe = plan.probe();
+        if (probe != null && nextRound == null && !stopped) {
+            scheduledIn = environment;
+            nextRound = scheduleRound(
+                    new WeakReference<>(this), environment, probe.intervalNanos(), scheduledRoundNumber + 1);
+            scheduledRoundNumber++;
+        }
+    }
+
+    /** Schedules a round. The timer holds the prober weakly, so that the group can be garbage collected. */
+    private static Cancellable scheduleRound(
+            WeakReference<Prober> reference, Environment environment, long intervalNanos, long number) {
+        long due = environment.clock().nanoTime() + intervalNanos;
+        Runnable round = () -> {
+            Prober prober = reference.get();
+            if (prober != null) {
+                within(environment, () -> {
+                    boolean late = environment.clock().nanoTime() - due > intervalNanos / 2;
+                    prober.runRound(environment, number, late);
+                });
+            }
+        };
+        if (environment.scheduler() != SystemTime.INSTANCE) {
+            Runnable whenDiscarded = () -> {
+                Prober prober = reference.get();
+                if (prober != null) {
+                    prober.forgetNextRound();
+                }
+            };
+            return environment.scheduler().schedule(intervalNanos, new DiscardableTimer(round, whenDiscarded));
+        }
+        // Rounds go through a queue, because pools that were created together all become due at the same time.
+        Runnable supervised = Daemons.supervised(environment.scheduler(), round);
+        return Daemons.scheduleUpkeep(environment.scheduler(), intervalNanos, () -> ProbeQueue.ROUNDS.add(supervised));
+    }
+
     /** Schedules the next round, and probes each member. {@code late} means overdue by more than half an interval. */
-    private void round(Environment environment, long number, boolean late) {
+    private void runRound(Environment environment, long number, boolean late) {
         FieldPlan plan = group.plan();
         synchronized (this) {
             if (environment != scheduledIn || number != scheduledRoundNumber) {
-                return; // The rounds have moved while this one was starting, or it has already scheduled the next.
+                // Obsolete: the rounds have moved to another environment while this one was starting, or it has already
+                // scheduled the next.
+                return;
             }
             forgetNextRound();
             start(plan);
         }
         ProbePlan probe = plan.probe();
         if (probe == null || stopped) {
-            admitAll();
+            markAllUp();
             return;
         }
         Roster roster = group.present();
-        for (int i = 0; roster != null && i < roster.size(); i++) {
+        if (roster == null) {
+            return;
+        }
+        for (int i = 0; i < roster.size(); i++) {
             MemberRecord record = roster.record(i);
+            // With a PhiDetector, a member goes down by being silent for too long, which only a round can notice.
             String whyDown =
                     record.pulse(probe).judge(plan.environment().clock().nanoTime(), late);
             if (whyDown != null) {
@@ -234,6 +199,36 @@ final class Prober {
             probe(plan, record);
         }
     }
+
+    /** Forgets the next round. A call in another environment starts the rounds again. */
+    private synchronized void forgetNextRound() {
+        nextRound = null;
+        scheduledIn = null;
+    }
+
+    /** Ends the rounds for good. The results of running probes are ignored. */
+    void stop() {
+        synchronized (this) {
+            stopped = true;
+            if (nextRound != null) {
+                nextRound.cancel();
+            }
+        }
+        markAllUp();
+    }
+
+    /** Marks all members as up, because no probe will do so any more. */
+    private void markAllUp() {
+        Roster roster = group.latest();
+        if (roster != null) {
+            roster.records().stream()
+                    .filter(each -> !each.isUp())
+                    .forEach(each -> group.health(group.plan()).up(roster, each));
+            roster.ready.complete(null);
+        }
+    }
+
+    // ---- Probes
 
     /** Starts a probe of a member, unless the result of its previous one is pending. */
     private void probe(FieldPlan plan, MemberRecord record) {
@@ -246,7 +241,7 @@ final class Prober {
             if (pulse.underWay.get() >= MAX_UNDER_WAY) {
                 ended(plan, record, pulse, "earlier probes are still running, although they were interrupted");
             } else if (plan.environment().scheduler() == SystemTime.INSTANCE && probe.phi() == 0) {
-                // The queue is not used with phi, because the detector would mistake time spent in the queue for
+                // The queue is not used with a PhiDetector, which would mistake time spent in the queue for
                 // silence of the member.
                 ProbeQueue.PROBES.add(Daemons.supervised(
                         () -> prepareProbe(plan, record, pulse).runHere()));
@@ -263,8 +258,7 @@ final class Prober {
     private DetachedAttempt prepareProbe(FieldPlan plan, MemberRecord record, Pulse pulse) {
         ProbePlan probe = Objects.requireNonNull(plan.probe());
         Environment environment = plan.environment();
-        // The probe completes this with null or its failure, or the timer does with a timeout. It is cancelled, and
-        // nothing is recorded, if a test discards the timer.
+        // The result: null for a success, and otherwise a description of the failure or the timeout.
         CompletableFuture<@Nullable String> problem = new CompletableFuture<>();
         DetachedAttempt attempt =
                 new DetachedAttempt(CapturedContext.of(environment, plan.site().owner()), () -> {
@@ -275,17 +269,8 @@ final class Prober {
                         return problem.complete(Redaction.describe(failure));
                     }
                 });
-        Runnable timeUp = () -> {
-            if (problem.complete("a probe took longer than " + Nanos.text(probe.timeoutNanos()))) {
-                attempt.interrupt();
-            }
-        };
-        Cancellable timer = environment.scheduler().schedule(probe.timeoutNanos(), new Discardable(timeUp, () -> {
-            if (problem.cancel(false)) {
-                pulse.discarded();
-                attempt.interrupt();
-            }
-        }));
+        Cancellable timer =
+                environment.scheduler().schedule(probe.timeoutNanos(), timeout(probe, attempt, pulse, problem));
         problem.thenAccept(reason -> {
             try {
                 timer.cancel();
@@ -299,33 +284,81 @@ final class Prober {
         return attempt;
     }
 
+    /** Creates the timer task that fails and interrupts a probe. If a test discards it, no result is recorded. */
+    private static DiscardableTimer timeout(
+            ProbePlan probe, DetachedAttempt attempt, Pulse pulse, CompletableFuture<@Nullable String> problem) {
+        Runnable whenDue = () -> {
+            if (problem.complete("a probe took longer than " + Nanos.text(probe.timeoutNanos()))) {
+                attempt.interrupt();
+            }
+        };
+        Runnable whenDiscarded = () -> {
+            if (problem.cancel(false)) {
+                pulse.discarded();
+                attempt.interrupt();
+            }
+        };
+        return new DiscardableTimer(whenDue, whenDiscarded);
+    }
+
     /** Records the result of a probe; {@code problem} is null for a success. */
     private void ended(FieldPlan plan, MemberRecord record, Pulse pulse, @Nullable String problem) {
         if (stopped) {
             return;
         }
         Roster roster = Objects.requireNonNull(group.latest());
-        // Whether this result takes the member up or down.
-        boolean changed =
-                problem == null ? pulse.succeeded(plan.environment().clock().nanoTime()) : pulse.failed();
-        if (problem == null && changed) {
-            group.health(plan).offerTrialIfNeeded(roster, record);
-        }
-        if (problem == null && (changed || !record.down)) {
-            group.health(plan).up(roster, record);
-        } else if (problem != null && (changed || record.down)) {
-            group.health(plan).down(roster, record);
-        }
-        record.probed = true;
-        if (changed) {
-            plan.environment()
-                    .publish(
-                            problem == null
-                                    ? new InstanceEvent.Up(plan.site(), record.name())
-                                    : new InstanceEvent.Down(plan.site(), record.name(), problem));
+        if (problem == null) {
+            succeeded(plan, roster, record, pulse);
+        } else {
+            failed(plan, roster, record, pulse, problem);
         }
         // Read the roster again, because a roster that was installed in the meantime may have missed this probe's
         // result.
         checkReady(plan, Objects.requireNonNull(group.latest()));
+    }
+
+    private void succeeded(FieldPlan plan, Roster roster, MemberRecord record, Pulse pulse) {
+        boolean cameUp = pulse.succeeded(plan.environment().clock().nanoTime());
+        if (cameUp) {
+            group.health(plan).offerTrialIfNeeded(roster, record);
+        }
+        if (cameUp || !record.down) {
+            group.health(plan).up(roster, record);
+        }
+        record.probed = true;
+        if (cameUp) {
+            plan.environment().publish(new InstanceEvent.Up(plan.site(), record.name()));
+        }
+    }
+
+    private void failed(FieldPlan plan, Roster roster, MemberRecord record, Pulse pulse, String problem) {
+        boolean wentDown = pulse.failed();
+        if (wentDown || record.down) {
+            group.health(plan).down(roster, record);
+        }
+        record.probed = true;
+        if (wentDown) {
+            plan.environment().publish(new InstanceEvent.Down(plan.site(), record.name(), problem));
+        }
+    }
+
+    /** Runs a callback of a timer or of another thread in the environment of its pool. */
+    static void within(Environment environment, Runnable callback) {
+        try (Environment.Binding ignored = environment == Environment.current() ? () -> {} : environment.bind()) {
+            callback.run();
+        }
+    }
+
+    /** A timer task that a test discards if it is still pending when the test ends. */
+    private record DiscardableTimer(Runnable whenDue, Runnable whenDiscarded) implements BackgroundTask {
+        @Override
+        public void run() {
+            whenDue.run();
+        }
+
+        @Override
+        public void discard() {
+            whenDiscarded.run();
+        }
     }
 }

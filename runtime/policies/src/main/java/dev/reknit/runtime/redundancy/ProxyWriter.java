@@ -12,14 +12,14 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the class file of a {@link Front} subclass, and loads it as a hidden class next to the class that declares the
  * field. {@link Front} shows the form of the generated code. The bytecode is written by hand, because the runtime has
- * no class file library and only about a dozen instructions are needed.
+ * no class file library and only about a dozen instructions are needed. Trailing comments name the items of the class
+ * file as chapter 4 of the JVM specification does.
  */
 final class ProxyWriter {
     private static final String FRONT = Front.class.getName().replace('.', '/');
@@ -30,6 +30,15 @@ final class ProxyWriter {
 
     private static final MethodType CONSTRUCTOR = MethodType.methodType(void.class, Object.class, Method[].class);
 
+    private static final int ACC_SUPER = 0x20;
+    private static final int ACC_SYNTHETIC = 0x1000;
+
+    // The tags of a stack map (JVMS 4.7.4).
+    private static final int APPEND_ONE_LOCAL_FRAME = 252;
+    private static final int SAME_LOCALS_ONE_STACK_ITEM_FRAME = 247;
+    private static final int OBJECT_VARIABLE = 7;
+
+    // Opcodes.
     private static final int SIPUSH = 17;
     private static final int ILOAD = 21;
     private static final int ALOAD = 25;
@@ -50,7 +59,7 @@ final class ProxyWriter {
 
     private final Class<?> type;
     private final String name;
-    private final ConstantPool pool = new ConstantPool();
+    private final ProxyConstantPool pool = new ProxyConstantPool();
 
     private ProxyWriter(Class<?> type, String name) {
         this.type = type;
@@ -125,14 +134,13 @@ final class ProxyWriter {
     private byte[] write(Method[] methods) throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(body);
-        out.writeShort(Modifier.FINAL | 0x20 | 0x1000); // The access flags ACC_FINAL, ACC_SUPER and ACC_SYNTHETIC.
-        out.writeShort(pool.type(name));
-        out.writeShort(pool.type(FRONT));
-        out.writeShort(1);
+        out.writeShort(Modifier.FINAL | ACC_SUPER | ACC_SYNTHETIC);
+        out.writeShort(pool.type(name)); // this_class
+        out.writeShort(pool.type(FRONT)); // super_class
+        out.writeShort(1); // interfaces_count
         out.writeShort(pool.type(internal(type)));
-        out.writeShort(0);
-        // Above: this class, its superclass, one interface and no fields. Below: the methods, and no attributes.
-        out.writeShort(methods.length + 1);
+        out.writeShort(0); // fields_count
+        out.writeShort(methods.length + 1); // methods_count, with the constructor
         writeMethod(out, "<init>", CONSTRUCTOR.toMethodDescriptorString(), constructor());
         for (int i = 0; i < methods.length; i++) {
             MethodType shape = MethodType.methodType(methods[i].getReturnType(), methods[i].getParameterTypes());
@@ -142,11 +150,13 @@ final class ProxyWriter {
                     shape.toMethodDescriptorString(),
                     new Code(methods[i], i).toCodeAttribute());
         }
-        out.writeShort(0);
+        out.writeShort(0); // attributes_count
+
+        // The constant pool precedes the body in the file, but is complete only now.
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         DataOutputStream file = new DataOutputStream(all);
         file.writeInt(0xCAFEBABE);
-        file.writeShort(0);
+        file.writeShort(0); // minor_version
         file.writeShort(JAVA_11);
         pool.write(file);
         body.writeTo(file);
@@ -157,27 +167,28 @@ final class ProxyWriter {
         out.writeShort(Modifier.PUBLIC);
         out.writeShort(pool.text(method));
         out.writeShort(pool.text(descriptor));
-        out.writeShort(1);
+        out.writeShort(1); // attributes_count
         out.writeShort(pool.text("Code"));
         out.writeInt(code.length);
         out.write(code);
     }
 
+    /** Returns the Code attribute of the constructor, which passes its two arguments to the superclass. */
     private byte[] constructor() throws IOException {
         ByteArrayOutputStream code = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(code);
-        out.writeShort(3);
-        out.writeShort(3);
-        out.writeInt(10); // The length of the code, after the sizes of the stack and the local variables.
+        out.writeShort(3); // max_stack
+        out.writeShort(3); // max_locals
+        out.writeInt(10); // code_length
         for (int local = 0; local < 3; local++) {
             out.writeByte(ALOAD);
             out.writeByte(local);
         }
         out.writeByte(INVOKESPECIAL);
-        out.writeShort(pool.method(FRONT, "<init>", CONSTRUCTOR.toMethodDescriptorString(), false));
+        out.writeShort(pool.method(FRONT, "<init>", CONSTRUCTOR.toMethodDescriptorString()));
         out.writeByte(RETURN);
-        out.writeShort(0);
-        out.writeShort(0);
+        out.writeShort(0); // exception_table_length
+        out.writeShort(0); // attributes_count
         return code.toByteArray();
     }
 
@@ -198,6 +209,14 @@ final class ProxyWriter {
 
         private final int failure;
 
+        // Offsets in the code, which are set as it is emitted: the jump to the slow path, the range that the exception
+        // handler covers, and the two jump targets.
+        private int jumpAt;
+        private int tryStart;
+        private int tryEnd;
+        private int slowPathStart;
+        private int handlerStart;
+
         Code(Method method, int number) {
             this.method = method;
             this.number = number;
@@ -212,142 +231,109 @@ final class ProxyWriter {
          * through {@code Front.call}, and the exception handler of the direct call.
          */
         byte[] toCodeAttribute() throws IOException {
-            boolean hasDirectCall = !PooledMethod.isAsynchronous(method)
+            if (!allowsDirectCall()) {
+                emitSlowPath();
+                return attribute(bytes.toByteArray(), /* hasDirectCall= */ false);
+            }
+            emitDirectCall();
+            emitSlowPath();
+            emitHandler();
+            byte[] code = bytes.toByteArray();
+            int jumpOffset = slowPathStart - jumpAt;
+            code[jumpAt + 1] = (byte) (jumpOffset >> 8);
+            code[jumpAt + 2] = (byte) jumpOffset;
+            return attribute(code, /* hasDirectCall= */ true);
+        }
+
+        private boolean allowsDirectCall() {
+            return !PooledMethod.isAsynchronous(method)
                     && !Consumables.areOf(method)
                     && Arrays.stream(method.getParameters()).noneMatch(each -> each.isAnnotationPresent(Key.class));
-            int begin = 0;
-            int end = 0;
-            int branch = 0;
-            if (hasDirectCall) {
-                emitCallOnThis("first", "()Ljava/lang/Object;");
-                local(ASTORE, instance);
-                local(ALOAD, instance);
-                branch = bytes.size();
-                op(IFNULL, 0);
-                begin = bytes.size();
-                callInstance();
-                if (!result.isPrimitive()) {
-                    checkResult();
-                }
-                end = bytes.size();
-                local(ALOAD, 0);
-                local(ALOAD, instance);
-                op(INVOKEVIRTUAL, pool.method(FRONT, "succeeded", "(Ljava/lang/Object;)V", false));
-                emitReturn();
+        }
+
+        private void emitDirectCall() {
+            emitCallOnThis("first", "()Ljava/lang/Object;");
+            local(ASTORE, instance);
+            local(ALOAD, instance);
+            jumpAt = bytes.size();
+            op(IFNULL, 0); // The offset is filled in once the slow path has been emitted.
+            tryStart = bytes.size();
+            emitInstanceCall();
+            if (!result.isPrimitive()) {
+                emitResultCheck();
             }
-            int slow = bytes.size();
+            tryEnd = bytes.size();
+            local(ALOAD, 0);
+            local(ALOAD, instance);
+            op(INVOKEVIRTUAL, pool.method(FRONT, "succeeded", "(Ljava/lang/Object;)V"));
+            emitReturn();
+        }
+
+        private void emitSlowPath() {
+            slowPathStart = bytes.size();
             local(ALOAD, 0);
             op(SIPUSH, number);
-            arguments();
-            op(INVOKEVIRTUAL, pool.method(FRONT, "call", "(I[Ljava/lang/Object;)Ljava/lang/Object;", false));
+            emitArgumentArray();
+            op(INVOKEVIRTUAL, pool.method(FRONT, "call", "(I[Ljava/lang/Object;)Ljava/lang/Object;"));
             emitConvertAndReturn();
-            int handler = bytes.size();
-            if (hasDirectCall) {
-                local(ASTORE, failure);
-                local(ALOAD, 0);
-                local(ALOAD, instance);
-                local(ALOAD, failure);
-                op(SIPUSH, number);
-                arguments();
-                op(
-                        INVOKEVIRTUAL,
-                        pool.method(
-                                FRONT,
-                                "failed",
-                                "(Ljava/lang/Object;Ljava/lang/Throwable;I[Ljava/lang/Object;)Ljava/lang/Object;",
-                                false));
-                emitConvertAndReturn();
-            }
-            byte[] code = bytes.toByteArray();
-            if (hasDirectCall) {
-                // Fill in the offset by which IFNULL jumps to the slow path.
-                code[branch + 1] = (byte) ((slow - branch) >> 8);
-                code[branch + 2] = (byte) (slow - branch);
-            }
-            return attribute(code, hasDirectCall, new int[] {begin, end, slow, handler});
         }
 
-        /**
-         * Builds the Code attribute: the bytecode with its sizes, its exception handler, and the stack map frames of
-         * the two jump targets. {@code at} holds four offsets: the start and the end of the range that the handler
-         * covers, the slow path, and the handler.
-         */
-        private byte[] attribute(byte[] code, boolean hasDirectCall, int[] at) throws IOException {
-            ByteArrayOutputStream attribute = new ByteArrayOutputStream();
-            DataOutputStream out = new DataOutputStream(attribute);
-            out.writeShort(instance + 12); // An upper bound of the stack size.
-            out.writeShort(failure + 1);
-            out.writeInt(code.length);
-            out.write(code);
-            if (!hasDirectCall) {
-                out.writeShort(0);
-                out.writeShort(0);
-                return attribute.toByteArray();
-            }
-            out.writeShort(1);
-            // The only entry of the exception table: start, end, handler, and 0 to catch everything.
-            out.writeShort(at[0]);
-            out.writeShort(at[1]);
-            out.writeShort(at[3]);
-            out.writeShort(0);
-            out.writeShort(1);
-            out.writeShort(pool.text("StackMapTable"));
-            out.writeInt(2 + 6 + 6); // The length: a count, and two frames.
-            out.writeShort(2);
-            out.writeByte(252); // An append frame, with one more local variable than at the start of the method.
-            out.writeShort(at[2]);
-            out.writeByte(7);
-            out.writeShort(pool.type(OBJECT));
-            out.writeByte(247); // A frame with the same local variables, and the failure on the stack.
-            out.writeShort(at[3] - at[2] - 1);
-            out.writeByte(7);
-            out.writeShort(pool.type("java/lang/Throwable"));
-            return attribute.toByteArray();
+        private void emitHandler() {
+            handlerStart = bytes.size();
+            local(ASTORE, failure);
+            local(ALOAD, 0);
+            local(ALOAD, instance);
+            local(ALOAD, failure);
+            op(SIPUSH, number);
+            emitArgumentArray();
+            String shape = "(Ljava/lang/Object;Ljava/lang/Throwable;I[Ljava/lang/Object;)Ljava/lang/Object;";
+            op(INVOKEVIRTUAL, pool.method(FRONT, "failed", shape));
+            emitConvertAndReturn();
         }
 
-        private void checkResult() {
+        private void emitInstanceCall() {
+            local(ALOAD, 0);
+            local(ALOAD, instance);
+            op(INVOKEVIRTUAL, pool.method(FRONT, "reknit$instance", "(Ljava/lang/Object;)Ljava/lang/Object;"));
+            op(CHECKCAST, pool.type(internal(type)));
+            int slot = 1;
+            for (Class<?> each : parameters) {
+                local(ILOAD + opcodeOffset(each), slot);
+                slot += slots(each);
+            }
+            String shape = MethodType.methodType(result, parameters).toMethodDescriptorString();
+            op(INVOKEINTERFACE, pool.interfaceMethod(internal(type), method.getName(), shape));
+            bytes.write(slot); // INVOKEINTERFACE also takes the number of argument slots, and a zero.
+            bytes.write(0);
+        }
+
+        private void emitResultCheck() {
             bytes.write(DUP);
             local(ALOAD, 0);
             bytes.write(SWAP);
             local(ALOAD, instance);
             op(SIPUSH, number);
-            op(INVOKEVIRTUAL, pool.method(FRONT, "reknit$check", "(Ljava/lang/Object;Ljava/lang/Object;I)V", false));
-        }
-
-        private void callInstance() {
-            local(ALOAD, 0);
-            local(ALOAD, instance);
-            op(INVOKEVIRTUAL, pool.method(FRONT, "reknit$instance", "(Ljava/lang/Object;)Ljava/lang/Object;", false));
-            op(CHECKCAST, pool.type(internal(type)));
-            int slot = 1;
-            for (Class<?> each : parameters) {
-                local(ILOAD + kind(each), slot);
-                slot += slots(each);
-            }
-            String shape = MethodType.methodType(result, parameters).toMethodDescriptorString();
-            op(INVOKEINTERFACE, pool.method(internal(type), method.getName(), shape, true));
-            bytes.write(slot);
-            bytes.write(0);
+            op(INVOKEVIRTUAL, pool.method(FRONT, "reknit$check", "(Ljava/lang/Object;Ljava/lang/Object;I)V"));
         }
 
         private void emitCallOnThis(String called, String shape) {
             local(ALOAD, 0);
-            op(INVOKEVIRTUAL, pool.method(FRONT, called, shape, false));
+            op(INVOKEVIRTUAL, pool.method(FRONT, called, shape));
         }
 
         /** Leaves an array with all arguments on the stack. */
-        private void arguments() {
+        private void emitArgumentArray() {
             op(SIPUSH, parameters.length);
             op(ANEWARRAY, pool.type(OBJECT));
             int slot = 1;
             for (int i = 0; i < parameters.length; i++) {
                 bytes.write(DUP);
                 op(SIPUSH, i);
-                local(ILOAD + kind(parameters[i]), slot);
+                local(ILOAD + opcodeOffset(parameters[i]), slot);
                 if (parameters[i].isPrimitive()) {
                     Class<?> box = OwnerMethod.boxed(parameters[i]);
                     String shape = MethodType.methodType(box, parameters[i]).toMethodDescriptorString();
-                    op(INVOKESTATIC, pool.method(internal(box), "valueOf", shape, false));
+                    op(INVOKESTATIC, pool.method(internal(box), "valueOf", shape));
                 }
                 bytes.write(AASTORE);
                 slot += slots(parameters[i]);
@@ -362,7 +348,7 @@ final class ProxyWriter {
                 String box = internal(OwnerMethod.boxed(result));
                 op(CHECKCAST, pool.type(box));
                 String shape = MethodType.methodType(result).toMethodDescriptorString();
-                op(INVOKEVIRTUAL, pool.method(box, result.getName() + "Value", shape, false));
+                op(INVOKEVIRTUAL, pool.method(box, result.getName() + "Value", shape));
             } else if (result != Object.class) {
                 op(CHECKCAST, pool.type(internal(result)));
             }
@@ -370,7 +356,7 @@ final class ProxyWriter {
         }
 
         private void emitReturn() {
-            bytes.write(result == void.class ? RETURN : IRETURN + kind(result));
+            bytes.write(result == void.class ? RETURN : IRETURN + opcodeOffset(result));
         }
 
         private void local(int operation, int slot) {
@@ -384,57 +370,64 @@ final class ProxyWriter {
             bytes.write(operand);
         }
 
+        /** Builds the Code attribute. Only a direct call needs an exception table and a stack map. */
+        private byte[] attribute(byte[] code, boolean hasDirectCall) throws IOException {
+            ByteArrayOutputStream attribute = new ByteArrayOutputStream();
+            DataOutputStream out = new DataOutputStream(attribute);
+            out.writeShort(instance + 12); // max_stack; an upper bound
+            out.writeShort(failure + 1); // max_locals
+            out.writeInt(code.length);
+            out.write(code);
+            if (hasDirectCall) {
+                writeExceptionTable(out);
+                out.writeShort(1); // attributes_count
+                writeStackMap(out);
+            } else {
+                out.writeShort(0); // exception_table_length
+                out.writeShort(0); // attributes_count
+            }
+            return attribute.toByteArray();
+        }
+
+        private void writeExceptionTable(DataOutputStream out) throws IOException {
+            out.writeShort(1); // exception_table_length
+            out.writeShort(tryStart);
+            out.writeShort(tryEnd);
+            out.writeShort(handlerStart);
+            out.writeShort(0); // catch_type: everything
+        }
+
+        /** Writes the frames of the two jump targets. */
+        private void writeStackMap(DataOutputStream out) throws IOException {
+            out.writeShort(pool.text("StackMapTable"));
+            out.writeInt(2 + 6 + 6); // attribute_length: a count, and two frames
+            out.writeShort(2); // number_of_entries
+
+            // The slow path has the instance as a further local variable.
+            out.writeByte(APPEND_ONE_LOCAL_FRAME);
+            out.writeShort(slowPathStart);
+            out.writeByte(OBJECT_VARIABLE);
+            out.writeShort(pool.type(OBJECT));
+
+            // The handler also has the failure on the stack.
+            out.writeByte(SAME_LOCALS_ONE_STACK_ITEM_FRAME);
+            out.writeShort(handlerStart - slowPathStart - 1); // offset_delta
+            out.writeByte(OBJECT_VARIABLE);
+            out.writeShort(pool.type("java/lang/Throwable"));
+        }
+
         /** Returns the offset of a type's load or return opcode from the opcode for int. */
-        private static int kind(Class<?> type) {
+        private static int opcodeOffset(Class<?> type) {
             if (!type.isPrimitive()) {
                 return 4;
             }
-            return type == long.class ? 1 : type == float.class ? 2 : type == double.class ? 3 : 0;
-        }
-    }
-
-    /**
-     * The constant pool of the class file, which holds each constant only once. A constant is a list that begins with
-     * its tag: 1 for Utf8, 7 for Class, 10 for Methodref, 11 for InterfaceMethodref and 12 for NameAndType.
-     */
-    private static final class ConstantPool {
-        private final Map<List<Object>, Integer> indices = new LinkedHashMap<>();
-
-        int text(String text) {
-            return add(1, text);
-        }
-
-        int type(String internalName) {
-            return add(7, text(internalName));
-        }
-
-        int method(String owner, String name, String descriptor, boolean isInterface) {
-            int nameAndType = add(12, text(name), text(descriptor));
-            return add(isInterface ? 11 : 10, type(owner), nameAndType);
-        }
-
-        private int add(Object... constant) {
-            List<Object> key = List.of(constant);
-            Integer known = indices.get(key);
-            if (known == null) {
-                known = indices.size() + 1;
-                indices.put(key, known);
+            if (type == long.class) {
+                return 1;
             }
-            return known;
-        }
-
-        void write(DataOutputStream out) throws IOException {
-            out.writeShort(indices.size() + 1);
-            for (List<Object> each : indices.keySet()) {
-                out.writeByte((Integer) each.get(0));
-                for (Object part : each.subList(1, each.size())) {
-                    if (part instanceof String text) {
-                        out.writeUTF(text);
-                    } else {
-                        out.writeShort((Integer) part);
-                    }
-                }
+            if (type == float.class) {
+                return 2;
             }
+            return type == double.class ? 3 : 0;
         }
     }
 }

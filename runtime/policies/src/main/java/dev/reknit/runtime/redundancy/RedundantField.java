@@ -123,10 +123,7 @@ public final class RedundantField {
         return known != null && known.isCurrent() ? known : link();
     }
 
-    /**
-     * Builds the plan for the current environment and configuration. An invalid configuration is reported, and the
-     * previous plan, or the annotation as written, stays in effect.
-     */
+    /** Returns the plan of the current environment, and builds it if it is missing or outdated. */
     private FieldPlan link() {
         Environment environment = Environment.current();
         AtomicReference<@Nullable FieldPlan> latest = environment
@@ -135,30 +132,39 @@ public final class RedundantField {
                 .plan();
         FieldPlan known = latest.get();
         if (known == null || !known.isCurrent()) {
-            Redundant written = field().getAnnotation(Redundant.class);
-            if (written == null) {
-                throw new IllegalStateException(
-                        site + " has no annotation @Redundant at run time; weave the class again");
-            }
-            int version = GuardedField.configurationVersion();
-            GuardedField configured = new GuardedField(lookup, field(), environment, true);
-            try {
-                known = FieldPlan.of(lookup, site, field(), configured, written);
-                known.activate(version);
-            } catch (IllegalArgumentException invalid) {
-                known = known != null
-                        ? known
-                        : FieldPlan.of(
-                                lookup, site, field(), new GuardedField(lookup, field(), environment, false), written);
-                known.activate(version);
-                configured.reject(invalid);
-            }
+            known = build(environment, known);
             latest.set(known);
         }
         // Cache only the plan of the system environment, because the class would otherwise keep a test's environment
         // alive.
         plan = environment == Environment.system() ? known : null;
         return known;
+    }
+
+    /**
+     * Builds and activates the plan for the current configuration. An invalid configuration is reported, and the
+     * previous plan, or else the annotation as written, stays in effect.
+     */
+    private FieldPlan build(Environment environment, @Nullable FieldPlan previous) {
+        Redundant written = field().getAnnotation(Redundant.class);
+        if (written == null) {
+            throw new IllegalStateException(site + " has no annotation @Redundant at run time; weave the class again");
+        }
+        int version = GuardedField.configurationVersion();
+        GuardedField configured = new GuardedField(lookup, field(), environment, true);
+        FieldPlan result = previous;
+        try {
+            result = FieldPlan.of(lookup, site, field(), configured, written);
+            result.activate(version);
+        } catch (IllegalArgumentException invalid) {
+            if (result == null) {
+                result = FieldPlan.of(
+                        lookup, site, field(), new GuardedField(lookup, field(), environment, false), written);
+            }
+            result.activate(version);
+            configured.reject(invalid);
+        }
+        return result;
     }
 
     /** The plan of the field in one environment. */

@@ -121,7 +121,7 @@ public final class ReplicaPool {
 
         /** Records a failure of a replica. */
         public void failed(int replica, Throwable failure) {
-            failover.note(
+            failover.recordFault(
                     failover.choice(replica),
                     failure instanceof ResultRejectedException ? Fault.WRONG : Fault.THREW,
                     failure);
@@ -160,7 +160,7 @@ public final class ReplicaPool {
                 if (majority.get(each.choice().index())) {
                     failover.succeeded(each.choice());
                 } else if (failure != null) {
-                    failover.note(each.choice(), Fault.THREW, failure);
+                    failover.recordFault(each.choice(), Fault.THREW, failure);
                 } else {
                     failover.dissented(each, best);
                 }

@@ -53,6 +53,7 @@ final class Roster {
         MemberRecord[] records = new MemberRecord[instances.length];
         Set<String> names = new HashSet<>();
         Set<Integer> seeds = new HashSet<>();
+        // Carry the known records over first, so that the new ids can be made unique among all.
         for (int i = 0; i < records.length; i++) {
             MemberRecord record = known.get(instances[i]);
             if (record != null && record.isOf(discovered.get(instances[i]))) {
@@ -69,7 +70,7 @@ final class Roster {
                 if (member != null) {
                     member.joinPool(plan.lendsResources());
                 }
-                if (before != null) {
+                if (before != null) { // It joins a running group, whose load and state it does not have yet.
                     records[i].warmUp(now);
                     records[i].behind = true;
                 }
@@ -103,27 +104,31 @@ final class Roster {
         if (given == fixed) {
             return true;
         }
-        if (InstanceReader.isIndexed(given)) {
-            List<?> list = (List<?>) given;
-            int size = list.size();
-            if (size != instances.length) {
-                return false;
-            }
-            try {
-                for (int i = 0; i < size; i++) {
-                    if (list.get(i) != instances[i]) {
-                        return false;
-                    }
-                }
-            } catch (IndexOutOfBoundsException shrunk) {
-                return false;
-            }
-            if (InstanceReader.isFixed(given)) {
-                fixed = given;
-            }
-            return true;
+        if (!InstanceReader.isIndexed(given)) {
+            return given instanceof Object[] array && holds(array);
         }
-        return given instanceof Object[] array && holds(array);
+        boolean same = holdsList((List<?>) given);
+        if (same && InstanceReader.isFixed(given)) {
+            fixed = given;
+        }
+        return same;
+    }
+
+    private boolean holdsList(List<?> list) {
+        int size = list.size();
+        if (size != instances.length) {
+            return false;
+        }
+        try {
+            for (int i = 0; i < size; i++) {
+                if (list.get(i) != instances[i]) {
+                    return false;
+                }
+            }
+        } catch (IndexOutOfBoundsException shrunk) {
+            return false;
+        }
+        return true;
     }
 
     private boolean holds(Object[] array) {

@@ -7,12 +7,19 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** The members that first attempts go to, precomputed so that a call needs no lock and no allocation. Immutable. */
+/**
+ * The members that first attempts go to, precomputed so that a call needs no lock and no allocation. Immutable.
+ *
+ * <p>A rotation has a {@link Slot} for each member that was fit when it was computed. It is <i>valid</i> until the
+ * {@link OutlierDetector} changes its version, the plan is replaced, or an ejection or demotion ends. It is
+ * <i>fixed</i> if the source always supplies the same members, so that calls need not read the source.
+ */
 final class Rotation {
     private final FieldPlan plan;
     private final Roster roster;
     private final OutlierDetector ejections;
     private final Strategy strategy;
+    /** The version of {@link #ejections} from which this rotation was computed. */
     private final int version;
 
     /** The roster positions of the members in {@link #slots}, in ascending order. */
@@ -40,7 +47,6 @@ final class Rotation {
             int index,
             boolean counted,
             boolean trial,
-
             FieldPlan plan,
             Roster roster) {}
 

@@ -155,16 +155,21 @@ record Selector(
         int hash = hash(wanted);
         double highest = Double.NEGATIVE_INFINITY;
         for (int each : candidates) {
-            double drawn = fraction(hash, roster.record(each).id().seed());
-            double score = weights == null
-                    ? drawn
-                    : weight(each) == 0 ? Double.NEGATIVE_INFINITY : -weight(each) / Math.log(drawn);
+            double score = score(each, fraction(hash, roster.record(each).id().seed()));
             if (score > highest) {
                 highest = score;
                 best = each;
             }
         }
         return best;
+    }
+
+    /** Scales the hash of a key and an instance by the instance's weight. */
+    private double score(int index, double hashFraction) {
+        if (weights == null) {
+            return hashFraction;
+        }
+        return weight(index) == 0 ? Double.NEGATIVE_INFINITY : -weight(index) / Math.log(hashFraction);
     }
 
     /**

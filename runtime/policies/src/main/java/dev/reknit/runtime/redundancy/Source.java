@@ -111,7 +111,7 @@ final class Source {
     }
 
     /** Returns whether the source can never supply other instances than those in the given list. */
-    boolean isForGood(Object given) {
+    boolean isConstant(Object given) {
         return isFinal && InstanceReader.isFixed(given);
     }
 
