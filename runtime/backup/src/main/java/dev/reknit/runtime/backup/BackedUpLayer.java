@@ -216,7 +216,10 @@ final class BackedUpLayer implements Layer {
                 if (hasEnded) {
                     throw failure("was not called, since its caller is no longer waiting", null);
                 }
-                for (Path each : isBackedUp ? List.<Path>of() : paths) {
+                if (isBackedUp) {
+                    return;
+                }
+                for (Path each : paths) {
                     FileSavepoint savepoint = openWhenUnlocked(each);
                     savepoints.add(savepoint);
                     IoThread.call(() -> {

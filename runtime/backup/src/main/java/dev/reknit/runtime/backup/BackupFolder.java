@@ -88,10 +88,10 @@ final class BackupFolder extends ReadFolder {
             chunk = chunk == null ? reader.bytes(id) : chunk;
             cached.put(id, chunk);
             cachedBytes += chunk.length;
-            for (Iterator<byte[]> oldest = cached.values().iterator();
-                    cachedBytes > MAX_CACHED_BYTES;
-                    oldest.remove()) {
+            Iterator<byte[]> oldest = cached.values().iterator();
+            while (cachedBytes > MAX_CACHED_BYTES) {
                 cachedBytes -= oldest.next().length;
+                oldest.remove();
             }
         }
         return chunk;

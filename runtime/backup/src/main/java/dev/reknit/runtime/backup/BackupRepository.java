@@ -186,7 +186,8 @@ public final class BackupRepository implements AutoCloseable {
         }
         String id = id();
         // Without an id, the repository is missing only if the folder has no files of backups either.
-        if (id.isEmpty() ? names.stream().noneMatch(BackupFile::isStored) : !id.equals(knownId)) {
+        boolean isMissing = id.isEmpty() ? names.stream().noneMatch(BackupFile::isStored) : !id.equals(knownId);
+        if (isMissing) {
             throw new StoreException(
                     "The backup repository " + knownId + " is missing in " + folder
                             + (id.isEmpty() ? "" : ", which has repository " + id)
@@ -226,10 +227,11 @@ public final class BackupRepository implements AutoCloseable {
         if (!(folder instanceof DiskFolder || folder instanceof ReadOnlyFolder)) {
             return any -> false;
         }
-        return operation(
-                        "find them",
-                        () -> FileAttributes.real(
-                                folder instanceof DiskFolder disk ? disk.path() : Path.of(folder.toString())))::equals;
+        Path own = operation("find them", () -> {
+            Path path = folder instanceof DiskFolder disk ? disk.path() : Path.of(folder.toString());
+            return FileAttributes.real(path);
+        });
+        return own::equals;
     }
 
     Backup backUp(Path source, Predicate<Path> leftOut, BackupOptions options) {
@@ -405,10 +407,9 @@ public final class BackupRepository implements AutoCloseable {
      * @hidden Internal; not part of the API.
      */
     public Backup lastOfWholeFolder(Backup backup) {
-        // A negative otherBytes marks a backup of only the store.
         return catalog().of(backup.source()).stream()
                 .filter(each ->
-                        each.number() <= backup.number() && each.origin().otherBytes() >= 0)
+                        each.number() <= backup.number() && each.origin().coversFolder())
                 .map(Manifest::backup)
                 .reduce(backup, (one, later) -> later);
     }
@@ -459,13 +460,7 @@ public final class BackupRepository implements AutoCloseable {
                     ? FileAttributes.real(target)
                     : target.toAbsolutePath().normalize();
             Manifest manifest = storage.catalog().get(backup.number());
-            // A part of the backup may replace a non-empty folder only if that has the same name, and is not the root
-            // of the source. Otherwise the caller has probably named the folder to restore it into.
-            if (!wanted.isEmpty()
-                    && Files.isDirectory(place)
-                    && !SharedFiles.list(place).stream().allMatch(StoreLayout.LOST_AND_FOUND::equals)
-                    && (!place.endsWith(FileNames.path(FileNames.last(wanted)))
-                            || FileNames.text(place).equals(Origin.path(backup.source())))) {
+            if (!wanted.isEmpty() && isMeantAsParent(place, wanted, backup)) {
                 throw new StoreException(
                         wanted + " would replace " + target + " and all that is in it. Name its full path, such as "
                                 + target + File.separator + wanted + ".",
@@ -473,6 +468,20 @@ public final class BackupRepository implements AutoCloseable {
             }
             return Selection.of(manifest, wanted, place, besideStore, spared);
         });
+    }
+
+    /**
+     * Returns whether the caller has probably named the folder to restore a part of a backup into, instead of the path
+     * that the part gets. A part may replace a non-empty folder only if that has the same name, and is not the root of
+     * the source.
+     */
+    private static boolean isMeantAsParent(Path place, String wanted, Backup backup) throws IOException {
+        if (!Files.isDirectory(place)
+                || SharedFiles.list(place).stream().allMatch(StoreLayout.LOST_AND_FOUND::equals)) {
+            return false;
+        }
+        boolean hasSameName = place.endsWith(FileNames.path(FileNames.last(wanted)));
+        return !hasSameName || FileNames.text(place).equals(Origin.path(backup.source()));
     }
 
     /** Restores a savepoint, and skips the files whose attributes show no change. */
@@ -603,12 +612,10 @@ public final class BackupRepository implements AutoCloseable {
         // The maximal number, position and size make it the newest backup, and one that shows no loss of data.
         Backup next = new Backup(
                 Long.MAX_VALUE, "", source, false, BackupKind.FULL, now, now, Long.MAX_VALUE, 0, Long.MAX_VALUE, 0, 0);
-        return operation(
-                "list them",
-                () -> new Pruning(storage)
-                        .expired(retention, source, List.of(next)).stream()
-                                .map(Manifest::backup)
-                                .toList());
+        return operation("list them", () -> {
+            List<Manifest> expired = new Pruning(storage).expired(retention, source, List.of(next));
+            return expired.stream().map(Manifest::backup).toList();
+        });
     }
 
     /**
@@ -619,15 +626,7 @@ public final class BackupRepository implements AutoCloseable {
      */
     public long numberOf(String numberOrName) {
         return operation("find backup " + numberOrName, () -> {
-            List<Long> found = numberOrName.matches("\\d{1,18}")
-                    ? BackupNumbers.expected(folder).stream()
-                            .filter(each -> each == Long.parseLong(numberOrName))
-                            .toList()
-                    : backups().stream()
-                            .filter(each ->
-                                    !each.name().isEmpty() && each.name().equals(numberOrName))
-                            .map(Backup::number)
-                            .toList();
+            List<Long> found = numbersOf(numberOrName);
             if (found.isEmpty()) {
                 throw noSuchBackup(numberOrName);
             }
@@ -639,6 +638,17 @@ public final class BackupRepository implements AutoCloseable {
             }
             return found.get(0);
         });
+    }
+
+    private List<Long> numbersOf(String numberOrName) throws IOException {
+        if (numberOrName.matches("\\d{1,18}")) {
+            long number = Long.parseLong(numberOrName);
+            return BackupNumbers.expected(folder).contains(number) ? List.of(number) : List.of();
+        }
+        return backups().stream()
+                .filter(each -> !each.name().isEmpty() && each.name().equals(numberOrName))
+                .map(Backup::number)
+                .toList();
     }
 
     private StoreException noSuchBackup(String which) {

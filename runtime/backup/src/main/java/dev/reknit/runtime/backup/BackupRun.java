@@ -14,7 +14,11 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
-/** Writes one backup: chooses the earlier backups to build on, checks them, and saves the manifest last. */
+/**
+ * Writes one backup. {@link #run} reads back a sample of the previous backup, chooses the <i>bases</i> (the earlier
+ * backups whose unchanged files are reused), has the files added, and saves the manifest last. Meanwhile it saves an
+ * unfinished manifest after every few packs, from which the next backup resumes after an interruption.
+ */
 final class BackupRun {
     /** The number of packs after which progress is saved, so that an interrupted backup resumes there. */
     private static final int PACKS_PER_SAVE = 4;
@@ -125,10 +129,13 @@ final class BackupRun {
                 .forEach((lost, text) -> writer.problem(
                         text + ". No space is freed until you delete backup " + lost + " with reknit forget."));
         Manifest previous = previous().orElse(null);
-        if (previous != null
-                && !(verification.areWhole(previous.list())
-                        && verification.areWhole(sample(previous.pieces(reader), reader)))) {
-            writer.storedAgain();
+        if (previous == null) {
+            return;
+        }
+        boolean isIntact = verification.areWhole(previous.list())
+                && verification.areWhole(sample(previous.pieces(reader), reader));
+        if (!isIntact) {
+            writer.reportDamagedChunks();
         }
     }
 

@@ -39,6 +39,8 @@ final class BackupWriter {
 
     private final Set<String> missed = new LinkedHashSet<>();
     private List<String> excluded = List.of();
+
+    // The number and size of the entries that were added, and the bytes that were read from the source.
     private long files;
     private long bytes;
     private long read;
@@ -113,7 +115,7 @@ final class BackupWriter {
     }
 
     /** Reports, once, that chunks of earlier backups are damaged or missing. */
-    void storedAgain() {
+    void reportDamagedChunks() {
         if (!reportedDamage) {
             reportedDamage = true;
             problem(
@@ -139,8 +141,8 @@ final class BackupWriter {
     }
 
     Origin origin(long repository, String id, String host, long lastPack) {
-        return new Origin(
-                repository, id, host, lastPack, audited, sawFolder ? bytes - storeBytes : -1, List.copyOf(stores));
+        long otherBytes = sawFolder ? bytes - storeBytes : Origin.STORE_ONLY;
+        return new Origin(repository, id, host, lastPack, audited, otherBytes, List.copyOf(stores));
     }
 
     List<String> missed() {

@@ -51,7 +51,8 @@ final class ChunkCollector {
         for (Pack each : sparse) {
             // The wholly unused packs form the first batch, which frees space without writing. The needed chunks of a
             // later batch fit into one pack.
-            if (!batch.isEmpty() && (bytes == 0 ? each.used > 0 : bytes + each.used > packBytes)) {
+            boolean startsBatch = bytes == 0 ? each.used > 0 : bytes + each.used > packBytes;
+            if (startsBatch && !batch.isEmpty()) {
                 freed += replace(batch);
                 batch.clear();
                 bytes = 0;
@@ -71,11 +72,11 @@ final class ChunkCollector {
         try (ChunkReader reader = new ChunkReader(index, folder, keys)) {
             for (Map.Entry<ChunkIndex.Place, ChunkId> each : index.superseded()) {
                 ChunkId id = each.getValue();
-                if (needed.contains(id) && read(reader, id) == null) {
+                if (needed.contains(id) && readIfIntact(reader, id) == null) {
                     ChunkIndex.Place earlier = each.getKey();
                     ChunkIndex.Place damaged = reader.checkIsThere(id);
                     index.put(id, earlier);
-                    if (read(reader, id) == null) {
+                    if (readIfIntact(reader, id) == null) {
                         index.put(id, damaged);
                     } else {
                         intact.computeIfAbsent(earlier.pack(), Pack::new).needed.put(earlier.offset(), id);
@@ -142,7 +143,7 @@ final class ChunkCollector {
                 PackWriter writer = new PackWriter(index, folder, keys, packBytes, () -> {})) {
             for (Pack pack : from) {
                 for (ChunkId each : pack.needed.values()) {
-                    byte[] chunk = read(reader, each);
+                    byte[] chunk = readIfIntact(reader, each);
                     if (chunk == null) {
                         pack.isUnreadable = true;
                     } else {
@@ -153,7 +154,10 @@ final class ChunkCollector {
             }
             writer.flush();
             for (Pack pack : from) {
-                for (ChunkId each : pack.isUnreadable ? List.<ChunkId>of() : pack.needed.values()) {
+                if (pack.isUnreadable) {
+                    continue; // It is not deleted.
+                }
+                for (ChunkId each : pack.needed.values()) {
                     ByteBuffer unused = reader.read(each); // Verifies the new copy before the old one is deleted.
                 }
             }
@@ -161,7 +165,7 @@ final class ChunkCollector {
         }
     }
 
-    private static byte @Nullable [] read(ChunkReader reader, ChunkId id) throws IOException {
+    private static byte @Nullable [] readIfIntact(ChunkReader reader, ChunkId id) throws IOException {
         try {
             return reader.bytes(id);
         } catch (StoreException | IllegalStateException unreadable) {

@@ -11,7 +11,7 @@ import java.util.List;
  * One file, folder or link in a backup.
  *
  * @param path relative to the source folder, with {@code /} between names; empty for that folder itself
- * @param mode the permission bits of {@code stat}; -1 if the system has none
+ * @param mode the permission bits of {@code stat}; {@link #NO_MODE} if the system has none
  * @param modified the modification time, in nanoseconds since the epoch
  * @param changed the time of the last change to content or metadata (ctime), in nanoseconds since the epoch; 0 forces
  *     the next backup to read the file
@@ -32,6 +32,8 @@ record Entry(
         long size,
         String target,
         List<ChunkId> pieces) {
+    static final int NO_MODE = -1;
+
     /** The type of an entry. */
     enum Kind {
         FOLDER,
@@ -40,6 +42,11 @@ record Entry(
 
         /** A hard link to a file that the backup has under another name. */
         SAME
+    }
+
+    /** Returns whether this entry has permissions and owners. */
+    boolean hasMode() {
+        return mode >= 0;
     }
 
     /** Returns whether the metadata suggests that the content is unchanged. */
@@ -64,7 +71,7 @@ record Entry(
         return new Entry(
                 path,
                 kind,
-                folder.mode < 0 ? -1 : 0600,
+                folder.hasMode() ? 0600 : NO_MODE,
                 folder.user,
                 folder.group,
                 folder.modified,
@@ -146,9 +153,13 @@ record Entry(
         for (int i = 0; i < end; i++) {
             char a = one.charAt(i);
             char b = other.charAt(i);
-            if (a != b) {
-                return a == '/' ? -1 : b == '/' ? 1 : Character.compare(a, b);
+            if (a == b) {
+                continue;
             }
+            if (a == '/' || b == '/') {
+                return a == '/' ? -1 : 1; // The name that ends here comes first.
+            }
+            return Character.compare(a, b);
         }
         return one.length() - other.length();
     }

@@ -43,18 +43,6 @@ final class FileAttributes {
                 : new FileAttribute<?>[0];
     }
 
-    /** Removes from an existing file or folder the permissions that other users will not have once it is restored. */
-    static void restrict(Path path, Entry entry) throws IOException {
-        Found now = read(path, "");
-        if (UNIX && entry.mode() >= 0 && now != null) {
-            int allowed = now.entry().mode()
-                    & (OWNER_PERMISSIONS | (now.entry().group() == entry.group() ? entry.mode() : 0));
-            if (allowed != now.entry().mode()) {
-                Files.setAttribute(path, "unix:mode", allowed);
-            }
-        }
-    }
-
     /**
      * The metadata of a file.
      *
@@ -104,11 +92,19 @@ final class FileAttributes {
         long modified = nanos(all.lastModifiedTime());
         long size = kind == Entry.Kind.FILE ? all.size() : 0;
         return new Found(
-                new Entry(name, kind, -1, 0, 0, modified, modified, 0, size, target(kind, path), List.of()), 1, 0);
+                new Entry(name, kind, Entry.NO_MODE, 0, 0, modified, modified, 0, size, target(kind, path), List.of()),
+                1,
+                0);
     }
 
     private static Entry.@Nullable Kind kind(boolean isFolder, boolean isFile, boolean isLink) {
-        return isFolder ? Entry.Kind.FOLDER : isFile ? Entry.Kind.FILE : isLink ? Entry.Kind.LINK : null;
+        if (isFolder) {
+            return Entry.Kind.FOLDER;
+        }
+        if (isFile) {
+            return Entry.Kind.FILE;
+        }
+        return isLink ? Entry.Kind.LINK : null;
     }
 
     private static String target(Entry.Kind kind, Path path) throws IOException {
@@ -126,7 +122,7 @@ final class FileAttributes {
     }
 
     static void restoreModeAndTime(Path path, Entry entry) throws IOException {
-        if (UNIX && entry.mode() >= 0 && entry.kind() != Entry.Kind.LINK) {
+        if (UNIX && entry.hasMode() && entry.kind() != Entry.Kind.LINK) {
             Files.setAttribute(path, "unix:mode", entry.mode());
         }
         Files.getFileAttributeView(path, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
@@ -134,14 +130,14 @@ final class FileAttributes {
     }
 
     /** Makes a folder writable for its owner, until the folder's attributes are {@linkplain #restore restored}. */
-    static void open(Path folder) throws IOException {
+    static void makeWritable(Path folder) throws IOException {
         if (UNIX) {
             Files.setAttribute(folder, "unix:mode", OWNER_PERMISSIONS);
         }
     }
 
     static void restoreOwners(Path path, Entry entry) throws IOException {
-        if (!UNIX || entry.mode() < 0) {
+        if (!UNIX || !entry.hasMode()) {
             return;
         }
         Map<String, Object> now = Files.readAttributes(path, "unix:uid,gid", LinkOption.NOFOLLOW_LINKS);
@@ -153,6 +149,18 @@ final class FileAttributes {
             Files.setAttribute(path, "unix:gid", entry.group(), LinkOption.NOFOLLOW_LINKS);
         } catch (IOException onlyRootMay) {
             // The files keep the restoring user as their owner.
+        }
+    }
+
+    /** Removes from an existing file or folder the permissions that other users will not have once it is restored. */
+    static void restrict(Path path, Entry entry) throws IOException {
+        Found now = read(path, "");
+        if (UNIX && entry.hasMode() && now != null) {
+            int allowed = now.entry().mode()
+                    & (OWNER_PERMISSIONS | (now.entry().group() == entry.group() ? entry.mode() : 0));
+            if (allowed != now.entry().mode()) {
+                Files.setAttribute(path, "unix:mode", allowed);
+            }
         }
     }
 

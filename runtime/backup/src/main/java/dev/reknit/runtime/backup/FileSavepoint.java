@@ -64,19 +64,25 @@ final class FileSavepoint {
      * @throws dev.reknit.runtime.store.StoreLockedException if another process has the repository open
      */
     static FileSavepoint open(Path path, String to) {
-        String name = FileNames.last(FileNames.text(path).replace(File.separatorChar, '/'));
-        Path place = to.isEmpty()
-                ? path.resolveSibling(FileNames.path("." + name + SUFFIX))
-                : Locations.path(to)
-                        .toAbsolutePath()
-                        .normalize()
-                        .resolve(FileNames.path(
-                                name + "-" + UUID.nameUUIDFromBytes(FileNames.encode(FileNames.text(path))) + SUFFIX));
+        Path place = repositoryPlace(path, to);
         return new FileSavepoint(path, OPEN.compute(place, (any, known) -> {
             SharedRepository repository = known == null ? new SharedRepository(place) : known;
             repository.users++;
             return repository;
         }));
+    }
+
+    /**
+     * Returns the folder of a path's repository: a hidden one beside the path, or one with a unique name in {@code to}.
+     */
+    private static Path repositoryPlace(Path path, String to) {
+        String name = FileNames.last(FileNames.text(path).replace(File.separatorChar, '/'));
+        if (to.isEmpty()) {
+            return path.resolveSibling(FileNames.path("." + name + SUFFIX));
+        }
+        Path parent = Locations.path(to).toAbsolutePath().normalize();
+        UUID hashOfPath = UUID.nameUUIDFromBytes(FileNames.encode(FileNames.text(path)));
+        return parent.resolve(FileNames.path(name + "-" + hashOfPath + SUFFIX));
     }
 
     /**
@@ -156,7 +162,11 @@ final class FileSavepoint {
 
     /** Releases the savepoint after the attempt. */
     void end() throws IOException {
-        if (OPEN.computeIfPresent(repository.place, (any, known) -> --known.users == 0 ? null : known) == null) {
+        SharedRepository stillOpen = OPEN.computeIfPresent(repository.place, (any, known) -> {
+            known.users--;
+            return known.users == 0 ? null : known;
+        });
+        if (stillOpen == null) {
             try (DiskFolder folder = repository.folder) {
                 if (repository.deletesMarker) {
                     folder.delete(MARKER_FILE);

@@ -23,7 +23,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Traverses a source folder in the order of names, each folder before its contents. */
+/**
+ * Adds the files of a source folder to a backup, in the order of names and each folder before its contents. A store
+ * within the folder is passed to a {@link StoreBackup}. A file that cannot be read, or keeps changing, is reported and
+ * recorded as <i>missed</i>, and the backup continues.
+ */
 final class FolderBackup {
     /** The maximum number of attempts to read a file that changes while it is read. */
     private static final int ATTEMPTS = 3;
@@ -119,7 +123,9 @@ final class FolderBackup {
         try {
             Map<String, Entry> files = store.run();
             children.addAll(files.keySet());
-            position = path.isEmpty() ? store.position() : position;
+            if (path.isEmpty()) {
+                position = store.position();
+            }
             return files;
         } catch (StoreCorruptException | AccessDeniedException e) {
             // An unreadable store fails the backup only if it is the source itself.
@@ -176,7 +182,7 @@ final class FolderBackup {
     }
 
     private static Entry hardLinkTo(String first, Entry entry) {
-        return new Entry(entry.path(), Entry.Kind.SAME, -1, 0, 0, 0, 0, 0, 0, first, List.of());
+        return new Entry(entry.path(), Entry.Kind.SAME, Entry.NO_MODE, 0, 0, 0, 0, 0, 0, first, List.of());
     }
 
     /** Reads a file, and returns whether the backup now contains it. */
@@ -200,16 +206,20 @@ final class FolderBackup {
                 // The next backup reads the file again if it changed, or if its timestamps could hide a change.
                 writer.add(before.with(stored, !isUnchanged || isRecent(before, begun)));
                 if (!isUnchanged) {
-                    // Another program's log may be named like a segment, and must not be mistaken for a damaged store.
-                    if (!StoreLayout.isData(FileNames.last(found.path()))) {
-                        writer.miss(found.path());
-                    }
-                    options.problems().accept(path + " changed while it was read, " + i + " times");
+                    reportChanging(found.path(), path, i);
                 }
                 return true;
             }
             before = after.entry();
         }
+    }
+
+    private void reportChanging(String name, Path path, int attempts) {
+        // Another program's log may be named like a segment, and must not be mistaken for a damaged store.
+        if (!StoreLayout.isData(FileNames.last(name))) {
+            writer.miss(name);
+        }
+        options.problems().accept(path + " changed while it was read, " + attempts + " times");
     }
 
     private static boolean isRecent(Entry entry, long begun) {

@@ -1,12 +1,9 @@
 package dev.reknit.runtime.backup;
 
 import dev.reknit.runtime.internal.FileOperations;
-import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.SharedFiles;
 import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.store.StoreLayout;
-import dev.reknit.runtime.store.UnfinishedRestore;
-import dev.reknit.runtime.store.internal.History;
 import dev.reknit.runtime.store.internal.Parallel;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,7 +26,6 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -37,30 +33,28 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores files. A file that replaces another is written beside it, fsynced and renamed, so at any moment the path has
- * either the old or the new file. Files and folders are private until they are complete. Fsyncs are batched, and the
- * times and permissions of folders are set last.
+ * Restores the selected files of a backup. A file that replaces another is written beside it, fsynced and renamed, so
+ * at any moment the path has either the old or the new file. Files and folders are private until they are complete.
  *
- * <p>A <em>place</em> is the path that an entry of the backup gets in the target. {@link #run} has these steps:
+ * <p>A <em>place</em> is the path that an entry of the backup gets in the target. A <em>spared</em> path is not
+ * deleted, although the backup lacks it. {@link #run} has these steps:
  *
  * <ol>
  *   <li>Check that the target may be written.
  *   <li>{@link #put} each selected entry. A folder precedes its contents, and stays in {@link #openFolders} until an
- *       entry outside of it follows. Then {@link #finishFolder} deletes from it what the backup lacks.
- *   <li>Written files collect in {@link #batch}, until {@link #flush} fsyncs them and renames them to their places.
- *   <li>Mark the intact stores as finished, set the attributes of the folders, and fsync the folders.
+ *       entry outside of it follows. Then {@link #finishFolder} deletes from it what the backup lacks. Written files
+ *       wait in a {@link RestoreBatch} for their fsync and rename.
+ *   <li>Mark the intact {@link RestoredStores} as finished.
+ *   <li>Set the times and permissions of the folders, and fsync them.
  * </ol>
  *
  * <p>A file whose backup is damaged is skipped, and reported at the end, unless {@link #verifyReplacedStores} finds the
  * damage first. That ends the restore, as does an {@code IOException}.
  */
 final class FolderRestore {
-    private static final String TEMPORARY = ".reknit-restore";
     private static final long PROGRESS_BYTES = 1 << 20;
 
     private static final int OTHERS_EXECUTE = 0001;
-    private static final int BATCH_FILES = 512;
-    private static final long BATCH_BYTES = 64 << 20;
 
     private final Selection selection;
     private final Iterable<Entry> entries;
@@ -82,19 +76,15 @@ final class FolderRestore {
 
     private final List<OpenFolder> finishedFolders = new ArrayList<>();
 
-    /** Files that are written and not yet fsynced. */
-    private final List<Written> batch = new ArrayList<>();
+    private final RestoreBatch batch;
+    private final RestoredStores stores;
 
-    private long batchBytes;
-
-    /** The stores that are being restored, locked and marked as unfinished, by their paths in the backup. */
-    private final Map<String, DiskFolder> stores = new HashMap<>();
-
-    /** The histories that the folders of these stores had before the restore; none for a new folder. */
-    private final Map<String, History> formerHistories = new HashMap<>();
-
+    /** The entries that were skipped because their backup is damaged. */
     private final Set<String> damagedPaths = new LinkedHashSet<>();
+
     private @Nullable StoreException firstDamage;
+
+    // The progress.
     private long files;
     private long bytes;
     private long reportedBytes;
@@ -140,15 +130,6 @@ final class FolderRestore {
         }
     }
 
-    /**
-     * A file that awaits its fsync.
-     *
-     * @param file where it was written: either its place or a temporary file
-     * @param place its final path
-     * @param hasOwners whether it already has the right user and group
-     */
-    private record Written(FileChannel channel, Path file, Path place, Entry entry, boolean hasOwners) {}
-
     /** Prepares the restore of a selection. */
     FolderRestore(Selection selection, ChunkReader reader, Existing existing, Consumer<BackupProgress> progress) {
         this.selection = selection;
@@ -159,6 +140,8 @@ final class FolderRestore {
         this.existing = existing;
         this.spared = selection::spares;
         this.progress = progress;
+        this.batch = new RestoreBatch(spared);
+        this.stores = new RestoredStores(selection);
     }
 
     /**
@@ -174,9 +157,12 @@ final class FolderRestore {
         }
         expectedBytes = selection.manifest().backup().bytes();
         try {
-            putAll(ofSource);
+            putAll();
+            stores.finish(damagedPaths, ofSource);
+            restoreAndSyncFolders();
         } finally {
-            closeAndDiscardTemporaries();
+            batch.discard();
+            stores.close();
         }
         if (firstDamage != null) {
             throw new StoreException(
@@ -190,14 +176,36 @@ final class FolderRestore {
         return new BackupProgress(files, bytes, bytes);
     }
 
-    private void reportProgress(long done) {
-        if (done - reportedBytes >= PROGRESS_BYTES) {
-            reportedBytes = done;
-            progress.accept(new BackupProgress(files, done, Math.max(expectedBytes, done)));
+    /** Throws if the target is occupied and must not be replaced. */
+    void checkIsFree() throws IOException {
+        if (existing != Existing.REFUSED || !Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+            return;
+        }
+        if (!Files.isDirectory(target) || !SharedFiles.list(target).stream().allMatch(this::mayBeInFreeTarget)) {
+            throw new FileAlreadyExistsException(
+                    target.toString(), null, "the destination exists. Name another one, or have it replaced");
         }
     }
 
-    private void putAll(List<Manifest> ofSource) throws IOException {
+    private boolean mayBeInFreeTarget(String name) {
+        return name.equals(StoreLayout.LOST_AND_FOUND) || (selection.besideStore() && StoreLayout.isOwn(name));
+    }
+
+    /**
+     * Verifies the backup of each store that is to be replaced, by reading it before anything is changed. This is
+     * needed because a store is replaced as a whole.
+     */
+    private void verifyReplacedStores() throws IOException {
+        for (Entry each : entries) {
+            if (selection.includes(each) && selection.isStoreFile(each.path())) {
+                for (ChunkId piece : each.pieces()) {
+                    ByteBuffer unused = reader.read(piece);
+                }
+            }
+        }
+    }
+
+    private void putAll() throws IOException {
         for (Entry entry : entries) {
             if (selection.includes(entry)) {
                 tryToPut(entry);
@@ -209,27 +217,11 @@ final class FolderRestore {
         while (!openFolders.isEmpty()) {
             finishFolder(openFolders.pop());
         }
-        flush();
-        // An intact store begins a new history. One with a damaged file stays marked as unfinished.
-        for (Map.Entry<String, DiskFolder> each : stores.entrySet()) {
-            if (damagedPaths.stream()
-                    .noneMatch(path -> selection.isStoreFile(path)
-                            && FileNames.parent(path).equals(each.getKey()))) {
-                Origin.StoreMark store =
-                        Objects.requireNonNull(selection.manifest().origin().storeAt(each.getKey()));
-                store.info()
-                        .history()
-                        .branch(
-                                formerHistories.containsKey(each.getKey()) ? History.Cause.RESTORE : History.Cause.COPY,
-                                store.position(),
-                                selection.manifest().backup().begun(),
-                                knownHistories(ofSource, each.getKey()))
-                        .saveIn(each.getValue());
-                new UnfinishedRestore(each.getValue()).finish();
-            }
-            FileOperations.delete(each.getValue().path().resolve(StoreLayout.LOCK));
-        }
-        // Folders come last, because each change within a folder sets its time of modification.
+        batch.flush();
+    }
+
+    /** Sets the attributes of the folders. This comes last, because each change in a folder sets its time. */
+    private void restoreAndSyncFolders() throws IOException {
         List<Path> changed = new ArrayList<>();
         for (OpenFolder each : finishedFolders) {
             if (!isTrustedAndUnchanged(each.path(), each.entry())) {
@@ -241,19 +233,6 @@ final class FolderRestore {
             changed.add(target.getParent());
         }
         Parallel.map(changed, Parallel.FSYNCS, FolderRestore::sync);
-    }
-
-    /** Returns the histories that the store at a path has in the backups, and had at the destination. */
-    private List<History> knownHistories(List<Manifest> ofSource, String path) {
-        List<History> known = new ArrayList<>();
-        for (Manifest each : ofSource) {
-            Origin.StoreMark store = each.origin().storeAt(path);
-            if (store != null) {
-                known.add(store.info().history());
-            }
-        }
-        known.add(formerHistories.getOrDefault(path, History.ORIGINAL));
-        return known;
     }
 
     private void restoreAttributes(OpenFolder folder) throws IOException {
@@ -277,71 +256,20 @@ final class FolderRestore {
         }
     }
 
-    /**
-     * Verifies the backup of each store that is to be replaced, by reading it before anything is changed. This is
-     * needed because a store is replaced as a whole.
-     */
-    private void verifyReplacedStores() throws IOException {
-        for (Entry each : entries) {
-            if (selection.includes(each) && selection.isStoreFile(each.path())) {
-                for (ChunkId piece : each.pieces()) {
-                    ByteBuffer unused = reader.read(piece);
-                }
-            }
-        }
-    }
-
-    /** Sets the attributes of the files in the batch, fsyncs them, and renames them to their places. */
-    private void flush() throws IOException {
-        Parallel.map(batch, Parallel.FSYNCS, each -> {
-            try (FileChannel channel = each.channel()) {
-                if (!each.hasOwners()) {
-                    FileAttributes.restoreOwners(each.file(), each.entry());
-                }
-                FileAttributes.restoreModeAndTime(each.file(), each.entry());
-                channel.force(true);
-            }
+    private static boolean sync(Path folder) {
+        try {
+            SharedFiles.sync(folder);
             return true;
-        });
-        for (Written each : batch) {
-            if (!each.file().equals(each.place())) {
-                deleteIfFolder(each.place());
-                FileOperations.rename(each.file(), each.place());
-            }
-        }
-        batch.clear();
-        batchBytes = 0;
-    }
-
-    private void closeAndDiscardTemporaries() throws IOException {
-        for (Written each : batch) {
-            each.channel().close();
-            if (!each.file().equals(each.place())) {
-                FileOperations.deleteIfExists(each.file());
-            }
-        }
-        for (DiskFolder each : stores.values()) {
-            each.close();
+        } catch (IOException unsupported) {
+            return false; // Not every file system can fsync a folder.
         }
     }
 
-    /** Throws if the target is occupied and must not be replaced. */
-    void checkIsFree() throws IOException {
-        if (existing != Existing.REFUSED || !Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
-            return;
+    private void reportProgress(long done) {
+        if (done - reportedBytes >= PROGRESS_BYTES) {
+            reportedBytes = done;
+            progress.accept(new BackupProgress(files, done, Math.max(expectedBytes, done)));
         }
-        if (Files.isDirectory(target)
-                && SharedFiles.list(target).stream()
-                        .allMatch(each -> each.equals(StoreLayout.LOST_AND_FOUND)
-                                || (selection.besideStore() && StoreLayout.isOwn(each)))) {
-            return;
-        }
-        throw new FileAlreadyExistsException(
-                target.toString(), null, "the destination exists. Name another one, or have it replaced");
-    }
-
-    private boolean isWanted(String path) {
-        return FileNames.isWithin(path, wanted);
     }
 
     // ---- Entries and folders
@@ -363,15 +291,7 @@ final class FolderRestore {
 
     private void put(Entry entry) throws IOException {
         Path place = selection.place(entry.path());
-        // Finish the folders that this entry is outside of, and protect its name from deletion in its parent.
-        while (!openFolders.isEmpty() && !place.startsWith(openFolders.peek().path())) {
-            finishFolder(openFolders.pop());
-        }
-        if (!openFolders.isEmpty()) {
-            openFolders.peek().names().add(place.getFileName());
-        } else if (place.getParent() != null) {
-            Files.createDirectories(place.getParent());
-        }
+        enterParentOf(place);
         if (damagedPaths.contains(entry.path())) {
             return;
         }
@@ -384,15 +304,29 @@ final class FolderRestore {
         }
         switch (entry.kind()) {
             case FOLDER -> putFolder(place, entry);
-            case FILE ->
-                putFile(
-                        place,
-                        selection.isStoreFile(entry.path()) && !openFolders.isEmpty()
-                                ? entry.privateIn(openFolders.element().entry())
-                                : entry);
+            case FILE -> putFile(place, withRealAttributes(entry));
             case LINK -> putLink(place, entry);
             case SAME -> putHardLink(place, entry);
         }
+    }
+
+    /** Finishes the open folders that a place is outside of, and protects its name from deletion in its parent. */
+    private void enterParentOf(Path place) throws IOException {
+        while (!openFolders.isEmpty() && !place.startsWith(openFolders.peek().path())) {
+            finishFolder(openFolders.pop());
+        }
+        if (!openFolders.isEmpty()) {
+            openFolders.peek().names().add(place.getFileName());
+        } else if (place.getParent() != null) {
+            Files.createDirectories(place.getParent());
+        }
+    }
+
+    /** Returns a file's entry with attributes that can be restored. A store's file takes them from its folder. */
+    private Entry withRealAttributes(Entry file) {
+        return selection.isStoreFile(file.path()) && !openFolders.isEmpty()
+                ? file.privateIn(openFolders.element().entry())
+                : file;
     }
 
     private void putFolder(Path place, Entry entry) throws IOException {
@@ -401,8 +335,8 @@ final class FolderRestore {
             FileOperations.deleteIfExists(place);
             Files.createDirectory(place, FileAttributes.PRIVATE_FOLDER);
         } else if (!Files.isWritable(place)) {
-            // Make the folder writable. Its permissions are restored at the end.
-            FileAttributes.open(place);
+            // Its permissions are restored at the end.
+            FileAttributes.makeWritable(place);
         } else {
             try {
                 FileAttributes.restrict(place, entry);
@@ -412,16 +346,8 @@ final class FolderRestore {
         }
         Set<Path> names = new HashSet<>();
         if (selection.manifest().origin().hasStoreAt(entry.path())) {
-            // Lock and empty a store that is restored, and mark it as unfinished, which keeps applications out.
             if (selection.restoresStoreAt(entry.path())) {
-                DiskFolder store = DiskFolder.open(place);
-                stores.put(entry.path(), store);
-                if (UnfinishedRestore.isInPlace(store)) {
-                    formerHistories.put(entry.path(), History.of(store));
-                }
-                UnfinishedRestore unfinished = new UnfinishedRestore(store);
-                unfinished.begin("");
-                unfinished.clear();
+                stores.begin(entry.path(), place);
             }
             // The store's own files that are here now must survive finishFolder.
             for (String each : SharedFiles.list(place)) {
@@ -439,8 +365,7 @@ final class FolderRestore {
         finishedFolders.add(folder);
         if (!folder.isNew()) {
             for (Path each : children(folder.path())) {
-                if (!folder.names().contains(each.getFileName())
-                        && batch.stream().noneMatch(written -> written.file().equals(each))) {
+                if (!folder.names().contains(each.getFileName()) && !batch.contains(each)) {
                     delete(each, spared);
                 }
             }
@@ -450,6 +375,59 @@ final class FolderRestore {
     static List<Path> children(Path folder) throws IOException {
         try (Stream<Path> all = Files.list(folder)) {
             return all.sorted().toList();
+        }
+    }
+
+    /** Deletes a folder at the given place, because a folder cannot be replaced by a file. */
+    static void deleteIfFolder(Path place, Predicate<Path> spared) throws IOException {
+        if (Files.isDirectory(place, LinkOption.NOFOLLOW_LINKS)) {
+            delete(place, spared);
+        }
+    }
+
+    /**
+     * Deletes a file or folder, except spared paths and special files such as sockets. Returns whether everything was
+     * deleted.
+     */
+    static boolean delete(Path path, Predicate<Path> spared) throws IOException {
+        if (spared.test(path) || FileAttributes.read(path, "") == null) {
+            return false;
+        }
+        boolean isEmpty = true;
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            if (!Files.isWritable(path)) {
+                FileAttributes.makeWritable(path);
+            }
+            try (DirectoryStream<Path> all = Files.newDirectoryStream(path)) {
+                for (Path each : all) {
+                    isEmpty &= delete(each, spared);
+                }
+            }
+        }
+        return isEmpty && FileOperations.deleteIfExists(path);
+    }
+
+    // ---- Files
+
+    /** Keeps a file that has the right content, or rewrites it in place, or else writes a new one. */
+    private void putFile(Path place, Entry entry) throws IOException {
+        boolean inNewFolder = !openFolders.isEmpty() && openFolders.element().isNew();
+        if (inNewFolder) {
+            // There is no file to replace, so one that takes a single write needs no temporary name.
+            Path file = entry.pieces().size() <= 1 ? place : batch.temporaryBeside(place);
+            write(file, place, entry, StandardOpenOption.CREATE_NEW);
+            return;
+        }
+        if (isTrustedAndUnchanged(place, entry)) {
+            return;
+        }
+        if (canKeepFile(place, entry)) {
+            FileAttributes.restore(place, entry);
+        } else if (canRewriteInPlace(place, entry)) {
+            FileAttributes.restrict(place, entry);
+            write(place, place, entry, StandardOpenOption.WRITE);
+        } else {
+            write(batch.temporaryBeside(place), place, entry, StandardOpenOption.CREATE_NEW);
         }
     }
 
@@ -465,131 +443,6 @@ final class FolderRestore {
         return found != null
                 && entry.isAsIn(found.entry())
                 && entry.mode() == found.entry().mode();
-    }
-
-    private static boolean sync(Path folder) {
-        try {
-            SharedFiles.sync(folder);
-            return true;
-        } catch (IOException unsupported) {
-            return false; // Not every file system can fsync a folder.
-        }
-    }
-
-    /**
-     * Deletes a file or folder, except spared paths and special files such as sockets. Returns whether everything was
-     * deleted.
-     */
-    static boolean delete(Path path, Predicate<Path> spared) throws IOException {
-        if (spared.test(path) || FileAttributes.read(path, "") == null) {
-            return false;
-        }
-        boolean isEmpty = true;
-        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-            if (!Files.isWritable(path)) {
-                FileAttributes.open(path);
-            }
-            try (DirectoryStream<Path> all = Files.newDirectoryStream(path)) {
-                for (Path each : all) {
-                    isEmpty &= delete(each, spared);
-                }
-            }
-        }
-        return isEmpty && FileOperations.deleteIfExists(path);
-    }
-
-    // ---- Files
-
-    private void putFile(Path place, Entry entry) throws IOException {
-        boolean isNew = !openFolders.isEmpty() && openFolders.element().isNew();
-        if (!isNew && isTrustedAndUnchanged(place, entry)) {
-            return;
-        }
-        // Keep a file with the right content, or rewrite it in place, or else write a new one.
-        if (!isNew && canKeepFile(place, entry)) {
-            FileAttributes.restore(place, entry);
-        } else if (!isNew && canRewriteInPlace(place, entry)) {
-            FileAttributes.restrict(place, entry);
-            write(place, place, entry, StandardOpenOption.WRITE);
-        } else {
-            // In a new folder, a file that takes a single write needs no temporary name.
-            write(
-                    isNew && entry.pieces().size() <= 1 ? place : temporary(place),
-                    place,
-                    entry,
-                    StandardOpenOption.CREATE_NEW);
-        }
-    }
-
-    /**
-     * Returns whether a file can be rewritten in place. Rewriting is preferred because the application may still have
-     * the file open, and would lose its later writes if the file were replaced.
-     */
-    private boolean canRewriteInPlace(Path place, Entry entry) throws IOException {
-        FileAttributes.Found found =
-                existing == Existing.TRUSTED && Files.isWritable(place) ? FileAttributes.read(place, "") : null;
-        return found != null
-                && found.entry().kind() == Entry.Kind.FILE
-                && found.entry().file() == entry.file();
-    }
-
-    private Path temporary(Path place) throws IOException {
-        Path temporary = place.resolveSibling(TEMPORARY + batch.size());
-        FileOperations.deleteIfExists(temporary);
-        return temporary;
-    }
-
-    /** Deletes a folder at the given place, because a folder cannot be replaced by a file. */
-    private void deleteIfFolder(Path place) throws IOException {
-        if (Files.isDirectory(place, LinkOption.NOFOLLOW_LINKS)) {
-            delete(place, spared);
-        }
-    }
-
-    private void write(Path file, Path place, Entry entry, StandardOpenOption how) throws IOException {
-        FileChannel out =
-                FileChannel.open(file, EnumSet.of(how, StandardOpenOption.WRITE), FileAttributes.PRIVATE_FILE);
-        try {
-            fill(out, entry);
-            if (how == StandardOpenOption.WRITE) {
-                out.truncate(entry.size());
-            }
-
-        } catch (IOException | RuntimeException e) {
-            out.close();
-            if (how == StandardOpenOption.CREATE_NEW) {
-                FileOperations.delete(file);
-            }
-            throw e;
-        }
-        batch.add(new Written(
-                out,
-                file,
-                place,
-                entry,
-                !openFolders.isEmpty() && openFolders.element().givesOwnersOf(entry)));
-        batchBytes += entry.size();
-        if (batch.size() >= BATCH_FILES || batchBytes >= BATCH_BYTES) {
-            flush();
-        }
-    }
-
-    /**
-     * Writes a file's content and pads it to its size, because the last segment of a log is stored without its trailing
-     * zeros.
-     */
-    private void fill(FileChannel out, Entry entry) throws IOException {
-        long written = 0;
-        Iterator<ChunkId> pieces = entry.pieces().iterator();
-        while (pieces.hasNext() || written < entry.size()) {
-            ByteBuffer piece = pieces.hasNext()
-                    ? reader.read(pieces.next())
-                    : ByteBuffer.allocate((int) Math.min(PROGRESS_BYTES, entry.size() - written));
-            while (piece.hasRemaining()) {
-                written += out.write(piece);
-            }
-            reportProgress(bytes + written);
-        }
     }
 
     /**
@@ -622,13 +475,63 @@ final class FolderRestore {
         }
     }
 
+    /**
+     * Returns whether a file can be rewritten in place. Rewriting is preferred because the application may still have
+     * the file open, and would lose its later writes if the file were replaced.
+     */
+    private boolean canRewriteInPlace(Path place, Entry entry) throws IOException {
+        FileAttributes.Found found =
+                existing == Existing.TRUSTED && Files.isWritable(place) ? FileAttributes.read(place, "") : null;
+        return found != null
+                && found.entry().kind() == Entry.Kind.FILE
+                && found.entry().file() == entry.file();
+    }
+
+    /** Writes an entry to {@code file}, which is its place or a temporary file, and adds it to the batch. */
+    private void write(Path file, Path place, Entry entry, StandardOpenOption how) throws IOException {
+        FileChannel out =
+                FileChannel.open(file, EnumSet.of(how, StandardOpenOption.WRITE), FileAttributes.PRIVATE_FILE);
+        try {
+            fill(out, entry);
+            if (how == StandardOpenOption.WRITE) {
+                out.truncate(entry.size());
+            }
+        } catch (IOException | RuntimeException e) {
+            out.close();
+            if (how == StandardOpenOption.CREATE_NEW) {
+                FileOperations.delete(file);
+            }
+            throw e;
+        }
+        boolean hasOwners = !openFolders.isEmpty() && openFolders.element().givesOwnersOf(entry);
+        batch.add(new RestoreBatch.Written(out, file, place, entry, hasOwners));
+    }
+
+    /**
+     * Writes a file's content and pads it to its size, because the last segment of a log is stored without its trailing
+     * zeros.
+     */
+    private void fill(FileChannel out, Entry entry) throws IOException {
+        long written = 0;
+        Iterator<ChunkId> pieces = entry.pieces().iterator();
+        while (pieces.hasNext() || written < entry.size()) {
+            ByteBuffer piece = pieces.hasNext()
+                    ? reader.read(pieces.next())
+                    : ByteBuffer.allocate((int) Math.min(PROGRESS_BYTES, entry.size() - written));
+            while (piece.hasRemaining()) {
+                written += out.write(piece);
+            }
+            reportProgress(bytes + written);
+        }
+    }
+
     // ---- Links
 
     private void putLink(Path place, Entry entry) throws IOException {
-        Path temporary = temporary(place);
+        Path temporary = batch.temporaryBeside(place);
         Files.createSymbolicLink(temporary, FileNames.path(entry.target()));
         FileAttributes.restore(temporary, entry);
-        deleteIfFolder(place);
+        deleteIfFolder(place, spared);
         FileOperations.rename(temporary, place);
     }
 
@@ -641,10 +544,10 @@ final class FolderRestore {
             putFile(place, findUnselected(entry.target()));
             return;
         }
-        flush(); // The first name may still be a temporary file.
-        Path temporary = temporary(place);
+        batch.flush(); // The first name may still be a temporary file.
+        Path temporary = batch.temporaryBeside(place);
         Files.createLink(temporary, first);
-        deleteIfFolder(place);
+        deleteIfFolder(place, spared);
         FileOperations.deleteIfExists(place); // A rename between two links to the same file does nothing.
         FileOperations.rename(temporary, place);
     }
@@ -669,5 +572,9 @@ final class FolderRestore {
             throw new IOException("there is no " + path + " in it");
         }
         return found;
+    }
+
+    private boolean isWanted(String path) {
+        return FileNames.isWithin(path, wanted);
     }
 }

@@ -15,13 +15,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The repository, source and stores of a backup, with the figures by which {@link SuddenLoss} recognizes lost data.
+ * The repository, source and stores of a backup, with the figures by which {@link SuddenLoss} recognizes lost data. The
+ * <i>source</i> is the folder or store that was backed up; {@link Sources} describes its identity.
  *
  * @param repository the random id of the repository; 0 in backups that predate ids
  * @param id the {@link #sourceId}, followed by the {@link #placeId} if that differs; empty in backups that predate ids
  * @param lastPack the highest pack number so far, which is not reused even if that pack is lost
  * @param audited false if a store could not be checked for missing files, for lack of its keys
- * @param otherBytes the size of the files that belong to no store; -1 if such files were not looked at
+ * @param otherBytes the size of the files that belong to no store, or {@link #STORE_ONLY}
  */
 record Origin(
         long repository,
@@ -31,6 +32,9 @@ record Origin(
         boolean audited,
         long otherBytes,
         List<StoreMark> stores) {
+    /** The {@code otherBytes} of a backup of only a store, which has not looked at the other files in its folder. */
+    static final long STORE_ONLY = -1;
+
     private static final int ID_DIGITS = 12;
     private static final Pattern SUFFIX = Pattern.compile("#\\p{XDigit}{" + ID_DIGITS + "}$");
 
@@ -97,7 +101,7 @@ record Origin(
     /** Returns the origin of a backup that predates ids. */
     static Origin legacy(Backup backup) {
         return backup.isStore()
-                ? new Origin(0, "", "", 0, true, -1, List.of(StoreMark.legacy("", 0, backup.position())))
+                ? new Origin(0, "", "", 0, true, STORE_ONLY, List.of(StoreMark.legacy("", 0, backup.position())))
                 : new Origin(0, "", "", 0, true, backup.bytes(), List.of());
     }
 
@@ -135,6 +139,11 @@ record Origin(
                 + (root.endsWith(File.separator) ? "" : File.separator)
                 + path.replace('/', File.separatorChar)
                 + source.substring(root.length());
+    }
+
+    /** Returns whether the backup covers a whole folder, and not only the files of a store. */
+    boolean coversFolder() {
+        return otherBytes >= 0;
     }
 
     boolean hasStoreAt(String path) {

@@ -13,6 +13,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -58,37 +59,37 @@ final class Pruning {
             Origin later = origins.get(after);
             return earlier != null && later != null && later.supersedes(earlier, "");
         };
-        Set<Backup> kept = retention.kept(
-                Stream.concat(ofSource.stream().map(Manifest::backup), upcoming.stream())
-                        .toList(),
-                isRestore);
-        if (ofSource.stream().anyMatch(each -> each.origin().otherBytes() < 0)) {
+        List<Backup> all = Stream.concat(ofSource.stream().map(Manifest::backup), upcoming.stream())
+                .toList();
+        Set<Backup> kept = retention.kept(all, isRestore);
+        if (ofSource.stream().anyMatch(each -> !each.origin().coversFolder())) {
             // Apply the rules separately to the backups that include other files, because a scheduled backup contains
             // only the store and so cannot replace them.
-            kept.addAll(retention.kept(
-                    ofSource.stream()
-                            .filter(each -> each.origin().otherBytes() > 0)
-                            .map(Manifest::backup)
-                            .toList(),
-                    isRestore));
+            kept.addAll(retention.kept(backupsWith(ofSource, origin -> origin.otherBytes() > 0), isRestore));
         }
         // Clones of one store share its id. If their log positions interleave, each clone keeps its own backups.
         for (int i = 1; i < ofSource.size(); i++) {
-            String place = ofSource.get(i).origin().place();
-            if (ofSource.get(i).backup().position()
-                            < ofSource.get(i - 1).backup().position()
-                    && !place.equals(ofSource.get(i - 1).origin().place())
-                    && !isRestore.test(
-                            ofSource.get(i - 1).backup(), ofSource.get(i).backup())) {
+            if (isOfAnotherClone(ofSource.get(i - 1), ofSource.get(i), isRestore)) {
+                String place = ofSource.get(i).origin().place();
                 kept.addAll(retention.kept(
-                        ofSource.stream()
-                                .filter(each -> each.origin().place().equals(place))
-                                .map(Manifest::backup)
-                                .toList(),
-                        isRestore));
+                        backupsWith(ofSource, origin -> origin.place().equals(place)), isRestore));
             }
         }
         return ofSource.stream().filter(each -> !kept.contains(each.backup())).toList();
+    }
+
+    private static List<Backup> backupsWith(List<Manifest> manifests, Predicate<Origin> test) {
+        return manifests.stream()
+                .filter(each -> test.test(each.origin()))
+                .map(Manifest::backup)
+                .toList();
+    }
+
+    /** Returns whether the log position goes back between two backups from different places, without a restore. */
+    private static boolean isOfAnotherClone(Manifest before, Manifest after, BiPredicate<Backup, Backup> isRestore) {
+        return after.backup().position() < before.backup().position()
+                && !after.origin().place().equals(before.origin().place())
+                && !isRestore.test(before.backup(), after.backup());
     }
 
     private List<Manifest> regular(String source) {
@@ -97,6 +98,7 @@ final class Pruning {
                 .toList();
     }
 
+    /** Deletes the expired backups of a source, and returns them. */
     List<Backup> keep(Retention retention, String source) throws IOException {
         List<Manifest> expired = expired(retention, source, List.of());
         if (expired.isEmpty()) {
@@ -118,10 +120,7 @@ final class Pruning {
         return expired.stream().map(Manifest::backup).toList();
     }
 
-    /**
-     * Verifies the backup that supersedes the expired ones. Chunks that all expired backups share with it are not read,
-     * because damage to such a chunk would affect the expired backups equally.
-     */
+    /** Throws unless a backup that supersedes the expired ones is known to be intact. */
     private void verifySuccessor(Manifest successor, List<Manifest> expired) throws IOException {
         String refusal = "No backup was deleted in " + storage.folder() + ", because backup " + successor.number();
         if (!successor.origin().audited()) {
@@ -131,22 +130,32 @@ final class Pruning {
                     null);
         }
         try (ChunkReader reader = storage.reader(successor.key())) {
-            BackupVerification verification = new BackupVerification(reader, new ArrayList<>());
-            // First verify the chunks that hold its list of files, and then those of the files.
-            if (verification.areWhole(successor.list())) {
-                Set<ChunkId> toVerify = successor.pieces(reader);
-                Set<ChunkId> shared = new HashSet<>(toVerify);
-                for (Manifest each : expired) {
-                    boolean canShare = each.key().equals(successor.key()) && verification.areWhole(each.list());
-                    shared.retainAll(canShare ? each.pieces(reader) : Set.of());
-                }
-                toVerify.removeIf(each -> shared.contains(each) && reader.length(each) > 0);
-                if (verification.areWhole(toVerify)) {
-                    return;
-                }
+            if (isIntact(successor, expired, reader)) {
+                return;
             }
         }
         throw new StoreException(refusal + " is damaged. Make a full backup: reknit backup --kind full.", null);
+    }
+
+    /**
+     * Reads a successor back. Chunks that all expired backups share with it are not read, because damage to such a
+     * chunk would affect the expired backups equally.
+     */
+    private static boolean isIntact(Manifest successor, List<Manifest> expired, ChunkReader reader) throws IOException {
+        BackupVerification verification = new BackupVerification(reader, new ArrayList<>());
+        // First verify the chunks that hold its list of files, and then those of the files.
+        if (!verification.areWhole(successor.list())) {
+            return false;
+        }
+        Set<ChunkId> toVerify = successor.pieces(reader);
+        Set<ChunkId> shared = new HashSet<>(toVerify);
+        for (Manifest each : expired) {
+            boolean canShare = each.key().equals(successor.key()) && verification.areWhole(each.list());
+            shared.retainAll(canShare ? each.pieces(reader) : Set.of());
+        }
+        // A missing chunk has the length 0, and fails the verification even if it is shared.
+        toVerify.removeIf(each -> shared.contains(each) && reader.length(each) > 0);
+        return verification.areWhole(toVerify);
     }
 
     /** Deletes backups, and rewrites the packs of which at least the given fraction is then unused. */
@@ -204,20 +213,19 @@ final class Pruning {
     /** Copies all backups to the current key, and then deletes the packs under other keys. */
     List<Backup> reencrypt() throws IOException {
         String key = storage.index().key();
-        if (key.isEmpty() || !catalog.unreadable().isEmpty()) {
-            throw new IOException(
-                    key.isEmpty()
-                            ? "no keys were given"
-                            : catalog.unreadable().values().iterator().next());
+        if (key.isEmpty()) {
+            throw new IOException("no keys were given");
+        }
+        if (!catalog.unreadable().isEmpty()) {
+            throw new IOException(catalog.unreadable().values().iterator().next());
         }
         storage.recover();
         List<Backup> changed = new ArrayList<>();
         StoreKeys stores = new StoreKeys(storage);
         for (Manifest each : catalog.all()) {
             Manifest converted = stores.withCurrentKey(each);
-            if (copyToCurrentKey(converted)
-                    || !converted.equals(each)
-                    || !each.key().equals(key)) {
+            boolean copiedChunks = copyToCurrentKey(converted);
+            if (copiedChunks || !converted.equals(each) || !each.key().equals(key)) {
                 catalog.save(converted.under(key));
                 changed.add(each.backup());
             }

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * continue the newest backup, and no other copy of the store may remain at the former path.
  */
 final class Sources {
+    /** Stands for the id of a source that is a plain folder, or is identified by a label. */
+    private static final long ANY_STORE = 0;
+
     private final Catalog catalog;
     private final ChunkReader reader;
     private final String label;
@@ -89,7 +92,7 @@ final class Sources {
             }
         }
         // Otherwise the source is named after the path, with the id appended if another source has that name.
-        long storeId = store == null || !label.isEmpty() ? 0 : StoreLayout.id(store);
+        long storeId = store == null || !label.isEmpty() ? ANY_STORE : StoreLayout.id(store);
         boolean isCopy = store != null && !StoreLayout.copyId(store).isEmpty();
         return new Match(isTaken(path, storeId, isCopy) ? path + "#" + here : path, here);
     }
@@ -134,8 +137,10 @@ final class Sources {
             return false;
         }
         History history = History.of(store);
-        return history.supersedes(part.info().history())
-                || (part.info().leadsTo(history) && !mayHoldStore(there, id) && continuesJournal(store, part));
+        if (history.supersedes(part.info().history())) {
+            return true;
+        }
+        return part.info().leadsTo(history) && !mayHoldStore(there, id) && continuesJournal(store, part);
     }
 
     /** Returns whether a folder may hold the store with an id. A folder that cannot be read is assumed to hold it. */
@@ -171,8 +176,8 @@ final class Sources {
     /**
      * Returns whether another source has a path as its name.
      *
-     * @param storeId the store id that backups which predate ids must have in order to be continued; 0 to continue them
-     *     in any case
+     * @param storeId the store id that backups which predate ids must have in order to be continued, or
+     *     {@link #ANY_STORE}
      */
     private boolean isTaken(String path, long storeId, boolean isCopy) throws IOException {
         for (Manifest each : catalog.all()) {
@@ -194,7 +199,9 @@ final class Sources {
         if (!manifest.origin().id().isEmpty()) {
             return false;
         }
-        if (storeId == 0 || !manifest.isFinished() || !manifest.backup().name().isEmpty()) {
+        if (storeId == ANY_STORE
+                || !manifest.isFinished()
+                || !manifest.backup().name().isEmpty()) {
             return true;
         }
         try {

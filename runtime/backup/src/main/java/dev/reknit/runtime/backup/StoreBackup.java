@@ -29,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  * Backs up a store that may be in use, and verifies the copy by reading it back. Immutable files that an earlier backup
  * contains are taken from that backup, so local damage to them does not propagate. From a remote repository, only the
  * new chunks are read back; {@link BackupRun} samples the others.
+ *
+ * <p>{@link #run} stores the files again if damage comes from an earlier backup: once for damaged chunks in the
+ * repository, and once for files that were damaged when they were backed up. Damage that remains is in the store
+ * itself, and is reported.
  */
 final class StoreBackup {
     private static final int HEADER_BYTES = 128;
@@ -105,32 +109,39 @@ final class StoreBackup {
         } catch (StoreException e) {
             // The copy cannot be read back. If reused chunks are damaged, verifying them drops them from the index, so
             // that a second copy stores them again.
-            List<ChunkId> pieces = files.values().stream()
-                    .flatMap(each -> each.pieces().stream())
-                    .toList();
-            if (new BackupVerification(reader, new ArrayList<>()).areWhole(pieces)) {
+            if (areChunksIntact()) {
                 throw e;
             }
-            writer.storedAgain();
+            writer.reportDamagedChunks();
             copy = storeFiles();
             flaws = findDamage(copy);
         }
         // An earlier backup may have a damaged file that has since been repaired.
-        if (known.keySet().removeAll(flaws.stream().map(Flaw::file).toList())) {
+        boolean forgotDamagedFiles =
+                known.keySet().removeAll(flaws.stream().map(Flaw::file).toList());
+        if (forgotDamagedFiles) {
             copy = storeFiles();
             flaws = findDamage(copy);
         }
         flaws.addAll(StoreLayout.checkBounds(store));
-        for (Flaw each : flaws) {
-            writer.miss(FileNames.join(path, each.file()));
-            writer.problem("The store in " + store + " is damaged: " + each.file() + ": " + each.text()
-                    + ". Its last complete backups are kept. Restore one, or run reknit repair --from.");
-        }
+        flaws.forEach(this::reportFlaw);
         writer.addStore(
                 new Origin.StoreMark(path, StoreLayout.id(copy), position, info(copy), keysOf(copy)),
                 files.values().stream().mapToLong(Entry::size).sum(),
                 audited);
         return files;
+    }
+
+    private boolean areChunksIntact() throws IOException {
+        List<ChunkId> pieces =
+                files.values().stream().flatMap(each -> each.pieces().stream()).toList();
+        return new BackupVerification(reader, new ArrayList<>()).areWhole(pieces);
+    }
+
+    private void reportFlaw(Flaw flaw) {
+        writer.miss(FileNames.join(path, flaw.file()));
+        writer.problem("The store in " + store + " is damaged: " + flaw.file() + ": " + flaw.text()
+                + ". Its last complete backups are kept. Restore one, or run reknit repair --from.");
     }
 
     /** Returns the last position of the log that the backup has. */
@@ -188,17 +199,18 @@ final class StoreBackup {
     private void storeOrReuse(StoreFiles.Part part, DataFile file) throws IOException {
         boolean isSnapshot = part.next() == 0;
         long number = isSnapshot ? identity(file) : part.next();
+        // Only a snapshot can be reused below: an entry whose time of change is 0 never counts as unchanged.
         Entry entry = new Entry(
                 FileNames.join(path, part.name()),
                 Entry.Kind.FILE,
-                -1,
-                0,
-                0,
-                part.end(),
-                isSnapshot ? 1 : 0,
-                number,
+                Entry.NO_MODE,
+                /* user= */ 0,
+                /* group= */ 0,
+                /* modified= */ part.end(),
+                /* changed= */ isSnapshot ? 1 : 0,
+                /* file= */ number,
                 part.bytes(),
-                "",
+                /* target= */ "",
                 List.of());
         Entry before = known.get(part.name());
         if (before != null && entry.isAsIn(before) && reader.index().hasAll(before.pieces())) {

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>For a journal segment, {@link Entry#file} is not an inode number, but the position that follows its last record.
  */
 final class StoreHistory {
+    /** Stands for the index of a backup where there is none. */
+    private static final int NONE = -1;
 
     private final List<Manifest.StorePart> oldestFirst;
     private final ChunkReader reader;
@@ -45,19 +47,19 @@ final class StoreHistory {
      * Finds the files for a point in time.
      *
      * @param isBefore tests whether a backup contains nothing after that point
-     * @param isBehind tests whether a backup reaches that point
+     * @param reaches tests whether a backup reaches that point
      * @return null if the backups do not cover it
      */
     @Nullable
-    Found find(Predicate<Backup> isBefore, Predicate<Backup> isBehind) throws IOException {
+    Found find(Predicate<Backup> isBefore, Predicate<Backup> reaches) throws IOException {
         Set<Long> tried = new HashSet<>();
         for (Manifest.StorePart end : oldestFirst) {
             History history = end.info().history();
-            if (isBehind.test(end.backup()) && tried.add(history.id())) {
+            if (reaches.test(end.backup()) && tried.add(history.id())) {
                 List<Manifest.StorePart> lineage = oldestFirst.stream()
                         .filter(each -> each.info().leadsTo(history))
                         .toList();
-                Found found = new StoreHistory(lineage, reader).findInLineage(isBefore, isBehind);
+                Found found = new StoreHistory(lineage, reader).findInLineage(isBefore, reaches);
                 if (found != null) {
                     return found;
                 }
@@ -66,74 +68,78 @@ final class StoreHistory {
         return null;
     }
 
-    private @Nullable Found findInLineage(Predicate<Backup> isBefore, Predicate<Backup> isBehind) throws IOException {
-        for (int i = oldestFirst.size() - 1; i >= -1; i--) {
-            Found found = i < 0 || isBefore.test(oldestFirst.get(i).backup()) ? extend(i, i + 1, isBehind) : null;
+    /** Tries the backups before the point as the base, newest first, and finally the journal from its beginning. */
+    private @Nullable Found findInLineage(Predicate<Backup> isBefore, Predicate<Backup> reaches) throws IOException {
+        for (int i = oldestFirst.size() - 1; i >= 0; i--) {
+            Found found = isBefore.test(oldestFirst.get(i).backup()) ? extend(i, i + 1, reaches) : null;
             if (found != null) {
                 return found;
             }
         }
-        return null;
+        return extend(NONE, 0, reaches);
     }
 
     /**
      * Extends a backup with the journals of the backups from an index on. If the journal forks without a new id, also
      * tries the second branch.
      *
-     * @param index the index of the backup to extend; -1 to begin with an empty journal
+     * @param index the index of the backup to extend; {@link #NONE} to begin with an empty journal
      */
-    private @Nullable Found extend(int index, int from, Predicate<Backup> isBehind) throws IOException {
-        Backup base = index < 0 ? null : oldestFirst.get(index).backup();
+    private @Nullable Found extend(int index, int from, Predicate<Backup> reaches) throws IOException {
+        Backup base = index == NONE ? null : oldestFirst.get(index).backup();
         Map<String, Entry> files =
-                index < 0 ? new TreeMap<>() : oldestFirst.get(index).files(reader);
+                index == NONE ? new TreeMap<>() : oldestFirst.get(index).files(reader);
         Map<String, Entry> history = new TreeMap<>();
-        boolean reachesPoint = base != null && isBehind.test(base);
-        int fork = -1;
+        boolean reachesPoint = base != null && reaches.test(base);
+        int fork = NONE;
         for (int i = from; i < oldestFirst.size() && !reachesPoint; i++) {
             Map<String, Entry> later = oldestFirst.get(i).files(reader);
-            if (continues(log(files), log(later))) {
-                log(later)
-                        .forEach((name, entry) -> files.merge(
-                                name, entry, (before, after) -> before.file() < after.file() ? after : before));
+            if (continues(journal(files), journal(later))) {
+                journal(later).forEach((name, entry) -> files.merge(name, entry, StoreHistory::longer));
                 history.putAll(later);
-                reachesPoint = isBehind.test(oldestFirst.get(i).backup());
-            } else if (fork < 0 && !history.isEmpty()) {
-                fork = i;
+                reachesPoint = reaches.test(oldestFirst.get(i).backup());
+            } else if (fork == NONE && !history.isEmpty()) {
+                fork = i; // The first backup that contradicts an extension may begin another branch.
             }
         }
         if (!reachesPoint) {
-            return fork < 0 ? null : extend(index, fork, isBehind);
+            return fork == NONE ? null : extend(index, fork, reaches);
         }
         history.putAll(files);
         return new Found(base, files, history);
     }
 
-    private static Map<String, Entry> log(Map<String, Entry> files) {
-        Map<String, Entry> log = new TreeMap<>(files);
-        log.keySet().removeIf(each -> !StoreLayout.isSegment(each));
-        return log;
+    /** Returns the longer of two versions of a segment. */
+    private static Entry longer(Entry before, Entry after) {
+        return before.file() < after.file() ? after : before;
+    }
+
+    private static Map<String, Entry> journal(Map<String, Entry> files) {
+        Map<String, Entry> journal = new TreeMap<>(files);
+        journal.keySet().removeIf(each -> !StoreLayout.isSegment(each));
+        return journal;
     }
 
     /** Returns whether a later journal continues an earlier one, without a gap or a divergence. */
-    private boolean continues(Map<String, Entry> log, Map<String, Entry> later) throws IOException {
+    private boolean continues(Map<String, Entry> journal, Map<String, Entry> later) throws IOException {
         if (later.isEmpty()) {
             return false;
         }
-        if (log.isEmpty()) {
-            return first(later) == 1;
+        if (journal.isEmpty()) {
+            return firstPosition(later) == 1;
         }
-        String last = new ArrayList<>(log.keySet()).get(log.size() - 1);
-        Entry before = log.get(last);
+        String last = new ArrayList<>(journal.keySet()).get(journal.size() - 1);
+        Entry before = journal.get(last);
         Entry after = later.get(last);
         if (before == null) {
             return false;
         }
-        return after == null ? first(later) == before.file() : beginsWith(after, before);
+        return after == null ? firstPosition(later) == before.file() : beginsWith(after, before);
     }
 
     /** Returns the position at which a journal begins, from the name of its first segment. */
-    private static long first(Map<String, Entry> log) {
-        String name = log.keySet().iterator().next();
+    private static long firstPosition(Map<String, Entry> journal) {
+        String name = journal.keySet().iterator().next();
         return Long.parseLong(name.substring(0, name.indexOf('.')));
     }
 
@@ -145,7 +151,7 @@ final class StoreHistory {
                 DataFile one = folder.open("a");
                 DataFile other = folder.open("b")) {
             return later.pieces().equals(before.pieces())
-                    || StoreFiles.goesOn(other, one, first(Map.of(FileNames.last(before.path()), before)));
+                    || StoreFiles.goesOn(other, one, firstPosition(Map.of(FileNames.last(before.path()), before)));
         }
     }
 }

@@ -38,7 +38,9 @@ final class StoreKeys {
      * @param id empty if the file is not encrypted
      * @param isGiven whether the caller has supplied that key, or none is needed
      */
-    private record FileKey(String id, boolean isGiven) {}
+    private record FileKey(String id, boolean isGiven) {
+        static final FileKey NONE = new FileKey("", true);
+    }
 
     StoreKeys(Storage storage) {
         this.storage = storage;
@@ -93,7 +95,7 @@ final class StoreKeys {
 
     private FileKey keyOf(Entry entry, ChunkReader reader) throws IOException {
         if (entry.pieces().isEmpty()) {
-            return new FileKey("", true);
+            return FileKey.NONE;
         }
         FileKey known = examined.get(entry.pieces().get(0));
         if (known == null) {
@@ -103,7 +105,7 @@ final class StoreKeys {
                 String id = StoreLayout.keyOf(file, name, null);
                 known = new FileKey(id, id.isEmpty() || isGiven(file, name, storage.keys()));
             } catch (StoreException damaged) {
-                return new FileKey("", true);
+                return FileKey.NONE;
             }
             examined.put(entry.pieces().get(0), known);
         }
@@ -136,6 +138,7 @@ final class StoreKeys {
         return key.isGiven && !key.id.isEmpty() && !key.id.equals(current);
     }
 
+    /** Rewrites the file list of a backup, with the data files of its stores encrypted by the current key. */
     private Manifest convert(Manifest manifest, String current) throws IOException {
         Map<String, SortedSet<String>> keysByStore = new HashMap<>();
         List<List<ChunkId>> written = new ArrayList<>();
@@ -149,7 +152,7 @@ final class StoreKeys {
                     keysByStore
                             .computeIfAbsent(FileNames.parent(each.path()), any -> new TreeSet<>())
                             .add(mustChange(key, current) ? current : key.id);
-                    entry = mustChange(key, current) ? each.with(convert(each, reader, packs, written)) : each;
+                    entry = mustChange(key, current) ? each.with(reencrypt(each, reader, packs, written)) : each;
                 }
                 Entry listed = entry;
                 packs.then(() -> list.add(listed));
@@ -157,17 +160,21 @@ final class StoreKeys {
             packs.flush();
             written.add(list.pieces());
             readBack(written);
-            keysByStore.values().forEach(each -> each.remove(""));
-            Origin origin = manifest.origin()
-                    .withStores(manifest.origin().stores().stream()
-                            .map(each -> each.withKeys(keysByStore.getOrDefault(each.path(), new TreeSet<>())))
-                            .toList());
+            Origin origin = withKeys(manifest.origin(), keysByStore);
             return new Manifest(manifest.backup(), origin, true, list.pieces(), list.rest(), manifest.key());
         }
     }
 
+    /** Records in an origin the keys that each of its stores now needs. */
+    private static Origin withKeys(Origin origin, Map<String, SortedSet<String>> keysByStore) {
+        keysByStore.values().forEach(each -> each.remove(""));
+        return origin.withStores(origin.stores().stream()
+                .map(each -> each.withKeys(keysByStore.getOrDefault(each.path(), new TreeSet<>())))
+                .toList());
+    }
+
     /** Returns the new chunks of a file; the list is complete once the packs are flushed. */
-    private List<ChunkId> convert(Entry entry, ChunkReader reader, PackWriter packs, List<List<ChunkId>> written)
+    private List<ChunkId> reencrypt(Entry entry, ChunkReader reader, PackWriter packs, List<List<ChunkId>> written)
             throws IOException {
         List<ChunkId> pieces = converted.get(entry.pieces());
         if (pieces == null) {

@@ -21,8 +21,8 @@ final class SuddenLoss {
         Set<Manifest> compared = new LinkedHashSet<>();
         newest(earlier, each -> true).ifPresent(compared::add);
         newest(earlier, each -> each.backup().missed().isEmpty()).ifPresent(compared::add);
-        if (next.origin().otherBytes() >= 0) {
-            newest(earlier, each -> each.origin().otherBytes() >= 0).ifPresent(compared::add);
+        if (next.origin().coversFolder()) {
+            newest(earlier, each -> each.origin().coversFolder()).ifPresent(compared::add);
         }
         for (Manifest each : compared) {
             String loss = between(each, next);
@@ -57,7 +57,7 @@ final class SuddenLoss {
 
     /** Describes what a source has lost between two backups; null if there is no sudden loss. */
     private static @Nullable String between(Manifest before, Manifest after) {
-        boolean sawFolder = after.origin().otherBytes() >= 0;
+        boolean sawFolder = after.origin().coversFolder();
         for (Origin.StoreMark was : before.origin().stores()) {
             String store = was.path().isEmpty() ? "the store" : "the store in " + was.path();
             Origin.StoreMark now = after.origin().storeAt(was.path());
