@@ -17,6 +17,12 @@ import org.jspecify.annotations.Nullable;
  * <p>The ticket of an attempt has the cell of its permit in the lowest bits, and its <i>start</i> in the others. The
  * start is a time while latencies are needed, and otherwise a sequence number, which saves reading the clock.
  *
+ * <pre>
+ * bits 63 to 7   the time or the sequence number
+ * bit  6         UNTIMED: set for a sequence number
+ * bits 5 to 0    the cell of {@link StripedPermits}
+ * </pre>
+ *
  * <p>{@link #begun} supplies the start. The timeout limit learns the outcome from {@link #answered} on the fast path,
  * or else from {@link #decided}. The gradient limit learns the latency from {@link #ended}, when the permit is
  * released.
@@ -47,7 +53,7 @@ final class AdaptiveLimit {
         this.clock = clock;
         maxLimit = settings.value();
         followsTimeouts = settings.adaptToTimeouts();
-        sequence = now() & -STEP;
+        sequence = nowAsStart();
         timeouts = new TimeoutLimit(sequence);
         gradient = settings.adaptive() ? new GradientLimit(maxLimit, now()) : null;
     }
@@ -87,7 +93,7 @@ final class AdaptiveLimit {
             sequence += STEP;
             return avoidSpecialTickets(sequence) | UNTIMED;
         }
-        long now = now() & -STEP;
+        long now = nowAsStart();
         if (limiting && lock.tryLock()) {
             try {
                 // Keep later sequence numbers above this time, so that both kinds of start stay in order.
@@ -116,14 +122,20 @@ final class AdaptiveLimit {
      */
     void decided(long ticket, Run run, boolean abandoned) {
         Throwable failure = abandoned ? null : run.failure();
-        boolean stopped = abandoned || failure != null || Thread.currentThread().isInterrupted();
-        // An attempt has timed out if it was stopped after its own or an enclosing deadline, or if its failure says so.
-        if ((stopped && (run.isPastDeadline() || Deadline.remainingNanos(run.environment()) == 0))
-                || (failure != null && FailureMatcher.hasCause(failure, AdaptiveLimit::isTimeout))) {
+        if (hasTimedOut(run, abandoned, failure)) {
             record(start(ticket), /* timedOut= */ true);
         } else if (!abandoned && !run.verdict().failure()) {
             answered(ticket);
         }
+    }
+
+    /** Returns whether an attempt was stopped after its own or an enclosing deadline, or has failed with a timeout. */
+    private static boolean hasTimedOut(Run run, boolean abandoned, @Nullable Throwable failure) {
+        boolean stopped = abandoned || failure != null || Thread.currentThread().isInterrupted();
+        if (stopped && (run.isPastDeadline() || Deadline.remainingNanos(run.environment()) == 0)) {
+            return true;
+        }
+        return failure != null && FailureMatcher.hasCause(failure, AdaptiveLimit::isTimeout);
     }
 
     /** Compares one class by name, because the runtime does not require the module {@code java.net.http}. */
@@ -204,6 +216,11 @@ final class AdaptiveLimit {
 
     private long now() {
         return clock.nanoTime();
+    }
+
+    /** Returns the time, rounded down to a multiple of {@link #STEP}. */
+    private long nowAsStart() {
+        return now() & -STEP;
     }
 
     private static long start(long ticket) {

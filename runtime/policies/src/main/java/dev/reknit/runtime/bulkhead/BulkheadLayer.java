@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>It has its own permit: {@link #ticket} is set.
  *   <li>It is in the queue: {@link #queued} is set, until {@link #settleTicket} collects what it was granted.
  *   <li>It has borrowed the enclosing permit: {@link #endNested} is set.
- *   <li>It uses the enclosing permit without borrowing it: {@link #endNested} and {@link #inline} are set.
+ *   <li>It uses the enclosing permit without borrowing it: {@link #endNested} and {@link #sharesWithoutLoan} are set.
  * </ul>
  *
  * <p>The attempt ends in {@link #after} or {@link #abandoned}. Its permit then <i>lingers</i> until its
@@ -55,7 +55,7 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
     private @Nullable Runnable endNested;
 
     /** Whether the attempt uses the enclosing permit without having borrowed it, and so cannot lend it. */
-    private boolean inline;
+    private boolean sharesWithoutLoan;
 
     /** The release of the attempt's permit after an enclosing deadline; null if none is scheduled. */
     private @Nullable OverduePermit overdue;
@@ -88,22 +88,57 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
         }
     }
 
-    private void begin(AdmittedAttempt next) {
-        attempt = next;
-        run.unfinishedWork(next.work());
-        run.runningAttempts(this);
+    // ---- acquiring a permit
+
+    @Override
+    public @Nullable CompletionStage<?> before() {
+        AdmittedAttempt enclosing = policy.enclosing(permits);
+        if (enclosing != null) {
+            // A nested attempt uses the enclosing permit, unless it must borrow it and it is already lent.
+            boolean borrows = policy.borrows(AdmissionStack.ofThread(), permits);
+            if (!borrows || enclosing.borrow()) {
+                join(enclosing, borrows);
+                return null;
+            }
+        }
+        waitsSinceNanos = now();
+        int cell = permits.take();
+        if (cell != StripedPermits.NONE) {
+            accept(cell, enclosing);
+        } else if (policy.queues()) {
+            enqueue(enclosing);
+        } else {
+            accept(policy.park(permits, enclosing), enclosing);
+        }
+        begin(new AdmittedAttempt(permits.id, 0, 0));
+        return queued;
     }
 
-    /** Returns the number of attempts whose outcome is still open. */
-    @Override
-    public int getAsInt() {
-        return Math.max(0, permits.running() - permits.lingering());
+    /** Records the permit that an attempt has got: its own from a cell, or else {@link ParkedCall#BORROWED}. */
+    private void accept(int cell, @Nullable AdmittedAttempt enclosing) {
+        if (enclosing != null && cell == ParkedCall.BORROWED) {
+            endNested = share(enclosing, /* borrowed= */ true);
+        } else {
+            ticket = permits.ticket(cell);
+        }
+        recordAccepted(now() - waitsSinceNanos);
+    }
+
+    /** Queues an asynchronous attempt, which waits for a free permit or for the enclosing one. */
+    private void enqueue(@Nullable AdmittedAttempt enclosing) {
+        QueuedCall call = policy.queue(permits);
+        queued = call;
+        if (enclosing != null) {
+            // The enclosing attempts may hold all permits, and wait for this call.
+            enclosing.offerTo(
+                    () -> !enclosing.work().hasEnded() && call.borrow(() -> share(enclosing, /* borrowed= */ true)));
+        }
     }
 
     /** Makes the attempt a part of an enclosing attempt that has a permit. */
     private void join(AdmittedAttempt enclosing, boolean borrowed) {
         endNested = share(enclosing, borrowed);
-        inline = !borrowed;
+        sharesWithoutLoan = !borrowed;
         begin(new AdmittedAttempt(permits.id, 0, 0));
         recordAccepted(0);
     }
@@ -120,45 +155,29 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
         };
     }
 
-    @Override
-    public @Nullable CompletionStage<?> before() {
-        AdmittedAttempt enclosing = policy.enclosing(permits);
-        if (enclosing != null) {
-            // A nested attempt uses the enclosing permit, unless it must borrow it and it is already lent.
-            boolean borrows = policy.borrows(AdmissionStack.ofThread(), permits);
-            if (!borrows || enclosing.borrow()) {
-                join(enclosing, borrows);
-                return null;
-            }
-        }
-        // Take a free permit. Without one, an asynchronous attempt joins the queue, and a blocking one parks.
-        waitsSinceNanos = now();
-        int cell = permits.take();
-        if (cell == StripedPermits.NONE && policy.queues()) {
-            QueuedCall call = policy.queue(permits);
-            queued = call;
-            if (enclosing != null) {
-                // The enclosing attempts may hold all permits, and wait for this call.
-                enclosing.offerTo(() ->
-                        !enclosing.work().hasEnded() && call.borrow(() -> share(enclosing, /* borrowed= */ true)));
-            }
-        } else {
-            int granted = cell == StripedPermits.NONE ? policy.park(permits, enclosing) : cell;
-            if (enclosing != null && granted == ParkedCall.BORROWED) {
-                endNested = share(enclosing, /* borrowed= */ true);
-            } else {
-                ticket = permits.ticket(granted);
-            }
-            recordAccepted(now() - waitsSinceNanos);
-        }
-        begin(new AdmittedAttempt(permits.id, 0, 0));
-        return queued;
+    private void begin(AdmittedAttempt next) {
+        attempt = next;
+        run.unfinishedWork(next.work());
+        run.runningAttempts(this);
+    }
+
+    private void recordAccepted(long waitedNanos) {
+        sinceNanos = now();
+        policy.meters().accepted(waitedNanos, run.timedFor());
     }
 
     @Override
     public @Nullable AdmittedAttempt admitted() {
-        return inline ? null : attempt;
+        return sharesWithoutLoan ? null : attempt;
     }
+
+    /** Returns the number of attempts whose outcome is still open, for {@link Run#runningAttempts}. */
+    @Override
+    public int getAsInt() {
+        return Math.max(0, permits.running() - permits.lingering());
+    }
+
+    // ---- releasing the permit
 
     /**
      * Schedules the release of the permit for the case that the stage outlives an enclosing deadline and the grace
@@ -167,8 +186,9 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
     @Override
     public CompletionStage<?> started(CompletionStage<?> stage) {
         long left = endNested == null ? enclosingDeadline.leftNanos() : Long.MAX_VALUE;
-        // The first test excludes a missing deadline, an unlimited grace period, and an overflow of their sum.
-        if (left < Long.MAX_VALUE - policy.graceNanos() && settleTicket() != NO_TICKET) {
+        // False without a deadline, with an unlimited grace period, and if their sum overflows.
+        boolean canBecomeOverdue = left < Long.MAX_VALUE - policy.graceNanos();
+        if (canBecomeOverdue && settleTicket() != NO_TICKET) {
             Release release = newRelease(ticket, /* failed= */ true);
             overdue = OverduePermit.after(
                     left + policy.graceNanos(), run.environment().scheduler(), () -> {
@@ -225,11 +245,6 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
         }
     }
 
-    private void recordAccepted(long waitedNanos) {
-        sinceNanos = now();
-        policy.meters().accepted(waitedNanos, run.timedFor());
-    }
-
     /** Releases the permit when the work has ended, or at the latest when the grace period is over. */
     private void releaseWhenEnded(UnfinishedWork work, Runnable release) {
         // Only the attempt's own permit lingers; Release.run undoes the count.
@@ -255,7 +270,7 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
         ticket = NO_TICKET;
         overdue = null;
         endNested = null;
-        inline = false;
+        sharesWithoutLoan = false;
         attempt = null;
         run.unfinishedWork(null);
         if (endOfNested != null) {
@@ -278,6 +293,22 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
             queued = null;
         }
         return ticket;
+    }
+
+    /**
+     * Returns the ticket of a queued attempt. If the attempt is still waiting, removes it from the queue and returns
+     * {@link #NO_TICKET}.
+     */
+    private long granted(QueuedCall call) {
+        if (call.leave()) {
+            return NO_TICKET;
+        }
+        // Count the attempt as accepted now. This is later than the grant of the permit, but still before the call
+        // ends.
+        recordAccepted(call.grantedNanos() - waitsSinceNanos);
+        sinceNanos = call.grantedNanos();
+        endNested = call.loan();
+        return endNested == null ? call.ticket() : NO_TICKET;
     }
 
     private Release newRelease(long held, boolean failed) {
@@ -309,21 +340,5 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
 
     private long now() {
         return run.environment().clock().nanoTime();
-    }
-
-    /**
-     * Returns the ticket of a queued attempt. If the attempt is still waiting, removes it from the queue and returns
-     * {@link #NO_TICKET}.
-     */
-    private long granted(QueuedCall call) {
-        if (call.leave()) {
-            return NO_TICKET;
-        }
-        // Count the attempt as accepted now. This is later than the grant of the permit, but still before the call
-        // ends.
-        recordAccepted(call.grantedNanos() - waitsSinceNanos);
-        sinceNanos = call.grantedNanos();
-        endNested = call.loan();
-        return endNested == null ? call.ticket() : NO_TICKET;
     }
 }

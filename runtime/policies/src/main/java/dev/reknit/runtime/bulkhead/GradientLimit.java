@@ -90,12 +90,11 @@ final class GradientLimit {
     /** The concurrency under the load that led to the probe. */
     private double loadedRunning;
 
-    // The numbers of consecutive windows in which the limit was not needed, latency was above or below the baseline,
-    // and the attempts that ended accounted for the busy time.
-    private int relaxedWindows;
-    private int slowWindows;
-    private int fastWindows;
-    private int settledWindows;
+    // The numbers of consecutive windows in which:
+    private int relaxedWindows; // the limit was not needed
+    private int slowWindows; // latency was above the baseline
+    private int fastWindows; // latency was below the baseline
+    private int settledWindows; // the attempts that ended accounted for the busy time
 
     /** The latencies that count in the current window. */
     private final LatencySample window = new LatencySample();
@@ -154,8 +153,19 @@ final class GradientLimit {
         if (failed && (baseline.count() == 0 || took < baseline.mean())) {
             return false;
         }
-        // Add the latency to the first baseline or to the window. While limiting or probing, an attempt that began in
-        // an earlier window is dropped.
+        addSample(begun, now, running);
+        if (window.count() < neededSamples(running) || now - windowStartNanos < WINDOW_NANOS) {
+            return false;
+        }
+        int before = limit();
+        endWindow(now);
+        runningAtStart = running;
+        return limit() != before;
+    }
+
+    /** Adds a latency to the first baseline or to the window. */
+    private void addSample(long begun, long now, int running) {
+        long took = now - begun;
         boolean watching = phase == Phase.WATCHING;
         if (baseline.count() == 0) {
             firstSuccessNanos = now;
@@ -163,19 +173,20 @@ final class GradientLimit {
         } else if (watching && begun - firstSuccessNanos < 0) {
             baseline.add(took);
         } else if (watching || begun - windowStartNanos >= 0) {
+            // While limiting or probing, only the attempts that began in this window count.
             window.add(took);
             peakRunning = Math.max(peakRunning, running);
         }
-        // The fast attempts of a burst end first, so a window that may start the limiting must cover two whole bursts.
-        int neededSamples =
-                watching ? 2 * Math.max(WINDOW_ATTEMPTS, isPilingUp(running) ? 0 : peakRunning) : WINDOW_ATTEMPTS;
-        if (window.count() < neededSamples || now - windowStartNanos < WINDOW_NANOS) {
-            return false;
+    }
+
+    /** Returns how many samples the current window needs before it may end. */
+    private int neededSamples(int running) {
+        if (phase != Phase.WATCHING) {
+            return WINDOW_ATTEMPTS;
         }
-        int before = limit();
-        endWindow(now);
-        runningAtStart = running;
-        return limit() != before;
+        // The fast attempts of a burst end first, so a window that may start the limiting must cover two whole bursts.
+        int burst = isPilingUp(running) ? 0 : peakRunning;
+        return 2 * Math.max(WINDOW_ATTEMPTS, burst);
     }
 
     /**
@@ -191,14 +202,7 @@ final class GradientLimit {
     private void endWindow(long now) {
         switch (phase) {
             case WATCHING -> watch(now);
-            case PROBING -> {
-                baseline.replaceBy(window);
-                probedNanos = now;
-                phase = Phase.LIMITING;
-                // By Little's law, this many attempts have the same throughput without a queue.
-                double unqueued = loadedRunning * Math.min(1, TOLERANCE * baseline.mean() / loadedNanos);
-                limit = Math.min(maxLimit, Math.max(PROBE_LIMIT, unqueued));
-            }
+            case PROBING -> endProbe(now);
             case LIMITING -> adjust(now);
         }
         window.clear();
@@ -208,6 +212,7 @@ final class GradientLimit {
         peakRunning = 0;
     }
 
+    /** Compares a window with the baseline while there is no limit: starts limiting, or updates the baseline. */
     private void watch(long now) {
         boolean slow = window.slowdown(baseline, CERTAIN) > TOLERANCE;
         slowWindows = slow ? slowWindows + 1 : 0;
@@ -231,12 +236,24 @@ final class GradientLimit {
         }
     }
 
+    /** Takes the window as the time without load, and estimates the capacity from it. */
+    private void endProbe(long now) {
+        baseline.replaceBy(window);
+        probedNanos = now;
+        phase = Phase.LIMITING;
+        // By Little's law, this many attempts have the same throughput without a queue.
+        double unqueued = loadedRunning * Math.min(1, TOLERANCE * baseline.mean() / loadedNanos);
+        limit = Math.min(maxLimit, Math.max(PROBE_LIMIT, unqueued));
+    }
+
+    /** Applies the formula, unless limiting can end or a probe is due. */
     private void adjust(long now) {
         double slowdown = window.slowdown(baseline, LIKELY);
         double gradient = slowdown <= TOLERANCE ? 1 : Math.max(0.5, TOLERANCE / slowdown);
         double next = Math.max(1, Math.min(maxLimit, gradient * limit + Math.sqrt(limit)));
         boolean isHalfUsed = 2 * peakRunning >= limit();
-        relaxedWindows = gradient == 1 && (!isHalfUsed || next == maxLimit) ? relaxedWindows + 1 : 0;
+        boolean isUnneeded = gradient == 1 && (!isHalfUsed || next == maxLimit);
+        relaxedWindows = isUnneeded ? relaxedWindows + 1 : 0;
         if (relaxedWindows == CONSECUTIVE) {
             relaxedWindows = 0;
             phase = Phase.WATCHING;

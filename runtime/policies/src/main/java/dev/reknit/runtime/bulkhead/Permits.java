@@ -97,9 +97,12 @@ public final class Permits implements BulkheadState {
      */
     int take() {
         int cell = unsettled == 0 ? stripes.take() : StripedPermits.NONE;
-        AdaptiveLimit adaptiveLimit = cell == StripedPermits.NONE ? adaptive : null;
+        if (cell != StripedPermits.NONE) {
+            return cell;
+        }
         // An adaptive limit may rise when it learns that no permit was free; then try again.
-        return adaptiveLimit != null && adaptiveLimit.exhausted() ? take() : cell;
+        AdaptiveLimit adaptiveLimit = adaptive;
+        return adaptiveLimit != null && adaptiveLimit.exhausted() ? take() : StripedPermits.NONE;
     }
 
     /** Releases a permit, which may then be {@linkplain Waiter#granted granted} to a waiter. */

@@ -42,6 +42,8 @@ final class TimeoutLimit {
 
     private volatile boolean limiting;
     private double limit;
+
+    /** The number of timeouts in a row that suggest a queue, while there is no limit. */
     private int consecutive;
 
     /** The latest start of an attempt that was answered. */
@@ -105,10 +107,13 @@ final class TimeoutLimit {
             long took = now - start;
             fastestNanos = Math.min(fastestNanos, took);
             if (took < timeoutNanos) {
-                growth = Math.max(minGrowth(now), 1 - 4.0 * (took - fastestNanos) / (timeoutNanos - fastestNanos));
+                // 0 at the lowest latency, and 1 at a quarter of the way from there to the timeout.
+                double slowness = 4.0 * (took - fastestNanos) / (timeoutNanos - fastestNanos);
+                growth = Math.max(minGrowth(now), 1 - slowness);
             }
         }
-        if (2 * running > limit) {
+        boolean isHalfUsed = 2 * running > limit;
+        if (isHalfUsed) {
             limit += growth;
             neededNanos = now;
         }
@@ -122,15 +127,12 @@ final class TimeoutLimit {
     /** Records a timeout; the parameters are those of an answer. */
     void timedOut(long start, boolean timed, long now, int running) {
         if (!limiting) {
-            if (running <= 1 || answeredStart - start >= 0 || ++consecutive < CONSECUTIVE) {
+            // Only a timeout that suggests a queue counts: others are running, and no later attempt was answered.
+            boolean suggestsQueue = running > 1 && answeredStart - start < 0;
+            if (!suggestsQueue || ++consecutive < CONSECUTIVE) {
                 return;
             }
-            limit = running;
-            sinceNanos = now;
-            admittedNanos = now;
-            answeredStart = now - 1;
-            fastestNanos = Long.MAX_VALUE;
-            limiting = true;
+            impose(now, running);
         }
         // An attempt without a start time began before the limit did.
         timeoutNanos = timed ? now - start : Math.max(timeoutNanos, now - sinceNanos);
@@ -141,6 +143,16 @@ final class TimeoutLimit {
             loweredNanos = now;
             neededNanos = now;
         }
+    }
+
+    /** Begins to limit, at the current concurrency. */
+    private void impose(long now, int running) {
+        limit = running;
+        sinceNanos = now;
+        admittedNanos = now;
+        answeredStart = now - 1;
+        fastestNanos = Long.MAX_VALUE;
+        limiting = true;
     }
 
     /** Records the start of an attempt while there is a limit, and lifts the limit if it has not been needed for long. */

@@ -26,13 +26,16 @@ import java.util.regex.Pattern;
  * Leases for the processes of one machine. Each is a {@link LockFile} that the operating system locks, so it needs no
  * renewal and ends with its process.
  *
- * <p>An answer with the token 0 is a refusal. A lock's file keeps its last fencing token after the release. When
- * {@link #deleteIdle} deletes such files, it first records their highest token in the <i>floor</i> file, from which
- * a new file continues.
+ * <p>A lock's file keeps its last fencing token after the release. When {@link #deleteIdle} deletes such files, it
+ * first records their highest token in the <i>floor</i> file, from which a new file continues. A lock is <i>keyed</i>
+ * if its name includes the key of a call, so that the number of such locks is unbounded.
  *
  * @hidden Internal; not part of the API.
  */
 public final class FolderLeaseStore implements LeaseStore {
+    /** The token of a refusal, and of a file that has recorded none. */
+    private static final long NO_TOKEN = 0;
+
     private static final int LONGEST_NAME = 150;
     private static final String SUFFIX = ".lock";
 
@@ -93,11 +96,11 @@ public final class FolderLeaseStore implements LeaseStore {
             createFolder();
             LockFile file = LockFile.open(path(name));
             if (file == null) {
-                return new Answer(0, SELF);
+                return new Answer(NO_TOKEN, SELF);
             }
             try {
                 Answer answer = lockAndIssue(file, durably, issuer);
-                if (answer.token() != 0) {
+                if (answer.token() != NO_TOKEN) {
                     held.put(name, file);
                 }
                 return answer;
@@ -115,13 +118,14 @@ public final class FolderLeaseStore implements LeaseStore {
         boolean locked = file.tryLock();
         LockFile.Content before = file.content();
         if (!locked) {
-            return new Answer(0, before.process() == 0 ? "another process" : "process " + before.process());
+            return new Answer(NO_TOKEN, before.process() == 0 ? "another process" : "process " + before.process());
         }
         if (before.isOnHold()) {
-            return new Answer(0, "the minHold of an earlier call, until " + Instant.ofEpochMilli(before.untilMillis()));
+            return new Answer(
+                    NO_TOKEN, "the minHold of an earlier call, until " + Instant.ofEpochMilli(before.untilMillis()));
         }
-        Answer answer = issuer.apply(before.token() != 0 ? before.token() : floor());
-        if (answer.token() != 0) {
+        Answer answer = issuer.apply(before.token() != NO_TOKEN ? before.token() : floor());
+        if (answer.token() != NO_TOKEN) {
             file.write(new LockFile.Content(answer.token(), PID, 0), durably);
         }
         return answer;
@@ -150,25 +154,6 @@ public final class FolderLeaseStore implements LeaseStore {
                 cause);
     }
 
-    private Path path(String name) {
-        String encoded = URLEncoder.encode(name, StandardCharsets.UTF_8);
-        // Two names must not share a file, because closing the file for one name would release the other's lock. Only
-        // keyed names get the extra escaping, because earlier versions do not use keyed locks.
-        boolean keyed = KeyedLockNames.isKeyed(name);
-        if (keyed) {
-            encoded = UNPORTABLE
-                    .matcher(encoded)
-                    .replaceAll(each -> "%" + Integer.toHexString(each.group().charAt(0)));
-        }
-        String text = encoded.length() <= LONGEST_NAME
-                ? encoded
-                : encoded.substring(0, LONGEST_NAME) + "-"
-                        + (keyed
-                                ? UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8))
-                                : Integer.toHexString(name.hashCode()));
-        return folder.resolve(text + SUFFIX);
-    }
-
     @Override
     public boolean renew(String name, long token) {
         return true;
@@ -179,7 +164,9 @@ public final class FolderLeaseStore implements LeaseStore {
         LockFile file = held.get(name);
         try {
             if (file != null) {
-                file.write(new LockFile.Content(token, PID, System.currentTimeMillis() + minHold.toMillis()), true);
+                file.write(
+                        new LockFile.Content(token, PID, System.currentTimeMillis() + minHold.toMillis()),
+                        /* durably= */ true);
             }
             return file != null;
         } catch (IOException e) {
@@ -196,7 +183,7 @@ public final class FolderLeaseStore implements LeaseStore {
                 file.write(
                         new LockFile.Content(
                                 file.content().token(), 0, file.content().untilMillis()),
-                        false);
+                        /* durably= */ false);
             } catch (IOException e) {
                 throw unwritable(name, e);
             }
@@ -270,6 +257,25 @@ public final class FolderLeaseStore implements LeaseStore {
             }
         }
         return found;
+    }
+
+    private Path path(String name) {
+        String encoded = URLEncoder.encode(name, StandardCharsets.UTF_8);
+        // Two names must not share a file, because closing the file for one name would release the other's lock. Only
+        // keyed names get the extra escaping, because earlier versions do not use keyed locks.
+        boolean keyed = KeyedLockNames.isKeyed(name);
+        if (keyed) {
+            encoded = UNPORTABLE
+                    .matcher(encoded)
+                    .replaceAll(each -> "%" + Integer.toHexString(each.group().charAt(0)));
+        }
+        if (encoded.length() <= LONGEST_NAME) {
+            return folder.resolve(encoded + SUFFIX);
+        }
+        String hash = keyed
+                ? UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString()
+                : Integer.toHexString(name.hashCode());
+        return folder.resolve(encoded.substring(0, LONGEST_NAME) + "-" + hash + SUFFIX);
     }
 
     /** Reverses {@link #path}. A name that was shortened is returned as it is in the file name. */

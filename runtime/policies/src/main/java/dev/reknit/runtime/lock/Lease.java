@@ -75,15 +75,6 @@ public final class Lease {
     private record Frame(
             Lease lease, @Nullable Frame outer, @Nullable AtomicBoolean ended) {}
 
-    /** Skips the frames of transactions that have ended. */
-    private static @Nullable Frame skipEnded(@Nullable Frame from) {
-        Frame frame = from;
-        while (frame != null && frame.ended != null && frame.ended.get()) {
-            frame = frame.outer;
-        }
-        return frame;
-    }
-
     /**
      * Creates a lease with one reference.
      *
@@ -97,6 +88,8 @@ public final class Lease {
         this.untilNanos = untilNanos;
         this.neverExpires = neverExpires;
     }
+
+    // ---- The leases of the current thread
 
     /**
      * Returns the fencing token of this thread's innermost locked method. It is higher than that of every earlier
@@ -206,6 +199,17 @@ public final class Lease {
         return null;
     }
 
+    /** Skips the frames of transactions that have ended. */
+    private static @Nullable Frame skipEnded(@Nullable Frame from) {
+        Frame frame = from;
+        while (frame != null && frame.ended != null && frame.ended.get()) {
+            frame = frame.outer;
+        }
+        return frame;
+    }
+
+    // ---- Expiry and loss
+
     /** Returns the fencing token of this lease. */
     long number() {
         return token;
@@ -254,9 +258,11 @@ public final class Lease {
         coroutines.remove(cancel);
     }
 
+    // ---- Calls and transactions under this lease
+
     /** Begins a call under this lease on the current thread. */
     void enter() {
-        push(null);
+        push(/* ended= */ null);
         synchronized (this) {
             threads.add(Thread.currentThread());
         }
@@ -336,6 +342,8 @@ public final class Lease {
             }
         }
     }
+
+    // ---- References
 
     /** Sets the task that runs when the last reference is released. */
     void whenFree(Runnable task) {

@@ -109,16 +109,6 @@ public final class LeaseRegistry implements AutoCloseable {
         defaultLocation.storeBound(name, locks);
     }
 
-    /**
-     * Closes the default lock store if its location is outdated. Running calls still exclude later ones through their
-     * lock files in the temporary folder.
-     */
-    private void closeIfOutdated() {
-        if (defaultLocation.isOutdated()) {
-            close();
-        }
-    }
-
     StoresInUse storesInUse() {
         return inUse;
     }
@@ -170,6 +160,16 @@ public final class LeaseRegistry implements AutoCloseable {
         return known;
     }
 
+    /**
+     * Closes the default lock store if its location is outdated. Running calls still exclude later ones through their
+     * lock files in the temporary folder.
+     */
+    private void closeIfOutdated() {
+        if (defaultLocation.isOutdated()) {
+            close();
+        }
+    }
+
     private LeaseStore store(@Nullable ClassLoader loader) {
         LeaseStore known = store;
         if (known == null) {
@@ -208,15 +208,8 @@ public final class LeaseRegistry implements AutoCloseable {
         Map<String, Setting> configured = environment.configuration().named(PREFIX, words(loader), loader);
         Setting type = configured.get(TYPE);
         Setting folder = configured.get(FOLDER);
-        // Without a type, only the folder and the length of the lease have a meaning.
         if (type == null) {
-            configured.forEach((property, setting) -> {
-                if (!property.equals(FOLDER) && !property.equals("lease")) {
-                    throw new SettingException(
-                            setting,
-                            "has no effect without " + PREFIX + TYPE + ". Set that to one of " + providers.keySet());
-                }
-            });
+            refuseSettingsThatNeedType(configured, providers.keySet());
         }
         Map<String, String> settings = new HashMap<>();
         configured.forEach(
@@ -235,6 +228,16 @@ public final class LeaseRegistry implements AutoCloseable {
         }
         LeaseStore opened = provider.open(settings, loader);
         return opened != null ? opened : ofThisMachine(folder, /* isAskedFor= */ false);
+    }
+
+    /** Without a type, only the folder and the length of the lease have a meaning. */
+    private static void refuseSettingsThatNeedType(Map<String, Setting> configured, Set<String> types) {
+        configured.forEach((property, setting) -> {
+            if (!property.equals(FOLDER) && !property.equals("lease")) {
+                throw new SettingException(
+                        setting, "has no effect without " + PREFIX + TYPE + ". Set that to one of " + types);
+            }
+        });
     }
 
     /**

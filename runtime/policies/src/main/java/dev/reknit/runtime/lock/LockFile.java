@@ -64,6 +64,10 @@ final class LockFile implements AutoCloseable {
             return untilMillis > System.currentTimeMillis();
         }
 
+        boolean mayBeDeleted(long maxToken) {
+            return !isOnHold() && token <= maxToken;
+        }
+
         String text() {
             return token + "\n" + (process == 0 ? "" : "process " + process + "\n")
                     + (untilMillis == 0 ? "" : "until " + untilMillis + "\n");
@@ -91,12 +95,12 @@ final class LockFile implements AutoCloseable {
     /** Reads a file without locking it. A file that is missing, or open in this process, is treated as empty. */
     static Content peek(Path path) throws IOException {
         synchronized (OPEN) {
+            if (OPEN.contains(path)) {
+                return Content.of("");
+            }
             try {
-                return Content.of(
-                        OPEN.contains(path)
-                                ? ""
-                                : FileOperations.retryWhileInUse(
-                                        path, () -> Files.readString(path, StandardCharsets.ISO_8859_1)));
+                return Content.of(FileOperations.retryWhileInUse(
+                        path, () -> Files.readString(path, StandardCharsets.ISO_8859_1)));
             } catch (NoSuchFileException deleted) {
                 return Content.of("");
             }
@@ -111,7 +115,7 @@ final class LockFile implements AutoCloseable {
                 return;
             }
             try (LockFile open = open(path)) {
-                if (open != null && open.tryLock() && !open.content.isOnHold() && open.content.token() <= maxToken) {
+                if (open != null && open.tryLock() && open.content.mayBeDeleted(maxToken)) {
                     open.writeText(TOMBSTONE + UUID.randomUUID() + "\n");
                     try {
                         Files.delete(path);
@@ -132,7 +136,7 @@ final class LockFile implements AutoCloseable {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
             if (!OPEN.contains(path) && channel.tryLock(LOCKED_BYTE, 1, false) != null) {
                 Content content = peek(path);
-                if (!content.isOnHold() && content.token() <= maxToken) {
+                if (content.mayBeDeleted(maxToken)) {
                     Files.delete(path);
                     channel.write(StandardCharsets.ISO_8859_1.encode(TOMBSTONE + UUID.randomUUID() + "\n"));
                 }
@@ -151,16 +155,18 @@ final class LockFile implements AutoCloseable {
             boolean locked = lock();
             String text = read();
             content = Content.of(text);
-            // The result is final if this process has locked a file that is not deleted, or the file names its holder.
-            // If the reopened file contains the same tombstone, a crash has interrupted its deletion, and the file can
-            // be used.
-            if (locked ? !text.startsWith(TOMBSTONE) || text.equals(previousTombstone) : content.process() != 0) {
-                return locked;
-            }
             if (locked) {
+                // If the reopened file contains the same tombstone, a crash has interrupted its deletion, and the file
+                // can be used.
+                boolean isDeleted = text.startsWith(TOMBSTONE) && !text.equals(previousTombstone);
+                if (!isDeleted) {
+                    return true;
+                }
                 previousTombstone = text;
                 file.close();
                 file = openFile(path);
+            } else if (content.process() != 0) {
+                return false;
             } else {
                 // The file names no holder, so a sweep may be holding the lock briefly. Wait and try again.
                 LockSupport.parkNanos(1_000_000);

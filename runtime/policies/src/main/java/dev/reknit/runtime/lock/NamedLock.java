@@ -45,6 +45,8 @@ final class NamedLock {
     private final String name;
     private final LeaseStore store;
     private final Environment environment;
+
+    /** The waiting requests. The monitor guards this and the other fields that are neither final nor volatile. */
     private final Deque<Request> queue = new ArrayDeque<>();
 
     /** Whether an attempt holds the lock, or is polling for it. */
@@ -61,19 +63,20 @@ final class NamedLock {
 
     private @Nullable Cancellable scheduledPoll;
 
+    /** Why the latest poll did not get the lock, for the message of a request that times out. */
     private volatile String refusal = "it is held in this process";
 
     /** An attempt's request for the lock. The future completes when the lock is acquired. */
     final class Request extends CompletableFuture<@Nullable Void> {
         private final long beganNanos = environment.clock().nanoTime();
         private final long maxWaitNanos;
-        private final UnaryOperator<RuntimeException> unusable;
+        private final UnaryOperator<RuntimeException> wrapMisconfiguration;
         private @Nullable Lease lease;
         private volatile @Nullable String lostBeforeRelease;
 
-        private Request(long maxWaitNanos, UnaryOperator<RuntimeException> unusable) {
+        private Request(long maxWaitNanos, UnaryOperator<RuntimeException> wrapMisconfiguration) {
             this.maxWaitNanos = maxWaitNanos;
-            this.unusable = unusable;
+            this.wrapMisconfiguration = wrapMisconfiguration;
         }
 
         /** Returns how much longer this request may wait. Time spent in calls to the store counts as waiting. */
@@ -119,10 +122,10 @@ final class NamedLock {
     /**
      * Queues an attempt's request for the lock. The request may already be granted when this method returns.
      *
-     * @param unusable converts the exception of a misconfigured store into the exception with which the request fails
+     * @param wrapMisconfiguration converts the exception of a misconfigured store into the failure of the request
      */
-    Request request(long maxWaitNanos, UnaryOperator<RuntimeException> unusable) {
-        Request request = new Request(maxWaitNanos, unusable);
+    Request request(long maxWaitNanos, UnaryOperator<RuntimeException> wrapMisconfiguration) {
+        Request request = new Request(maxWaitNanos, wrapMisconfiguration);
         synchronized (this) {
             queue.add(request);
             if (busy) {
@@ -162,7 +165,7 @@ final class NamedLock {
             if (e.getCause() instanceof Error broken) {
                 throw broken;
             }
-            throw e.getCause() instanceof RuntimeException unusable ? unusable : e;
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
     }
 
@@ -208,7 +211,7 @@ final class NamedLock {
             answer = store.take(
                     name, LeaseRegistry.of(environment).seen(name), Duration.ofNanos(first.remainingNanos()));
         } catch (IllegalArgumentException misconfigured) {
-            first.completeExceptionally(first.unusable.apply(misconfigured));
+            first.completeExceptionally(first.wrapMisconfiguration.apply(misconfigured));
             scheduleNext();
             return;
         } catch (RuntimeException | VirtualMachineError unreachable) {
@@ -220,7 +223,7 @@ final class NamedLock {
             scheduleNext();
             return;
         }
-        if (answer.token() == 0) {
+        if (answer.token() == 0) { // The store has refused.
             refusal = "it is held by " + answer.holder();
             turnBeganNanos = askedNanos;
             pollLater(first, pause);

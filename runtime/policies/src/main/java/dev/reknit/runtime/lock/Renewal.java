@@ -27,11 +27,9 @@ final class Renewal {
     private final StoresInUse inUse;
     private final long lengthNanos;
 
-    /** The timer of the next renewal. */
-    private @Nullable Cancellable next;
-
-    /** The timer of the next check for expiry. */
-    private @Nullable Cancellable end;
+    // The monitor guards both timers, and stopped.
+    private @Nullable Cancellable renewalTimer;
+    private @Nullable Cancellable expiryTimer;
 
     private final AtomicBoolean released = new AtomicBoolean();
     private boolean stopped;
@@ -54,7 +52,7 @@ final class Renewal {
         inUse.acquired(store);
         if (!lease.neverExpires()) {
             renewAfter(lengthNanos / RENEWALS);
-            watch();
+            watchExpiry();
         }
     }
 
@@ -117,7 +115,7 @@ final class Renewal {
 
     private synchronized void renewAfter(long nanos) {
         if (!stopped) {
-            next = Daemons.schedule(environment.scheduler(), nanos, this::renew);
+            renewalTimer = Daemons.schedule(environment.scheduler(), nanos, this::renew);
         }
     }
 
@@ -125,7 +123,7 @@ final class Renewal {
      * Checks whether the lease is about to expire. The check runs in its own task, because a renewal may block
      * indefinitely.
      */
-    private synchronized void watch() {
+    private synchronized void watchExpiry() {
         long left = lease.untilNanos()
                 - lengthNanos / GRACE_DIVISOR
                 - environment.clock().nanoTime();
@@ -133,7 +131,7 @@ final class Renewal {
             return;
         }
         if (left > 0) {
-            end = Daemons.schedule(environment.scheduler(), left, this::watch);
+            expiryTimer = Daemons.schedule(environment.scheduler(), left, this::watchExpiry);
         } else {
             lose(lease + " could not be renewed in time");
         }
@@ -167,11 +165,11 @@ final class Renewal {
     private synchronized boolean stop() {
         boolean was = stopped;
         stopped = true;
-        if (next != null) {
-            next.cancel();
+        if (renewalTimer != null) {
+            renewalTimer.cancel();
         }
-        if (end != null) {
-            end.cancel();
+        if (expiryTimer != null) {
+            expiryTimer.cancel();
         }
         return !was;
     }
