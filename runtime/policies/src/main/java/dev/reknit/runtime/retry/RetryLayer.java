@@ -98,20 +98,43 @@ final class RetryLayer implements Layer, LongSupplier {
         return wait;
     }
 
-    /** Checks each condition of a retry in turn. The budget comes last, since that check uses it up. */
+    /**
+     * Checks each condition of a retry in turn, and returns its delay or {@code PASS}. A check that returns false has
+     * already ended the call, with its metrics and events.
+     */
     private long decide() throws Throwable {
+        // Null unless the call is a workflow step, whose attempts are counted durably.
         DurableAttempts step = run.durableAttempts();
-        // step is null unless the call is a workflow step, whose attempts are counted durably.
         if (step != null && step.isOver()) {
             count(run.failure() == null ? End.VALUE : End.NOT_RETRYABLE);
             return PASS;
         }
         attempts = (step == null ? attempts : step.failed()) + 1;
-        // First: does the outcome qualify for a retry?
+        if (!checkOutcome()) {
+            return PASS;
+        }
+        int countedFailures = feedback == null ? attempts : feedback.countFailure(attempts);
+        if (!checkLimits(countedFailures)) {
+            return PASS;
+        }
+        long wait = nextDelay();
+        if (!checkAndPrepareRetry(wait, countedFailures, step)) {
+            return PASS;
+        }
+        recordRetry(wait);
+        if (step != null) {
+            step.retryAfter(wait, run.failure());
+            return 0;
+        }
+        return wait;
+    }
+
+    /** Checks that the outcome qualifies for a retry, and that the call may be repeated. */
+    private boolean checkOutcome() throws Throwable {
         if (policy.wasGivenUpWithin(run)) {
             endWithoutRetry(End.NOT_RETRYABLE);
-            policy.givesUp(run);
-            return PASS;
+            policy.markGivenUp(run);
+            return false;
         }
         boolean qualifiesForRetry = policy.callsForRetry(run);
         if (feedback != null) {
@@ -119,54 +142,91 @@ final class RetryLayer implements Layer, LongSupplier {
         }
         if (!qualifiesForRetry) {
             endWithoutRetry(run.failure() == null && run.verdict().isAnswer() ? End.VALUE : End.NOT_RETRYABLE);
-            return PASS;
+            return false;
         }
         // The condition is NEVER at this point only for a result that Retry.on has rejected.
         Repeat condition = run.verdict().repeat();
         if (!run.permits(condition == Repeat.NEVER ? Repeat.IF_IDEMPOTENT : condition)) {
             gaveUp("call is not idempotent and may have been executed", End.NOT_RETRYABLE);
-            return PASS;
+            return false;
         }
-        // Second: do the limits permit one? A negative maxRetries means no limit.
-        int most = policy.settings().maxRetries();
-        int failures = feedback == null ? attempts : feedback.countFailure(attempts);
-        if (most >= 0 && failures > most) {
+        return true;
+    }
+
+    /** Checks the limits that do not depend on the backoff. */
+    private boolean checkLimits(int countedFailures) {
+        if (hasRetryLimit() && countedFailures > maxRetries()) {
             gaveUp("no attempt left", End.NO_RETRY_LEFT);
-            return PASS;
+            return false;
         }
         if (run.isStopped()) {
             gaveUp(STOPPED, End.NOT_RETRYABLE);
-            return PASS;
+            return false;
         }
         if (run.classification().asksForTooLong(run.self(), run.value(), run.failure())) {
             gaveUp("the callee asks for a longer delay than Classify.maxRetryAfter", End.TOO_LATE);
-            return PASS;
+            return false;
         }
-        // The wait of a call that awaits a recovery stops growing, so that the call resumes soon after it.
-        int retry = most >= 0 ? Math.min(attempts, Math.max(1, most)) : attempts;
-        long wait = policy.waits()
+        return true;
+    }
+
+    private long nextDelay() {
+        // A call that awaits a recovery may exceed maxRetries. Its delay then stops growing, so that it resumes soon
+        // after the recovery.
+        int retry = hasRetryLimit() ? Math.min(attempts, Math.max(1, maxRetries())) : attempts;
+        return policy.waits()
                 .before(retry, run.verdict().delay(), run.environment().random());
+    }
+
+    /**
+     * Checks that the retry is neither too late nor futile, rewinds the arguments, and withdraws the retry from the
+     * budget. The budget comes last, so that only a retry that is made uses it up.
+     */
+    private boolean checkAndPrepareRetry(long wait, int countedFailures, @Nullable DurableAttempts step) {
         String tooLate = tooLate(wait);
         if (tooLate != null) {
             gaveUp(tooLate, End.TOO_LATE);
-            return PASS;
+            return false;
         }
         // A step's retries are durable, and must not depend on the memory of one process.
-        if (feedback != null && step == null && feedback.pausesRetry(failures)) {
+        if (feedback != null && step == null && feedback.pausesRetry(countedFailures)) {
             gaveUp("such retries almost never succeed, and are paused", End.NO_RETRY_LEFT);
-            return PASS;
+            return false;
         }
         String whyNotRewound = run.rewind();
         if (whyNotRewound != null) {
             gaveUp(whyNotRewound, End.NOT_RETRYABLE);
-            return PASS;
+            return false;
         }
-        String usedUp = policy.usedUp(run);
-        if (usedUp != null) {
-            gaveUp("budget " + usedUp + " is used up", End.NO_RETRY_LEFT);
-            return PASS;
+        if (!policy.withdrawRetry(run)) {
+            gaveUp("budget " + policy.budgetName() + " is used up", End.NO_RETRY_LEFT);
+            return false;
         }
-        // Third: record the retry, and return its delay.
+        return true;
+    }
+
+    /** Returns why a retry after a delay would start too late; null if it would not. */
+    private @Nullable String tooLate(long wait) {
+        DurableAttempts step = run.durableAttempts();
+        long maxNanos = policy.settings().maxDurationNanos();
+        boolean endsCall = maxNanos != 0 && maxNanos == policy.callNanos();
+        String exceeded = endsCall ? "callTimeout would be exceeded" : "maxDuration would be exceeded";
+        if (step != null) {
+            return policy.timesCalls() && wait > maxNanos - step.elapsedNanos() ? exceeded : null;
+        }
+        long enclosingNanos = Deadline.remainingNanos(run.environment());
+        long ownNanos = limit.begin();
+        if (wait > ownNanos || (endsCall && wait == ownNanos)) {
+            return exceeded;
+        }
+        // The enclosing deadline was read before this call's own. If the two are equal, the time between the reads
+        // therefore cannot make the enclosing deadline appear earlier.
+        boolean outerIsEarlier = enclosingNanos < ownNanos && !run.method().isIntercepted();
+        return outerIsEarlier && wait >= enclosingNanos ? "deadline would be exceeded" : null;
+    }
+
+    /** Retains the failure, and counts and publishes the retry. */
+    private void recordRetry(long wait) {
         if (run.failure() == null) {
             run.memory().clear(); // The result was rejected, so the next attempt is a new call.
         }
@@ -174,20 +234,20 @@ final class RetryLayer implements Layer, LongSupplier {
         retried = true;
         policy.meters().retry();
         if (run.wants(AttemptFailed.class)) {
-            run.publish(new AttemptFailed(
-                    run.method().site(),
-                    attempts,
-                    most < 0 || policy.awaitsRecovery() ? 0 : most + 1,
-                    wait,
-                    run.failure(),
-                    status()));
+            int maxAttempts = hasRetryLimit() && !policy.awaitsRecovery() ? maxRetries() + 1 : 0;
+            run.publish(new AttemptFailed(run.method().site(), attempts, maxAttempts, wait, run.failure(), status()));
         }
-        if (step != null) {
-            step.retryAfter(wait, run.failure());
-            return 0;
-        }
-        return wait;
     }
+
+    private boolean hasRetryLimit() {
+        return maxRetries() >= 0;
+    }
+
+    private int maxRetries() {
+        return policy.settings().maxRetries();
+    }
+
+    // ---- Ending the call
 
     @Override
     public void interrupted() {
@@ -200,26 +260,6 @@ final class RetryLayer implements Layer, LongSupplier {
         limit.end();
         count(End.NOT_RETRYABLE);
         return null;
-    }
-
-    /** Returns why a retry after a delay would start too late; null if it would not. */
-    private @Nullable String tooLate(long wait) {
-        DurableAttempts step = run.durableAttempts();
-        long most = policy.settings().maxDurationNanos();
-        boolean endsCall = most != 0 && most == policy.callNanos();
-        String exceeded = endsCall ? "callTimeout would be exceeded" : "maxDuration would be exceeded";
-        if (step != null) {
-            return policy.timesCalls() && wait > most - step.elapsedNanos() ? exceeded : null;
-        }
-        long enclosingNanos = Deadline.remainingNanos(run.environment());
-        long ownNanos = limit.begin();
-        if (wait > ownNanos || (endsCall && wait == ownNanos)) {
-            return exceeded;
-        }
-        // The enclosing deadline was read before this call's own. If the two are equal, the time between the reads
-        // therefore cannot make the enclosing deadline appear earlier.
-        boolean outerIsEarlier = enclosingNanos < ownNanos && !run.method().isIntercepted();
-        return outerIsEarlier && wait >= enclosingNanos ? "deadline would be exceeded" : null;
     }
 
     /** Ends a call whose outcome does not qualify for a retry. */
@@ -243,7 +283,7 @@ final class RetryLayer implements Layer, LongSupplier {
         count(end);
         attachEarlier();
         publishGaveUp(reason);
-        policy.givesUp(run);
+        policy.markGivenUp(run);
     }
 
     private void count(End end) {
@@ -262,6 +302,8 @@ final class RetryLayer implements Layer, LongSupplier {
     private String status() {
         return run.classification().status(run.value(), run.failure());
     }
+
+    // ---- The failures of earlier attempts
 
     /** Keeps the failure of an attempt that is retried, for {@link #attachEarlier}. */
     private void retainFailure(@Nullable Throwable failure) {
@@ -307,6 +349,7 @@ final class RetryLayer implements Layer, LongSupplier {
             }
         }
         Suppressed.add(last, previous);
+        // A breaker has rejected the last attempt, after an earlier one had run the body and failed by itself.
         if (last instanceof CircuitBreakerOpenException && run.wasNotStarted() && failedInBody && !rejectedInBody) {
             LateRejections.endsRetries(last);
         }

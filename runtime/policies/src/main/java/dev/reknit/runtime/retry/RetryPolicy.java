@@ -37,13 +37,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Besides the settings and the tests of an outcome ({@link #callsForRetry}), it holds what calls share:
  *
  * <ul>
- *   <li>{@code budget}: each call deposits by {@link #called}, and each retry withdraws by {@link #usedUp}.
+ *   <li>{@code budget}: each call deposits by {@link #called}, and each retry withdraws by {@link #withdrawRetry}.
  *   <li>{@code awaitRecovery}: {@link #answered} counts the answers of a callee, and {@link #answers} lets waiting
  *       calls see that it is up.
  *   <li>{@code pauseWhenFutile}: {@link #retried} records the success of each {@linkplain #kindOfRetry kind of retry},
  *       and {@link #pauses} denies the kinds that almost never succeed.
- *   <li>An annotation on the class: {@link #givesUp} marks a failure, so that an enclosing call on the same object does
- *       not retry it again ({@link #wasGivenUpWithin}).
+ *   <li>An annotation on the class: {@link #markGivenUp} marks a failure, so that an enclosing call on the same object
+ *       does not retry it again ({@link #wasGivenUpWithin}).
  * </ul>
  */
 final class RetryPolicy implements Policy {
@@ -156,6 +156,13 @@ final class RetryPolicy implements Policy {
         return exposesAttempt ? new ExposingLayer(retries, run, ticket) : retries;
     }
 
+    @Override
+    public void activate() {
+        if (budget != null) {
+            budget.activate();
+        }
+    }
+
     /**
      * Returns whether {@code maxDuration} is measured from the start of a call, which is the case if it differs from
      * the default, is a {@code callTimeout}, or the method is intercepted. Otherwise it is measured from the first
@@ -169,6 +176,20 @@ final class RetryPolicy implements Policy {
     long callNanos() {
         return callNanos;
     }
+
+    RetrySettings settings() {
+        return settings;
+    }
+
+    RetryMeters meters() {
+        return meters;
+    }
+
+    BackoffDelays waits() {
+        return waits;
+    }
+
+    // ---- awaitRecovery and pauseWhenFutile
 
     /** Returns whether the retries of a call depend on the outcomes of other calls; see {@link CalleeFeedback}. */
     boolean learnsFromCalls() {
@@ -224,24 +245,17 @@ final class RetryPolicy implements Policy {
 
     /** Records whether the call that made a retry of a kind was answered. */
     void retried(Object kind, boolean answered) {
-        if (futileRetries != null && answered) {
+        if (futileRetries == null) {
+            return;
+        }
+        if (answered) {
             futileRetries.succeeded(kind);
-        } else if (futileRetries != null) {
+        } else {
             futileRetries.failed(kind, environment.clock().nanoTime());
         }
     }
 
-    /** Returns whether {@link Retry#on} tests results. */
-    boolean testsResults() {
-        return resultTest != null;
-    }
-
-    @Override
-    public void activate() {
-        if (budget != null) {
-            budget.activate();
-        }
-    }
+    // ---- The budget
 
     /** Counts a call for the budget. */
     void called() {
@@ -250,23 +264,16 @@ final class RetryPolicy implements Policy {
         }
     }
 
-    /** Withdraws one retry from the budget. Returns null on success or without a budget, and else its name. */
-    @Nullable
-    String usedUp(Run run) {
-        return budget == null || budget.withdraw(run.environment()) ? null : budgetName;
+    /** Withdraws one retry from the budget, if there is one. Returns false if it is used up. */
+    boolean withdrawRetry(Run run) {
+        return budget == null || budget.withdraw(run.environment());
     }
 
-    RetrySettings settings() {
-        return settings;
+    String budgetName() {
+        return budgetName;
     }
 
-    RetryMeters meters() {
-        return meters;
-    }
-
-    BackoffDelays waits() {
-        return waits;
-    }
+    // ---- An annotation on the class
 
     /**
      * Returns whether a nested call on the same object has exhausted its retries on this failure, under the same
@@ -278,11 +285,18 @@ final class RetryPolicy implements Policy {
     }
 
     /** Records that a call has exhausted its retries, for the calls around it. */
-    void givesUp(Run run) {
+    void markGivenUp(Run run) {
         Throwable failure = run.failure();
         if (isClassLevel && failure != null) {
             GivenUp.add(failure, run, annotationHash);
         }
+    }
+
+    // ---- The tests of an outcome
+
+    /** Returns whether {@link Retry#on} tests results. */
+    boolean testsResults() {
+        return resultTest != null;
     }
 
     /** Returns whether the outcome of an attempt qualifies for a retry. */
@@ -310,11 +324,13 @@ final class RetryPolicy implements Policy {
     private final class RulesOutRetry implements Predicate<Throwable> {
         @Override
         public boolean test(Throwable cause) {
-            return (cause instanceof FaultToleranceException && cause instanceof OutcomeUnknownException)
-                    || (cause instanceof InterruptedException
-                            && !intercepted
-                            && !matcher.lists(InterruptedException.class))
-                    || (cause instanceof RefusedCallException && !matcher.lists(RefusedCallException.class));
+            if (cause instanceof FaultToleranceException && cause instanceof OutcomeUnknownException) {
+                return true;
+            }
+            if (cause instanceof InterruptedException) {
+                return !intercepted && !matcher.lists(InterruptedException.class);
+            }
+            return cause instanceof RefusedCallException && !matcher.lists(RefusedCallException.class);
         }
     }
 }
