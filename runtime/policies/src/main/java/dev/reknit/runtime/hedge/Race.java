@@ -28,18 +28,14 @@ final class Race {
     private final Thread caller = Thread.currentThread();
     private final long startNanos;
 
-    /**
-     * Whether the rival was started, whether the rival has won, and whether the caller's attempt has ended. All three
-     * are guarded by this object's monitor.
-     */
     @GuardedBy("this")
-    private boolean started;
+    private boolean rivalStarted;
 
     @GuardedBy("this")
-    private boolean won;
+    private boolean rivalHasWon;
 
     @GuardedBy("this")
-    private boolean ended;
+    private boolean attemptEnded;
 
     /** Whether the interrupt flag of the caller was set by this race. */
     @GuardedBy("this")
@@ -69,10 +65,11 @@ final class Race {
         timer.cancel();
         boolean rivalWon = end();
         boolean answered = HedgePolicy.wins(run, value, failure);
-        if (rivalWon || (!answered && isStarted() && !Interrupts.isReportedBy(failure))) {
+        // An attempt that has failed waits for a running rival, unless the caller was interrupted.
+        if (rivalWon || (!answered && isRivalStarted() && !Interrupts.isReportedBy(failure))) {
             return awaitRival(value, failure);
         }
-        if (isStarted()) {
+        if (isRivalStarted()) {
             policy.meters().ended(false);
         } else {
             policy.meters().ended();
@@ -80,7 +77,7 @@ final class Race {
         if (answered) {
             policy.took(now() - startNanos);
         }
-        if (isStarted()) {
+        if (isRivalStarted()) {
             policy.threads().abandon(rival, true);
         }
         return outcome(value, failure);
@@ -89,7 +86,7 @@ final class Race {
     private void startRival() {
         long waited = now() - startNanos;
         synchronized (this) {
-            if (ended || !policy.mayStart(run, waited)) {
+            if (attemptEnded || !policy.mayStart(run, waited)) {
                 return;
             }
             try {
@@ -97,7 +94,7 @@ final class Race {
             } catch (BulkheadException | RefusedCallException noThread) {
                 return; // The first attempt goes on alone.
             }
-            started = true;
+            rivalStarted = true;
             if (work != null) {
                 work.add(rival);
             }
@@ -114,24 +111,26 @@ final class Race {
      * the interrupt from hitting code that the caller runs after the race.
      */
     private synchronized void win() {
-        if (!ended) {
-            won = true;
+        if (!attemptEnded) {
+            rivalHasWon = true;
             interrupted = !caller.isInterrupted();
             caller.interrupt();
         }
     }
 
-    /** Notes that the caller's attempt has ended, and returns whether the rival has won. */
+    /**
+     * Ends the caller's attempt, clears an interrupt that this race has caused, and returns whether the rival has won.
+     */
     private synchronized boolean end() {
-        ended = true;
+        attemptEnded = true;
         if (interrupted) {
-            boolean ours = Thread.interrupted();
+            boolean unused = Thread.interrupted();
         }
-        return won;
+        return rivalHasWon;
     }
 
-    private synchronized boolean isStarted() {
-        return started;
+    private synchronized boolean isRivalStarted() {
+        return rivalStarted;
     }
 
     /**

@@ -11,15 +11,28 @@ import java.lang.invoke.VarHandle;
  * its permits. A call is rejected only if the permits are used up and less than one window length has passed since the
  * window began.
  *
+ * <p>To apply new settings, {@link #adopt} <i>seals</i> the current window, so that it grants nothing more, and
+ * replaces it by a copy with the remaining permits. Calls spin while they see a sealed window.
+ *
  * <p>Lock-free. Allocates one object for each exhausted window.
  */
 final class FixedLimit implements Limit {
+    private static final VarHandle CURRENT;
+
+    static {
+        try {
+            CURRENT = MethodHandles.lookup().findVarHandle(FixedLimit.class, "current", Window.class);
+        } catch (ReflectiveOperationException impossible) {
+            throw new ExceptionInInitializerError(impossible);
+        }
+    }
+
     private volatile RateLimitSettings settings;
     private volatile Window current;
 
     FixedLimit(RateLimitSettings settings) {
         this.settings = settings;
-        current = new Window(0, 0, 0, 0, 0, 0);
+        current = Window.placeholder(0);
     }
 
     /** Takes a permit of the current window, if it has any. */
@@ -41,10 +54,10 @@ final class FixedLimit implements Limit {
             // Read the clock after reading the window, so that the window cannot have begun later than now.
             long now = clock.nanoTime();
             long elapsed = now - window.begin;
-            if (window.nanos > 0 && elapsed >= 0 && elapsed < window.nanos) {
+            if (!window.isPlaceholder() && elapsed >= 0 && elapsed < window.nanos) {
                 return window.nanos - elapsed;
             }
-            boolean clockWentBack = window.nanos > 0 && elapsed < 0;
+            boolean clockWentBack = !window.isPlaceholder() && elapsed < 0;
             if (clockWentBack) {
                 CURRENT.compareAndSet(this, window, window.movedTo(now));
             } else if (CURRENT.compareAndSet(this, window, window.next(now, settings, permits))) {
@@ -67,7 +80,7 @@ final class FixedLimit implements Limit {
     @Override
     public boolean isIdle(long nowNanos) {
         Window window = current;
-        return window.nanos == 0 || nowNanos - window.begin >= window.nanos;
+        return window.isPlaceholder() || nowNanos - window.begin >= window.nanos;
     }
 
     @Override
@@ -78,16 +91,6 @@ final class FixedLimit implements Limit {
             window = current;
         }
         return window.acceptedBefore + window.taken();
-    }
-
-    private static final VarHandle CURRENT;
-
-    static {
-        try {
-            CURRENT = MethodHandles.lookup().findVarHandle(FixedLimit.class, "current", Window.class);
-        } catch (ReflectiveOperationException impossible) {
-            throw new ExceptionInInitializerError(impossible);
-        }
     }
 
     /** A window. Once exhausted, it never gets more permits. */
@@ -110,7 +113,7 @@ final class FixedLimit implements Limit {
 
         final long begin;
 
-        /** The length of this window; 0 for the initial placeholder window, which counts as already ended. */
+        /** The length of this window; 0 for the {@link #placeholder}. */
         final long nanos;
 
         /**
@@ -133,6 +136,15 @@ final class FixedLimit implements Limit {
             this.takenBefore = takenBefore;
             this.given = given;
             this.left = left;
+        }
+
+        /** Creates the window before the first call, which has no permits and counts as ended. */
+        static Window placeholder(long begin) {
+            return new Window(begin, 0, 0, 0, 0, 0);
+        }
+
+        boolean isPlaceholder() {
+            return nanos == 0;
         }
 
         boolean take() {
@@ -174,10 +186,10 @@ final class FixedLimit implements Limit {
 
         /** Seals this window, and returns a copy with other settings. */
         Window resized(RateLimitSettings settings) {
-            if (nanos == 0) {
+            if (isPlaceholder()) {
                 // Return a new object, so that a thread that is creating the first window from the old settings fails
                 // its compare-and-set and retries.
-                return new Window(begin, 0, 0, 0, 0, 0);
+                return placeholder(begin);
             }
             int taken = given - Math.max(0, (int) LEFT.getAndSet(this, SEALED));
             int takenOfAll = takenBefore + taken;

@@ -29,7 +29,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Limits how often a method is called. Calls that wait, or ask a back end, go through {@link RateLimitLayer}. */
+/**
+ * Limits how often a method is called. The permits come from a local {@link RateLimiter}, from one such limiter for
+ * each key, or from a {@link RateLimitStore} that processes share, the <i>back end</i>.
+ *
+ * <p>A call that gets a local permit at once passes only its {@link #admission}. Calls that wait, or ask a back end, go
+ * through {@link RateLimitLayer}. The limiter of an idle key may be <i>retired</i> at any moment; a call that finds it
+ * so looks the key up again, and gets its replacement.
+ */
 final class RateLimitPolicy implements Policy {
     private final RateLimitSettings settings;
     private final CallScope scope;
@@ -188,10 +195,16 @@ final class RateLimitPolicy implements Policy {
                 run.classification().maxRetryAfter().toNanos());
         long nanos =
                 Math.min(longest, TimeUnit.NANOSECONDS.convert(run.verdict().delay()));
-        // If the limiter was retired meanwhile, pause its replacement.
+        if (nanos != 0) {
+            pause(run, nanos);
+        }
+    }
+
+    /** Pauses the limiter of a call, if it has one, or its replacement if it was retired meanwhile. */
+    private void pause(Run run, long nanos) {
         RateLimiter limiter;
         do {
-            limiter = nanos == 0 ? null : limiterOrNull(run.self(), run.key());
+            limiter = limiterOrNull(run.self(), run.key());
         } while (limiter != null && !limiter.pause(nanos));
     }
 
@@ -233,18 +246,21 @@ final class RateLimitPolicy implements Policy {
     /** Throws a rejection, unless {@code wait} is {@link Limit#TAKEN}. */
     private void rejectUnlessTaken(long wait) {
         if (wait != Limit.TAKEN) {
-            RateLimitSettings current = state.settings();
-            String spacing = current.minSpacingNanos() == 0
-                    ? ""
-                    : ", or less than " + Nanos.text(current.minSpacingNanos()) + " apart";
             throw rejection(
-                    "more than " + current.value()
-                            + (weight.isConstant() && weight.permits() == 1 ? " calls per " : " permits per ")
-                            + Nanos.text(current.windowNanos()) + scope.qualifier() + spacing
-                            + (pausesOnRetryAfter ? ", or the callee has asked for a pause" : ""),
-                    wait,
-                    maxWaitNanos == 0 ? ", or raise value" : ", or raise value or maxWait");
+                    describeLimit(), wait, maxWaitNanos == 0 ? ", or raise value" : ", or raise value or maxWait");
         }
+    }
+
+    /** Describes the limit that a rejected call has exceeded. */
+    private String describeLimit() {
+        RateLimitSettings current = state.settings();
+        String spacing = current.minSpacingNanos() == 0
+                ? ""
+                : ", or less than " + Nanos.text(current.minSpacingNanos()) + " apart";
+        String unit = weight.isConstant() && weight.permits() == 1 ? " calls per " : " permits per ";
+        String pause = pausesOnRetryAfter ? ", or the callee has asked for a pause" : "";
+        return "more than " + current.value() + unit + Nanos.text(current.windowNanos()) + scope.qualifier() + spacing
+                + pause;
     }
 
     /** Reports a rejection, and returns its exception. */

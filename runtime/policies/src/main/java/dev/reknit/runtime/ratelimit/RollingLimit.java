@@ -74,25 +74,29 @@ final class RollingLimit implements Limit {
             long oldest = ring.word(turn);
             if (oldest == Ring.SEALED) {
                 Thread.onSpinWait(); // The ring is being replaced.
-            } else if (Ring.isTaken(oldest, ring.round(turn))) {
+                continue;
+            }
+            if (Ring.isTaken(oldest, ring.round(turn))) {
                 ring.advanceHead(turn); // Another call has taken this turn, but has not advanced the head yet.
-            } else if (turn == ring.head) {
-                // Read the clock after the word, so that no time in the ring is later than now.
-                long now = clock.nanoTime();
-                long elapsed = Ring.between(oldest, now);
-                // The entry is free if it was never used, or has left the window. If it is not, a ring that is smaller
-                // than the limit grows, and a full-sized one rejects the call.
-                if (turn < ring.size() || elapsed >= ring.settings.windowNanos()) {
-                    if (ring.take(turn, oldest, now)) {
-                        return TAKEN;
-                    }
-                } else if (ring.size() < ring.settings.value()) {
-                    grow(ring, clock);
-                } else if (elapsed >= 0) {
-                    return ring.settings.windowNanos() - elapsed;
-                } else {
-                    clockWentBack(ring, clock);
+                continue;
+            }
+            if (turn != ring.head) {
+                continue; // The head has moved, so the word may belong to a later turn.
+            }
+            // Read the clock after the word, so that no time in the ring is later than now.
+            long now = clock.nanoTime();
+            long elapsed = Ring.between(oldest, now);
+            boolean neverUsed = turn < ring.size();
+            if (neverUsed || elapsed >= ring.settings.windowNanos()) {
+                if (ring.take(turn, oldest, now)) {
+                    return TAKEN;
                 }
+            } else if (ring.size() < ring.settings.value()) {
+                grow(ring, clock); // The ring is full, but the limit is not reached.
+            } else if (elapsed >= 0) {
+                return ring.settings.windowNanos() - elapsed;
+            } else {
+                clockWentBack(ring, clock);
             }
         }
     }

@@ -15,6 +15,9 @@ import java.util.List;
  * its probes for each size that the table has had.
  */
 final class FrameTable {
+    /** Returned instead of an index if no frame was found. */
+    private static final int NONE = -1;
+
     private static final int SMALLEST = 64;
     private static final int PROBES = 8;
 
@@ -38,7 +41,7 @@ final class FrameTable {
 
     /** Returns the first probe of a thread in a table of a size. Sequential ids are spread evenly. */
     static int home(Thread thread, int length) {
-        return hash(thread) & length - 1;
+        return hash(thread) & (length - 1);
     }
 
     /**
@@ -47,7 +50,7 @@ final class FrameTable {
      */
     private static int probe(int hash, int number, int length) {
         int step = hash >>> 16 | 1;
-        return hash + number * step & length - 1;
+        return (hash + number * step) & (length - 1);
     }
 
     private static int hash(Thread thread) {
@@ -59,13 +62,13 @@ final class FrameTable {
         while (true) {
             Frame[] all = frames;
             int at = beginInOwn(all, me, running);
-            if (at < 0) {
+            if (at == NONE) {
                 at = beginInOrphaned(all, me, running);
             }
-            if (at < 0 && (all.length >= COMFORTABLE || isNested(all, me))) {
+            if (at == NONE && (all.length >= COMFORTABLE || isNested(all, me))) {
                 at = beginAnywhere(all, me, running);
             }
-            if (at >= 0) {
+            if (at != NONE) {
                 return at;
             }
             grow(all);
@@ -82,7 +85,7 @@ final class FrameTable {
                 }
             }
         }
-        return -1;
+        return NONE;
     }
 
     private static int beginInOrphaned(Frame[] all, Thread me, long running) {
@@ -93,7 +96,7 @@ final class FrameTable {
                 return at;
             }
         }
-        return -1;
+        return NONE;
     }
 
     /** Returns whether the thread's own nested calls occupy at least half of its probes. */
@@ -112,12 +115,12 @@ final class FrameTable {
         hasStrayFrames = true;
         int home = home(me, all.length);
         for (int i = 0; i < all.length; i++) {
-            int at = home + i & all.length - 1;
+            int at = (home + i) & (all.length - 1);
             if (all[at].begin(me, running) || all[at].takeOver(me, running)) {
                 return at;
             }
         }
-        return -1;
+        return NONE;
     }
 
     private synchronized void grow(Frame[] seen) {

@@ -124,8 +124,8 @@ public final class WorkerPool {
         int shortage;
         lock.lock();
         try {
-            if (waiting.size()
-                    == capacity) { // An ArrayDeque loses all its elements if it runs out of heap as it grows.
+            // Grow the queue here, because an ArrayDeque loses all its elements if it runs out of heap as it grows.
+            if (waiting.size() == capacity) {
                 Deque<Runnable> larger = new ArrayDeque<>(2 * capacity);
                 larger.addAll(waiting);
                 waiting = larger;
@@ -157,17 +157,22 @@ public final class WorkerPool {
         try {
             long progress = startedTasks - startedAtLastRelieve;
             startedAtLastRelieve = startedTasks;
-            // Double the pool if no task has started; add the core size if the queue drains slowly.
-            int more = progress == 0
-                    ? Math.max(1, threads)
-                    : waiting.size() / progress > MAX_DRAIN_INTERVALS ? coreSize : 0;
+            int more = 0;
+            if (progress == 0) {
+                more = Math.max(1, threads); // All threads seem blocked, so double the pool.
+            } else if (waiting.size() / progress > MAX_DRAIN_INTERVALS) {
+                more = coreSize;
+            }
             allHaveThreads = startThreads(Math.min(most, threads + more));
             shortage = allHaveThreads ? NOTHING : shortage();
         } finally {
             lock.unlock();
         }
         report(shortage);
-        return allHaveThreads ? 0 : refused ? AFTER_REFUSAL_NANOS : PATIENCE_NANOS;
+        if (allHaveThreads) {
+            return 0;
+        }
+        return refused ? AFTER_REFUSAL_NANOS : PATIENCE_NANOS;
     }
 
     /**
@@ -201,7 +206,8 @@ public final class WorkerPool {
     /** Returns the number of threads if exhaustion is to be reported now, and otherwise {@link #NOTHING}. */
     private int shortage() {
         long now = System.nanoTime();
-        if (threads < most && !refused || now - reportedNanos < REPORT_GAP_NANOS) {
+        boolean canGrow = threads < most && !refused;
+        if (canGrow || now - reportedNanos < REPORT_GAP_NANOS) {
             return NOTHING;
         }
         reportedNanos = now;

@@ -56,21 +56,28 @@ final class StageLayer implements Layer {
     @Override
     public CompletionStage<?> started(CompletionStage<?> stage) {
         boolean isComplete = stage instanceof CompletableFuture<?> future && future.isDone();
-        if (isComplete
-                && run.method().deferred() != null
-                && !(run.method().deferred() instanceof FutureInterface)
-                && deadline.leftNanos() == 0) {
-            // The work blocked the starting thread until after the deadline, so no timer was set.
+        if (!isComplete) {
+            return new Timed(
+                    stage,
+                    () -> timeUp(stage),
+                    /* outlivesCancel= */ run.method().isIntercepted());
+        }
+        // No timer was set for a stage that is already complete, but its work may have blocked the starting thread
+        // until after the deadline.
+        if (failsIfLate() && deadline.leftNanos() == 0) {
             late = true;
             stage.thenAccept(run::track);
             return CompletableFuture.failedFuture(policy.timedOut(run));
         }
-        if (isComplete && deadline.leftNanos() == 0) {
+        if (deadline.leftNanos() == 0) {
             policy.returnedLate();
         }
-        return isComplete
-                ? stage
-                : new Timed(stage, () -> timeUp(stage), run.method().isIntercepted());
+        return stage;
+    }
+
+    /** Returns whether a late result fails the call. It does for deferred work, but a completed future is kept. */
+    private boolean failsIfLate() {
+        return run.method().deferred() != null && !(run.method().deferred() instanceof FutureInterface);
     }
 
     private void timeUp(CompletionStage<?> attempt) {
@@ -82,21 +89,22 @@ final class StageLayer implements Layer {
 
     @Override
     public long after() {
-        if (!late) {
-            policy.inTime(run, deadline.leftNanos());
-        }
-        late = false;
+        endAttempt();
         return PASS;
     }
 
     /** Records the attempt as ended when the caller cancels it, unless it has already timed out. */
     @Override
     public @Nullable Runnable abandoned() {
+        endAttempt();
+        return null;
+    }
+
+    private void endAttempt() {
         if (!late) {
             policy.inTime(run, deadline.leftNanos());
         }
         late = false;
-        return null;
     }
 
     /** Completes like another stage, or fails at the deadline. */

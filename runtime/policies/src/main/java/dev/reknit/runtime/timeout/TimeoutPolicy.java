@@ -128,16 +128,25 @@ final class TimeoutPolicy implements Policy {
      */
     private void checkOtherThread(GuardedMethod method) {
         String body = GuardedMethod.BODY_PREFIX + method.method().getName();
-        boolean exclusive = method.named(body).stream()
+        boolean isSynchronized = method.named(body).stream()
                 .anyMatch(each -> Modifier.isSynchronized(each.getModifiers())
                         && Arrays.equals(
                                 each.getParameterTypes(), method.method().getParameterTypes()));
         boolean atomic = method.annotation(Atomic.class) != null;
-        if (exclusive || atomic || method.annotation(Checkpointed.class) != null) {
-            throw new IllegalArgumentException(
-                    "Timeout.mode = " + mode + " on " + method.site() + ": cannot be combined with "
-                            + (exclusive ? "synchronized" : atomic ? "@Atomic" : "@Checkpointed") + "; use INTERRUPT");
+        if (isSynchronized) {
+            throw cannotCombine(method, "synchronized");
         }
+        if (atomic) {
+            throw cannotCombine(method, "@Atomic");
+        }
+        if (method.annotation(Checkpointed.class) != null) {
+            throw cannotCombine(method, "@Checkpointed");
+        }
+    }
+
+    private IllegalArgumentException cannotCombine(GuardedMethod method, String other) {
+        return new IllegalArgumentException("Timeout.mode = " + mode + " on " + method.site()
+                + ": cannot be combined with " + other + "; use INTERRUPT");
     }
 
     @Override
@@ -191,10 +200,12 @@ final class TimeoutPolicy implements Policy {
      * early at the interrupt, so its first such result is reported.
      */
     boolean keepsLateResult(Run run) {
-        if (keepsLateResults
-                || keepsLateResultIfChanged == null
+        if (keepsLateResults) {
+            return true;
+        }
+        if (keepsLateResultIfChanged == null
                 || !KeptChanges.areOf(keepsLateResultIfChanged.method(), run.arguments())) {
-            return keepsLateResults;
+            return false;
         }
         if (isFirstLateReturn()) {
             context.environment().publish(RuntimeCode.LATE_RESULT_KEPT.with(keepsLateResultIfChanged.site()));
@@ -246,7 +257,7 @@ final class TimeoutPolicy implements Policy {
     private record AsynchronousAdmission(TimeoutPolicy policy, Watch watch, long nanos) implements Admission {
         @Override
         public long enter(@Nullable Object self, @Nullable Object key) {
-            return watch.enter(nanos, false);
+            return watch.enter(nanos, /* interrupts= */ false);
         }
 
         @Override
@@ -264,7 +275,7 @@ final class TimeoutPolicy implements Policy {
     private record BlockingAdmission(Watch watch, long nanos) implements Admission {
         @Override
         public long enter(@Nullable Object self, @Nullable Object key) {
-            return watch.enter(nanos, true);
+            return watch.enter(nanos, /* interrupts= */ true);
         }
 
         @Override
