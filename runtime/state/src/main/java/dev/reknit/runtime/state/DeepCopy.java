@@ -7,6 +7,9 @@ import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.OpenPackages;
 import dev.reknit.runtime.internal.ClassCache;
 import dev.reknit.runtime.internal.Host;
+import dev.reknit.runtime.state.CopyNode.Kind;
+import dev.reknit.runtime.state.CopyNode.Member;
+import dev.reknit.runtime.state.CopyNode.Unreadable;
 import java.io.Serializable;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
@@ -35,14 +38,24 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable copy of an object's entire state, for {@link Verification}.
+ * An immutable copy of an object's entire state, as a graph of {@link CopyNode}s. {@link Verification} compares two
+ * such copies by {@link CopyComparison}.
  *
  * <p>It uses no mark, undo log, codec or serializer, so that their defects cannot hide each other. Collections are read
- * through their public methods, and other objects by reflection. A library class that defines its serialized form
- * usually keeps its contents in transient fields, so these are read, too.
+ * through their public methods, and other objects by reflection.
  *
- * <p>The constructor builds a graph of {@link Node}s breadth-first: {@link #node} creates and queues the node of an
- * object, and {@link #readOrMarkUnreadable} fills it, which queues the objects that it refers to.
+ * <p>The constructor builds the graph breadth-first: {@link #nodeOf} creates and queues the node of an object, and
+ * {@link #read} fills it, which queues the objects that it refers to.
+ *
+ * <p>Classes and objects outside the JDK are classified as follows:
+ *
+ * <ul>
+ *   <li>A class is <i>foreign</i> if it is not woven, and comes from another jar or folder than the root's class.
+ *   <li>A <i>library object</i> is one whose serialized form a foreign class defines, and that is not read as a
+ *       collection. It usually keeps its contents in transient fields, so these are read, too.
+ *   <li>Any other object whose fields are read is an <i>application object</i>, unless its class is foreign and it is
+ *       not {@link Marked}.
+ * </ul>
  */
 final class DeepCopy {
 
@@ -56,78 +69,274 @@ final class DeepCopy {
     };
 
     private final Object root;
+
+    /** The values to use for the fields of the root, by {@code declaringClass.name}; null to read its own. */
     private final @Nullable Map<String, @Nullable Object> rootFields;
+
     private final ToLongFunction<Object> numbers;
+
+    /** The jar or folder of the root's class; empty for an array or a class of the JDK. */
     private final String rootSource;
-    private final Map<Object, Node> nodes = new IdentityHashMap<>();
-    private final Deque<Node> unread = new ArrayDeque<>();
+
+    private final Map<Object, CopyNode> nodes = new IdentityHashMap<>();
+    private final Deque<CopyNode> unread = new ArrayDeque<>();
     private final List<Object> durables = new ArrayList<>();
-    private final Node top;
+    private final CopyNode top;
 
-    /** The kind of a node. Unrelated to a class's serialized form, which {@link Layout#form} refers to. */
-    enum Form {
-        /** Compared by {@link Node#value}. */
-        VALUE,
-        /** A lock, lambda or service, whose contents are not state. */
-        OPAQUE,
-        /** Another durable object. */
-        DURABLE,
-        OBJECT,
-        LIST,
-        SET,
-        MAP
-    }
-
-    /** One object. The elements of a map are nodes with the two fields {@code key} and {@code value}. */
-    static final class Node {
-        final @Nullable Object object;
-        final List<Member> fields = new ArrayList<>(0);
-        final List<Node> elements = new ArrayList<>(0);
-        Form form = Form.OBJECT;
-        boolean ordered;
-
-        /** The contents if this node is a value, or the class name if it is an object. */
-        @Nullable
-        Object value;
-
-        /** The number under which the object is stored; 0 if it has none. */
-        long number;
-
-        /** The transient fields that hold a value which recovery has to provide. */
-        List<Field> setTransients = List.of();
-
-        /** The transient fields that are null, 0 or false. */
-        List<Field> unsetTransients = List.of();
-
-        /** Whether it counts as the application's: it is not {@link #isLibrary}, and has a mark or is not foreign. */
-        boolean isOwn;
-
-        /** Whether a {@linkplain DeepCopy#isForeign foreign} class defines its form for Java serialization. */
-        boolean isLibrary;
-
-        /** The hash and text of a library object, which do not depend on its caches; null if it defines none. */
-        @Nullable
-        String summary;
-
-        Node(@Nullable Object object) {
-            this.object = object;
-        }
-    }
-
-    record Member(String name, boolean isFinal, boolean isTransient, Node node) {
-        Member(String name, boolean isFinal, Node node) {
-            this(name, isFinal, false, node);
-        }
+    /** Copies a state whose objects have no numbers. The caller has paused the undo log. */
+    DeepCopy(Object root) {
+        this(root, null, any -> 0);
     }
 
     /**
-     * The layout of a class outside the JDK.
+     * Copies a state. The caller has paused the undo log.
      *
-     * @param fields including the transient ones
+     * @param rootFields replace the fields of the root, by {@code declaringClass.name}; null to read its own
+     * @param numbers returns the number under which an object is stored, or 0
+     */
+    DeepCopy(Object root, @Nullable Map<String, @Nullable Object> rootFields, ToLongFunction<Object> numbers) {
+        this.root = root;
+        this.numbers = numbers;
+        this.rootFields = rootFields;
+        Class<?> type = GeneratedClasses.bean(root.getClass());
+        rootSource = type.isArray() || TypeRules.isJdk(type) ? "" : LAYOUTS.get(type).source;
+        top = nodeOf(root);
+        while (!unread.isEmpty()) {
+            readOrMarkUnreadable(unread.remove());
+        }
+    }
+
+    Object root() {
+        return root;
+    }
+
+    CopyNode top() {
+        return top;
+    }
+
+    /** Returns the other durable objects that the state refers to. */
+    List<Object> durables() {
+        return durables;
+    }
+
+    /** Returns the node of an object. A new one is queued to be read, unless the object is a plain value. */
+    private CopyNode nodeOf(@Nullable Object object) {
+        if (object == null || JdkContents.isPlain(object)) {
+            return new CopyNode(object).asValue(object);
+        }
+        return nodes.computeIfAbsent(object, any -> {
+            CopyNode node = new CopyNode(object);
+            node.number = numbers.applyAsLong(object);
+            unread.add(node);
+            return node;
+        });
+    }
+
+    private void readOrMarkUnreadable(CopyNode node) {
+        try {
+            read(node, Objects.requireNonNull(node.object));
+        } catch (IllegalAccessException | RuntimeException | LinkageError unreadable) {
+            node.asValue(new Unreadable(unreadable.getClass().getName()));
+        }
+    }
+
+    private void read(CopyNode node, Object object) throws IllegalAccessException {
+        Class<?> type = object.getClass();
+        if (type.isArray()) {
+            readArray(node, object);
+        } else if (TypeRules.isJdk(type) || type.getPackageName().equals(TRACKED_COLLECTIONS_PACKAGE)) {
+            readJdkObject(node, object);
+        } else if (object != root && InstanceLock.isDurable(object)) {
+            node.kind = Kind.DURABLE;
+            durables.add(object);
+        } else if (object != root && isOpaque(object, type)) {
+            node.kind = Kind.OPAQUE;
+        } else {
+            readObject(node, object, GeneratedClasses.bean(type));
+        }
+    }
+
+    /** Returns whether an object is a lambda or a container's bean, or has a {@linkplain TypeRules type rule}. */
+    private static boolean isOpaque(Object object, Class<?> type) {
+        return type.isHidden() || TypeRules.find(type) != null || Host.isComponent(object);
+    }
+
+    // ---- arrays, collections and other objects of the JDK
+
+    private void readArray(CopyNode node, Object array) {
+        node.kind = Kind.LIST;
+        node.ordered = true;
+        for (int i = 0; i < Array.getLength(array); i++) {
+            node.elements.add(nodeOf(Array.get(array, i)));
+        }
+    }
+
+    private void readJdkObject(CopyNode node, Object object) {
+        if (!readCollection(node, object) && !readHolder(node, object)) {
+            node.value = JdkContents.of(object);
+            node.kind = node.value == null ? Kind.OPAQUE : Kind.VALUE;
+        }
+    }
+
+    /** Reads the elements of a map or collection; returns false for any other object. */
+    private boolean readCollection(CopyNode node, Object object) {
+        if (object instanceof Map<?, ?> map) {
+            node.kind = Kind.MAP;
+            node.ordered = map instanceof SortedMap || map instanceof LinkedHashMap;
+            map.forEach((key, value) -> node.elements.add(readEntry(new CopyNode(null), key, value)));
+        } else if (object instanceof Collection<?> all) {
+            boolean isSequence = all instanceof List || all instanceof Queue;
+            node.kind = isSequence ? Kind.LIST : Kind.SET;
+            node.ordered = isSequence ? !isHeap(all) : (all instanceof SortedSet || all instanceof LinkedHashSet);
+            all.forEach(each -> node.elements.add(nodeOf(each)));
+        }
+        return node.kind != Kind.OBJECT;
+    }
+
+    /** Returns whether a queue is a priority queue, whose iteration order is unspecified. */
+    private static boolean isHeap(Collection<?> queue) {
+        for (Class<?> each = queue.getClass(); each != null; each = each.getSuperclass()) {
+            if (each == DelayQueue.class || each.getName().contains("Priority")) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private CopyNode readEntry(CopyNode entry, @Nullable Object key, @Nullable Object value) {
+        entry.addFinalField("key", nodeOf(key));
+        entry.addFinalField("value", nodeOf(value));
+        return entry;
+    }
+
+    /** Reads a JDK object that only holds other values, such as an {@code Optional}; returns whether it has any. */
+    private boolean readHolder(CopyNode node, Object object) {
+        if (object instanceof Optional<?> optional) {
+            node.addFinalField("value", nodeOf(optional.orElse(null)));
+        } else if (object instanceof AtomicReference<?> reference) {
+            node.addMutableField("value", nodeOf(reference.get()));
+        } else if (object instanceof Map.Entry<?, ?> entry) {
+            readEntry(node, entry.getKey(), entry.getValue());
+        } else if (object instanceof AtomicReferenceArray<?> array) {
+            for (int i = 0; i < array.length(); i++) {
+                node.addMutableField(String.valueOf(i), nodeOf(array.get(i)));
+            }
+        } else if (object instanceof Buffer buffer && buffer.hasArray()) {
+            node.addFinalField("array", nodeOf(buffer.array()));
+            node.addMutableField("position", nodeOf(buffer.position()));
+            node.addMutableField("limit", nodeOf(buffer.limit()));
+        }
+        return !node.fields.isEmpty();
+    }
+
+    // ---- objects outside the JDK
+
+    /** Reads the elements of an object if it is a collection, and its fields. */
+    private void readObject(CopyNode node, Object object, Class<?> type) throws IllegalAccessException {
+        Layout layout = LAYOUTS.get(type);
+        boolean isForeign = isForeign(type);
+        boolean hasReplacedFields = object == root && rootFields != null;
+        boolean isCollection = !hasReplacedFields && readCollection(node, object);
+        if (isCollection && isForeign) {
+            return; // A library's collection is compared by its elements only.
+        }
+        node.value = type.getName();
+        node.isLibraryObject = !isCollection && layout.formDefiner != null && isForeign(layout.formDefiner);
+        node.isApplicationObject = !node.isLibraryObject && (!isForeign || object instanceof Marked);
+        node.summary = node.isLibraryObject && layout.hasSummary ? summary(object) : null;
+        for (Field each : layout.fields) {
+            if (isCollection && isForeign(each.getDeclaringClass())) {
+                continue; // An inherited field of a library's collection, whose elements were read above.
+            }
+            boolean isTransient = Modifier.isTransient(each.getModifiers());
+            if (!isTransient || mayHoldContents(each, node, isForeign)) {
+                CopyNode value = nodeOf(valueOf(each, object));
+                node.fields.add(new Member(each.getName(), Modifier.isFinal(each.getModifiers()), isTransient, value));
+            }
+        }
+        if (!layout.transients.isEmpty()) {
+            classifyTransients(node, object, layout.transients);
+        }
+    }
+
+    /** Returns whether a class is not woven, and comes from another jar or folder than the root. */
+    private boolean isForeign(Class<?> type) {
+        Layout layout = LAYOUTS.get(type);
+        return !layout.isWoven && !layout.source.equals(rootSource);
+    }
+
+    /** Returns whether a transient field may hold saved contents of its object, and is no resource. */
+    private static boolean mayHoldContents(Field transientField, CopyNode holder, boolean isHolderForeign) {
+        if (holder.object instanceof AutoCloseable || AutoCloseable.class.isAssignableFrom(transientField.getType())) {
+            return false;
+        }
+        // An unwoven class that is not serializable saves its transient fields. Those that are not final may be caches.
+        boolean savesTransients = isHolderForeign && !(holder.object instanceof Serializable);
+        return holder.isLibraryObject || (savesTransients && Modifier.isFinal(transientField.getModifiers()));
+    }
+
+    private @Nullable Object valueOf(Field field, Object holder) throws IllegalAccessException {
+        return holder == root && rootFields != null
+                ? rootFields.get(field.getDeclaringClass().getName() + '.' + field.getName())
+                : field.get(holder);
+    }
+
+    /**
+     * Returns the hash code and text of an object, or null if they cannot be computed. The characters of the text are
+     * sorted, because the iteration order of a hash table depends on its history.
+     */
+    private static @Nullable String summary(Object object) {
+        try {
+            char[] text = object.toString().toCharArray();
+            Arrays.sort(text);
+            return object.hashCode() + " " + new String(text);
+        } catch (RuntimeException | StackOverflowError unreadableOrCyclic) {
+            return null;
+        }
+    }
+
+    /** Notes which transient fields are set, so that {@link LostTransients} can find those that recovery loses. */
+    private void classifyTransients(CopyNode node, Object object, List<Field> transients)
+            throws IllegalAccessException {
+        node.setTransients = new ArrayList<>();
+        node.unsetTransients = new ArrayList<>();
+        for (Field each : transients) {
+            if (!isSet(each, object)) {
+                node.unsetTransients.add(each);
+            } else if (isLossAnError(each, each.get(object))) {
+                node.setTransients.add(each);
+            }
+        }
+    }
+
+    /** Returns whether a field differs from its default value, which a new array of its type supplies. */
+    private static boolean isSet(Field field, Object holder) throws IllegalAccessException {
+        Object value = field.get(holder);
+        return field.getType().isPrimitive()
+                ? !value.equals(Array.get(Array.newInstance(field.getType(), 1), 0))
+                : value != null;
+    }
+
+    /**
+     * Returns whether the loss of a transient field's value is an error. The application declares its caches by
+     * {@link Ephemeral}. A library cannot, so only final fields and references to saved objects count there.
+     */
+    private boolean isLossAnError(Field field, @Nullable Object value) {
+        Class<?> owner = field.getDeclaringClass();
+        return Modifier.isFinal(field.getModifiers())
+                || LAYOUTS.get(owner).isApplication
+                || (value != null && numbers.applyAsLong(value) != 0);
+    }
+
+    /**
+     * The facts about a class outside the JDK that reflection yields.
+     *
+     * @param fields the instance fields that may hold state, including the transient ones
      * @param transients the transient fields whose loss at recovery is reported
      * @param source the jar or folder of the class
      * @param isApplication whether the class is woven as the application's, and not only because saving requires that
-     * @param form the class that defines its serialized form; null for the default form
+     * @param formDefiner the topmost class that defines its serialized form; null for the default form
+     * @param hasSummary whether the class overrides both {@code hashCode} and {@code toString}
      */
     private record Layout(
             List<Field> fields,
@@ -135,31 +344,35 @@ final class DeepCopy {
             String source,
             boolean isWoven,
             boolean isApplication,
-            @Nullable Class<?> form,
+            @Nullable Class<?> formDefiner,
             boolean hasSummary) {
 
         static Layout of(Class<?> type) {
             List<Field> fields = new ArrayList<>();
-            Class<?> form = null;
-            boolean hasCallback = false;
+            Class<?> formDefiner = null;
+            boolean hasRecoveryMethod = false;
             for (Class<?> each = type; !TypeRules.isJdk(each); each = each.getSuperclass()) {
                 OpenPackages.share(each);
                 Arrays.stream(each.getDeclaredFields()).filter(Layout::isData).forEach(fields::add);
-                form = Serializable.class.isAssignableFrom(type) && definesForm(each) ? each : form;
-                hasCallback |= isWoven(each) && hasCallback(each);
+                if (Serializable.class.isAssignableFrom(type) && definesForm(each)) {
+                    formDefiner = each;
+                }
+                hasRecoveryMethod |= isWoven(each) && hasRecoveryMethod(each);
             }
-            boolean hasForm = form != null;
+            boolean hasForm = formDefiner != null;
+            // An @AfterRecovery method may set any transient field again, so none is reported then.
+            List<Field> transients = hasRecoveryMethod
+                    ? List.of()
+                    : fields.stream()
+                            .filter(each -> needsRecovery(each, hasForm))
+                            .toList();
             return new Layout(
                     fields,
-                    hasCallback
-                            ? List.of()
-                            : fields.stream()
-                                    .filter(each -> needsRecovery(each, hasForm))
-                                    .toList(),
+                    transients,
                     source(type),
                     isWoven(type),
                     isWoven(type) && !declares(type, "reknit$library"),
-                    form,
+                    formDefiner,
                     JdkContents.overrides(type, "hashCode") && JdkContents.overrides(type, "toString"));
         }
 
@@ -186,7 +399,7 @@ final class DeepCopy {
                     .anyMatch(each -> each.getName().equals(field));
         }
 
-        private static boolean hasCallback(Class<?> type) {
+        private static boolean hasRecoveryMethod(Class<?> type) {
             return Arrays.stream(type.getDeclaredMethods())
                     .anyMatch(each -> each.isAnnotationPresent(AfterRecovery.class));
         }
@@ -199,236 +412,6 @@ final class DeepCopy {
         private static boolean definesForm(Class<?> type) {
             return Arrays.stream(type.getDeclaredMethods())
                     .anyMatch(each -> each.getName().matches("writeObject|writeReplace|writeExternal"));
-        }
-    }
-
-    /** Copies a state whose objects have no numbers. The caller has paused the undo log. */
-    DeepCopy(Object root) {
-        this(root, null, any -> 0);
-    }
-
-    /**
-     * Copies a state. The caller has paused the undo log.
-     *
-     * @param rootFields replace the fields of the root, by {@code declaringClass.name}; null to read its own
-     * @param numbers returns the number under which an object is stored, or 0
-     */
-    DeepCopy(Object root, @Nullable Map<String, @Nullable Object> rootFields, ToLongFunction<Object> numbers) {
-        this.root = root;
-        this.numbers = numbers;
-        this.rootFields = rootFields;
-        Class<?> type = GeneratedClasses.bean(root.getClass());
-        rootSource = type.isArray() || TypeRules.isJdk(type) ? "" : LAYOUTS.get(type).source;
-        top = node(root);
-        while (!unread.isEmpty()) {
-            readOrMarkUnreadable(unread.remove());
-        }
-    }
-
-    Object root() {
-        return root;
-    }
-
-    Node top() {
-        return top;
-    }
-
-    /** Returns the other durable objects that the state refers to. */
-    List<Object> durables() {
-        return durables;
-    }
-
-    private Node node(@Nullable Object object) {
-        if (object == null || JdkContents.isPlain(object)) {
-            return value(new Node(object), object);
-        }
-        return nodes.computeIfAbsent(object, any -> {
-            Node node = new Node(object);
-            node.number = numbers.applyAsLong(object);
-            unread.add(node);
-            return node;
-        });
-    }
-
-    private static Node value(Node node, @Nullable Object value) {
-        node.form = Form.VALUE;
-        node.value = value;
-        return node;
-    }
-
-    private void readOrMarkUnreadable(Node node) {
-        try {
-            read(node, Objects.requireNonNull(node.object));
-        } catch (IllegalAccessException | RuntimeException | LinkageError unreadable) {
-            value(node, new Unreadable(unreadable.getClass().getName()));
-        }
-    }
-
-    /** The value of an object whose methods throw, such as a collection that was recovered without its table. */
-    record Unreadable(String failure) {}
-
-    private void read(Node node, Object object) throws IllegalAccessException {
-        Class<?> type = object.getClass();
-        if (type.isArray()) {
-            readArray(node, object);
-        } else if (TypeRules.isJdk(type) || type.getPackageName().equals(TRACKED_COLLECTIONS_PACKAGE)) {
-            if (!readCollection(node, object) && !readHolder(node, object)) {
-                value(node, JdkContents.of(object));
-                node.form = node.value == null ? Form.OPAQUE : Form.VALUE;
-            }
-        } else if (object != root && InstanceLock.isDurable(object)) {
-            node.form = Form.DURABLE;
-            durables.add(object);
-        } else if (object != root && (type.isHidden() || TypeRules.find(type) != null || Host.isComponent(object))) {
-            node.form = Form.OPAQUE;
-        } else {
-            readObject(node, object, GeneratedClasses.bean(type));
-        }
-    }
-
-    private void readArray(Node node, Object array) {
-        node.form = Form.LIST;
-        node.ordered = true;
-        for (int i = 0; i < Array.getLength(array); i++) {
-            node.elements.add(node(Array.get(array, i)));
-        }
-    }
-
-    /** Reads the elements of a map or collection; returns false for any other object. */
-    private boolean readCollection(Node node, Object object) {
-        if (object instanceof Map<?, ?> map) {
-            node.form = Form.MAP;
-            node.ordered = map instanceof SortedMap || map instanceof LinkedHashMap;
-            map.forEach((key, value) -> node.elements.add(entry(new Node(null), key, value)));
-        } else if (object instanceof Collection<?> all) {
-            node.form = all instanceof List || all instanceof Queue ? Form.LIST : Form.SET;
-            node.ordered =
-                    node.form == Form.LIST ? !isHeap(all) : all instanceof SortedSet || all instanceof LinkedHashSet;
-            all.forEach(each -> node.elements.add(node(each)));
-        }
-        return node.form != Form.OBJECT;
-    }
-
-    /** Returns whether a queue is a priority queue, whose iteration order is unspecified. */
-    private static boolean isHeap(Collection<?> queue) {
-        for (Class<?> each = queue.getClass(); each != null; each = each.getSuperclass()) {
-            if (each == DelayQueue.class || each.getName().contains("Priority")) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private Node entry(Node entry, @Nullable Object key, @Nullable Object value) {
-        entry.fields.add(new Member("key", /* isFinal= */ true, node(key)));
-        entry.fields.add(new Member("value", true, node(value)));
-        return entry;
-    }
-
-    /** Reads a JDK object that only holds other values, such as an {@code Optional}; returns whether it has any. */
-    private boolean readHolder(Node node, Object object) {
-        if (object instanceof Optional<?> optional) {
-            node.fields.add(new Member("value", true, node(optional.orElse(null))));
-        } else if (object instanceof AtomicReference<?> reference) {
-            node.fields.add(new Member("value", false, node(reference.get())));
-        } else if (object instanceof Map.Entry<?, ?> entry) {
-            entry(node, entry.getKey(), entry.getValue());
-        } else if (object instanceof AtomicReferenceArray<?> array) {
-            for (int i = 0; i < array.length(); i++) {
-                node.fields.add(new Member(String.valueOf(i), false, node(array.get(i))));
-            }
-        } else if (object instanceof Buffer buffer && buffer.hasArray()) {
-            node.fields.add(new Member("array", true, node(buffer.array())));
-            node.fields.add(new Member("position", false, node(buffer.position())));
-            node.fields.add(new Member("limit", false, node(buffer.limit())));
-        }
-        return !node.fields.isEmpty();
-    }
-
-    /**
-     * Reads an object outside the JDK: its elements if it is a collection, and its fields. <i>Foreign</i> describes
-     * where a {@linkplain #isForeign class} comes from. {@link Node#isLibrary} and {@link Node#isOwn} classify the
-     * object for {@link CopyComparison}; an unmarked foreign object without a custom serialized form is neither.
-     */
-    private void readObject(Node node, Object object, Class<?> type) throws IllegalAccessException {
-        Layout layout = LAYOUTS.get(type);
-        boolean isForeign = isForeign(type);
-        boolean hasContents = (object != root || rootFields == null) && readCollection(node, object);
-        if (hasContents && isForeign) { // A library's collection is compared by its elements only.
-            return;
-        }
-        node.value = type.getName();
-        boolean isLibrary = !hasContents && layout.form != null && isForeign(layout.form);
-        node.isOwn = !isLibrary && (!isForeign || object instanceof Marked);
-        node.isLibrary = isLibrary;
-        node.summary = isLibrary && layout.hasSummary ? summary(object) : null;
-        for (Field each : layout.fields) {
-            boolean isTransient = Modifier.isTransient(each.getModifiers());
-            boolean isInherited = hasContents && isForeign(each.getDeclaringClass());
-            boolean isResource =
-                    object instanceof AutoCloseable || AutoCloseable.class.isAssignableFrom(each.getType());
-            // An unwoven class that is not serializable saves its transient fields. Those that are not final may be
-            // caches.
-            boolean isSaved = isForeign && Modifier.isFinal(each.getModifiers()) && !(object instanceof Serializable);
-            // A transient field is copied only if it may hold a library's contents, and is no resource. The fields that
-            // a collection inherits from a foreign class are skipped, since its elements were read above.
-            if ((!isTransient || ((isLibrary || isSaved) && !isResource)) && !isInherited) {
-                Object value = object == root && rootFields != null
-                        ? rootFields.get(each.getDeclaringClass().getName() + '.' + each.getName())
-                        : each.get(object);
-                node.fields.add(
-                        new Member(each.getName(), Modifier.isFinal(each.getModifiers()), isTransient, node(value)));
-            }
-        }
-        if (!layout.transients.isEmpty()) {
-            node.setTransients = new ArrayList<>();
-            node.unsetTransients = new ArrayList<>();
-            for (Field each : layout.transients) {
-                if (!isSet(each, object)) {
-                    node.unsetTransients.add(each);
-                } else if (isNeeded(each, each.get(object))) {
-                    node.setTransients.add(each);
-                }
-            }
-        }
-    }
-
-    /** Returns whether a class is not woven, and comes from another jar or folder than the root. */
-    private boolean isForeign(Class<?> type) {
-        Layout layout = LAYOUTS.get(type);
-        return !layout.isWoven && !layout.source.equals(rootSource);
-    }
-
-    /**
-     * Returns whether the loss of a transient field's value is an error. The application declares its caches by
-     * {@link Ephemeral}. A library cannot, so only final fields and references to saved objects count there.
-     */
-    private boolean isNeeded(Field field, @Nullable Object value) {
-        Class<?> owner = field.getDeclaringClass();
-        return Modifier.isFinal(field.getModifiers())
-                || LAYOUTS.get(owner).isApplication
-                || (value != null && numbers.applyAsLong(value) != 0);
-    }
-
-    /** Returns whether a field differs from its default value, which a new array of its type supplies. */
-    private static boolean isSet(Field field, Object holder) throws IllegalAccessException {
-        Object value = field.get(holder);
-        return field.getType().isPrimitive()
-                ? !value.equals(Array.get(Array.newInstance(field.getType(), 1), 0))
-                : value != null;
-    }
-
-    /**
-     * Returns the hash code and text of an object, or null if they cannot be computed. The characters of the text are
-     * sorted, because the iteration order of a hash table depends on its history.
-     */
-    private static @Nullable String summary(Object object) {
-        try {
-            char[] text = object.toString().toCharArray();
-            Arrays.sort(text);
-            return object.hashCode() + " " + new String(text);
-        } catch (RuntimeException | StackOverflowError unreadableOrCyclic) {
-            return null;
         }
     }
 }

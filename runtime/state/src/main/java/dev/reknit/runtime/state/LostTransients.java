@@ -1,8 +1,7 @@
 package dev.reknit.runtime.state;
 
 import dev.reknit.runtime.internal.Host;
-import dev.reknit.runtime.state.DeepCopy.Member;
-import dev.reknit.runtime.state.DeepCopy.Node;
+import dev.reknit.runtime.state.CopyNode.Member;
 import java.lang.reflect.Field;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * that the constructor had set in this process.
  */
 final class LostTransients {
-    private final Set<Node> constructed;
+    private final Set<CopyNode> constructed;
     private final Set<Field> unsetByConstructor;
 
     /**
@@ -34,7 +33,7 @@ final class LostTransients {
 
     /** Returns the transient fields that are unset in all objects that the constructor has put into final fields. */
     static Set<Field> unsetIn(DeepCopy state) {
-        Set<Node> constructed = constructed(state);
+        Set<CopyNode> constructed = constructed(state);
         Set<Field> unset = new HashSet<>();
         constructed.forEach(each -> unset.addAll(each.unsetTransients));
         constructed.forEach(each -> each.setTransients.forEach(unset::remove));
@@ -42,13 +41,13 @@ final class LostTransients {
     }
 
     /** Returns the root, and the objects to which only final fields and immutable collections lead. */
-    private static Set<Node> constructed(DeepCopy state) {
-        Set<Node> found = new HashSet<>();
-        Deque<Node> pending = new ArrayDeque<>(List.of(state.top()));
-        for (Node next = pending.poll(); next != null; next = pending.poll()) {
+    private static Set<CopyNode> constructed(DeepCopy state) {
+        Set<CopyNode> found = new HashSet<>();
+        Deque<CopyNode> pending = new ArrayDeque<>(List.of(state.top()));
+        for (CopyNode next = pending.poll(); next != null; next = pending.poll()) {
             if (found.add(next)) {
                 next.fields.stream().filter(Member::isFinal).map(Member::node).forEach(pending::add);
-                if (!CopyComparison.isMutable(next)) {
+                if (!next.isMutable()) {
                     pending.addAll(next.elements);
                 }
             }
@@ -58,7 +57,7 @@ final class LostTransients {
 
     /** Returns a field that a live object would lose; null if there is none. */
     @Nullable
-    Field find(Node live, Node decoded) {
+    Field find(CopyNode live, CopyNode decoded) {
         for (Field each : live.setTransients) {
             if (constructed.contains(live)
                     ? unsetByConstructor.contains(each) && !isInjected(each, live)
@@ -70,7 +69,7 @@ final class LostTransients {
     }
 
     /** Returns whether a field holds a bean, which its container injects after each construction. */
-    private static boolean isInjected(Field field, Node holder) {
+    private static boolean isInjected(Field field, CopyNode holder) {
         try {
             return Host.isComponent(field.get(holder.object));
         } catch (IllegalAccessException impossible) {

@@ -145,20 +145,9 @@ public final class Verification {
         } finally {
             UndoLog.resume(paused);
         }
-        if (found != null && found.lost() != null) {
-            throw transientLost(call, found.path(), found.lost());
-        }
         if (found != null) {
-            throw failure(
-                    call,
-                    found.path(),
-                    found.path() + " is " + found.actual() + ", but recovery would find " + found.expected()
-                            + UNTRACKED_REMEDY
-                            + (found.form() == null
-                                    ? ""
-                                    : ". If the serialized form of " + found.form()
-                                            + " omits the value, write it there, or keep it in a field of your own"),
-                    null);
+            Field lost = found.lost();
+            throw lost != null ? transientLost(call, found.path(), lost) : valueNotStored(call, found);
         }
     }
 
@@ -180,6 +169,19 @@ public final class Verification {
                 : "Remove transient to save it, set it in an @AfterRecovery method of " + owner.getSimpleName()
                         + ", or mark it @Ephemeral if it may be lost";
         return failure(call, path, path + " is transient, and would be unset after recovery. " + remedy, null);
+    }
+
+    private static AssertionError valueNotStored(Object call, CopyComparison.Difference found) {
+        String formRemedy = found.form() == null
+                ? ""
+                : ". If the serialized form of " + found.form()
+                        + " omits the value, write it there, or keep it in a field of your own";
+        return failure(
+                call,
+                found.path(),
+                found.path() + " is " + found.actual() + ", but recovery would find " + found.expected()
+                        + UNTRACKED_REMEDY + formRemedy,
+                null);
     }
 
     /** Returns whether the object that a constructor has assigned to a final field has the saved contents. */

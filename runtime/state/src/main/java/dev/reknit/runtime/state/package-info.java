@@ -53,8 +53,8 @@
  *       {@code ChangedObjects}, {@code InterimChanges}, {@code Keeper}, {@code Marked}, {@code Sharers},
  *       {@code StateParts}, {@code Orphans}, {@code ForeignWriteScan}, {@code PartOwners}, {@code UnlockedUse}.
  *   <li>Hashes of changes: {@code Digest}, {@code Digests}, {@code Digested}, {@code WrittenValues}, {@code Additions}.
- *   <li>Verification: {@code Verification}, {@code DeepCopy}, {@code CopyComparison}, {@code JdkContents},
- *       {@code RollbackCheck}, {@code LostTransients}.
+ *   <li>Verification: {@code Verification}, {@code DeepCopy}, {@code CopyNode}, {@code CopyComparison},
+ *       {@code NodePair}, {@code ElementPairing}, {@code JdkContents}, {@code RollbackCheck}, {@code LostTransients}.
  * </ul>
  */
 @NullMarked
