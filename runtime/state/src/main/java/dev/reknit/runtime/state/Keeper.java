@@ -131,17 +131,24 @@ public abstract class Keeper {
         for (Object each = COLLECTED.poll(); each != null; each = COLLECTED.poll()) {
             BY_ID.remove(((Reference) each).id, each);
         }
-        // Take the next id that is neither 0 nor in use.
-        long next;
-        do {
-            next = LAST.incrementAndGet();
-        } while ((next & KEEPERS) == 0
-                || BY_ID.putIfAbsent(next & KEEPERS, new Reference(this, next & KEEPERS)) != null);
-        id = next & KEEPERS;
-        if (next > KEEPERS) { // The id is reused, so forget what is known about its earlier keeper.
+        long count = register();
+        id = count & KEEPERS;
+        if (count > KEEPERS) { // The id is reused, so forget what is known about its earlier keeper.
             Orphans.setSearched(id, false);
         }
-        salt = Long.reverse(next / (KEEPERS + 1)) >>> (Long.SIZE - NUMBER_BITS);
+        long wraparounds = count / (KEEPERS + 1);
+        salt = Long.reverse(wraparounds) >>> (Long.SIZE - NUMBER_BITS); // Fills the highest bits of a number first.
+    }
+
+    /** Registers this keeper under the next id that is neither 0 nor in use, and returns the count that yields it. */
+    private long register() {
+        while (true) {
+            long count = LAST.incrementAndGet();
+            long candidate = count & KEEPERS;
+            if (candidate != 0 && BY_ID.putIfAbsent(candidate, new Reference(this, candidate)) == null) {
+                return count;
+            }
+        }
     }
 
     // ---- numbering and watching objects
@@ -149,6 +156,14 @@ public abstract class Keeper {
     /** Returns whether this keeper owns an object. */
     public final boolean keeps(Marked object) {
         return ownerId(object) == id;
+    }
+
+    /**
+     * Returns the keeper whose mark an object carries, or null if no live keeper has marked it. The object is a part of
+     * that keeper's state, or was created in a call on that state and may have become a part.
+     */
+    public static @Nullable Keeper of(Object object) {
+        return object instanceof Marked marked ? find(ownerId(marked)) : null;
     }
 
     /** Returns the number that this keeper gave to an object, as its owner or a sharer; 0 if it gave none. */
@@ -188,8 +203,7 @@ public abstract class Keeper {
 
     private boolean assignClaim(Marked object, long number, boolean takesOver) {
         long claim = id << NUMBER_BITS | (number == 0 ? 0 : number ^ salt);
-        // A number whose scrambled bits are all 0 would read as "no number".
-        if (number > NUMBER_MASK || (number != 0 && (number == salt || (bound(object, claim) & NUMBER_MASK) == 0))) {
+        if (number != 0 && !fitsInMark(object, number, claim)) {
             return false;
         }
         if (number > highestNumber) {
@@ -203,26 +217,34 @@ public abstract class Keeper {
         }
         synchronized (markLock(object)) {
             long mark = object.reknit$mark();
-            long former = bound(object, mark);
-            boolean isShared = has(mark, SHARED);
-            Keeper owner = otherOwner(former);
-            // The other keeper stays the owner. This one may only renew the watch, if it is a sharer with this number.
+            long formerClaim = bound(object, mark);
+            Keeper owner = otherOwner(formerClaim);
             if (owner != null && !(takesOver && owner.allowsTakeover())) {
-                boolean isSharer = isShared && Sharers.claim(object, id) == claim;
-                if (isSharer) {
-                    object.reknit$mark(mark | WATCHED | REPORTS_EXPOSURE);
-                }
-                return isSharer;
+                return watchAsSharer(object, mark, claim);
             }
-            if (owner != null && !owner.isClosed()) {
-                Sharers.add(object, owner.id, former);
-                isShared = true;
+            boolean ownerBecomesSharer = owner != null && !owner.isClosed();
+            if (ownerBecomesSharer) {
+                Sharers.add(object, keeperId(formerClaim), formerClaim);
             }
             // The new owner is no longer a sharer. remove() returns whether other sharers remain.
-            isShared = isShared && Sharers.remove(object, id);
+            boolean isShared = (ownerBecomesSharer || has(mark, SHARED)) && Sharers.remove(object, id);
             object.reknit$mark(watchedMark(object, claim, isShared));
             return true;
         }
+    }
+
+    /** A number does not fit if it is too large, or if salting or scrambling turns it into 0, which means none. */
+    private boolean fitsInMark(Marked object, long number, long claim) {
+        return number <= NUMBER_MASK && number != salt && (bound(object, claim) & NUMBER_MASK) != 0;
+    }
+
+    /** Renews the watch on another keeper's object. Returns false unless this keeper shares it with this claim. */
+    private boolean watchAsSharer(Marked object, long mark, long claim) {
+        boolean isSharer = has(mark, SHARED) && Sharers.claim(object, id) == claim;
+        if (isSharer) {
+            object.reknit$mark(mark | WATCHED | REPORTS_EXPOSURE);
+        }
+        return isSharer;
     }
 
     /**
@@ -231,8 +253,10 @@ public abstract class Keeper {
      */
     private @Nullable Keeper otherOwner(long claim) {
         long other = keeperId(claim);
-        // goneKeeperId is reliable only until the ids wrap around.
-        if (other == id || (claim & NUMBER_MASK) == 0 || (other == goneKeeperId && LAST.get() <= KEEPERS)) {
+        if (other == id || (claim & NUMBER_MASK) == 0) {
+            return null;
+        }
+        if (other == goneKeeperId && LAST.get() <= KEEPERS) { // The cache is reliable only until the ids wrap around.
             return null;
         }
         Keeper owner = find(other);
@@ -245,6 +269,202 @@ public abstract class Keeper {
     /** Returns the mark for a watched object that has no number yet. */
     final long unnumbered() {
         return WATCHED | REPORTS_EXPOSURE | id << NUMBER_BITS;
+    }
+
+    // ---- reports of writes, by barriers and tracked collections
+
+    /** Reports a write to a watched object outside a scope. Called by the writer, after the write. */
+    public static void written(Marked object) {
+        Keeper owner;
+        long mark;
+        synchronized (markLock(object)) {
+            mark = object.reknit$mark();
+            if (!has(mark, WATCHED)) {
+                return;
+            }
+            owner = of(object);
+            if (owner != null && UndoLog.isRollingBack(owner)) {
+                return;
+            }
+            object.reknit$mark(mark & ~WATCHED);
+        }
+        if (has(mark, SHARED)) {
+            List<Keeper> all = sharersAndOwner(object);
+            all.forEach(each -> each.sharedWritten(object));
+            if (all.isEmpty() && has(mark, IN_FINAL_STATE)) {
+                reportOrphan(object, mark);
+            }
+        } else if (owner != null) {
+            owner.told(object);
+        } else {
+            reportOrphan(object, mark);
+        }
+    }
+
+    /** Reports a write to an object whose keeper is gone, unless the object is known to have left the state. */
+    private static void reportOrphan(Marked object, long mark) {
+        long claim = bound(object, mark);
+        if (!wasIssued(claim)) {
+            return;
+        }
+        // If the final state was never searched, any object with a number may have been in it.
+        boolean hasNumber = (mark & NUMBER_MASK) != 0;
+        if (has(mark, IN_FINAL_STATE) || (hasNumber && !Orphans.wasSearched(keeperId(claim)))) {
+            Orphans.report(object);
+        }
+    }
+
+    /** Returns whether any keeper can have issued a claim. A mark that reflection has copied decodes to random bits. */
+    private static boolean wasIssued(long claim) {
+        long last = LAST.get();
+        return last > KEEPERS || (keeperId(claim) <= last && (claim & NUMBER_MASK) <= HIGHEST_NUMBER.get());
+    }
+
+    /**
+     * Like {@link #written(Marked)}, for woven code.
+     *
+     * @param known whether an open scope logs this write; if so, the keeper is not notified
+     */
+    public static void written(Marked object, boolean known) {
+        UndoLog log = UndoLog.current();
+        if (log == null || !(known || log.repeatsWritesOf(object))) {
+            written(object);
+        }
+    }
+
+    /**
+     * Reports a change to one key of a watched map, or one element of a watched set, outside a scope. The writer calls
+     * this after the change: the notification may trigger a checkpoint, which would miss a later change.
+     */
+    public static void written(Marked collection, @Nullable Object key) {
+        Keeper keeper = isShared(collection) ? null : of(collection);
+        if (keeper == null || (!UndoLog.isRollingBack(keeper) && !keeper.told(collection, key))) {
+            written(collection);
+        }
+    }
+
+    /**
+     * Reports that a rollback has left a hash table in an iteration order that replaying the committed calls would not
+     * produce. If the table belongs to another state, its keeper is {@linkplain #rollingBack notified of the change}
+     * anyway.
+     */
+    public static void reordered(Marked table) {
+        Keeper keeper = of(table);
+        if (keeper != null && UndoLog.ofThread().isIn(keeper)) {
+            keeper.toldOfOrder(table);
+        }
+    }
+
+    // ---- reports of exposed objects, which cannot report their own writes
+
+    /**
+     * Reports an exposure: code outside a scope has obtained an untracked object, such as an array or a date, from the
+     * tracked <i>holder</i> that refers to it. Such an object cannot report its own changes.
+     *
+     * @param part the exposed object; null if it may be any object in the holder
+     */
+    public static void met(Marked holder, @Nullable Object part) {
+        long mark = holder.reknit$mark();
+        if (!has(mark, REPORTS_EXPOSURE)) {
+            return;
+        }
+        if (has(mark, SHARED)) {
+            sharersAndOwner(holder).forEach(each -> each.handedOut(holder, part));
+            return;
+        }
+        Keeper keeper = of(holder);
+        if (keeper == null || !keeper.handedOut(holder, part)) {
+            synchronized (markLock(holder)) {
+                holder.reknit$mark(holder.reknit$mark() & ~REPORTS_EXPOSURE);
+            }
+        }
+    }
+
+    /** Like {@link #met(Marked, Object)}, for all untracked objects in the holder. */
+    public static void met(Marked holder) {
+        met(holder, null);
+    }
+
+    /** Like {@link #met(Marked, Object)}, for any value that a collection returns. Tracked values are ignored. */
+    public static void handingOut(Marked holder, @Nullable Object part) {
+        if (has(holder.reknit$mark(), REPORTS_EXPOSURE)
+                && !(part instanceof TrackedCollection)
+                && CopyRules.isCopied(part)) {
+            met(holder, part);
+        }
+    }
+
+    /**
+     * Like {@link #handingOut}, but within a scope. The keeper is notified only if this thread has no call open on the
+     * durable object that contains the holder.
+     */
+    public static void reading(Marked holder, @Nullable Object part) {
+        if (mayBelongToOtherState(holder) && !(part instanceof TrackedCollection) && CopyRules.isCopied(part)) {
+            reportIfForeign(holder, part);
+        }
+    }
+
+    /** Like {@link #reading(Marked, Object)}, for all contents of the holder. */
+    public static void reading(Marked holder) {
+        if (mayBelongToOtherState(holder)) {
+            reportIfForeign(holder, null);
+        }
+    }
+
+    /** A quick test: the holder reports exposure, and its owner is not the keeper of the running call. */
+    private static boolean mayBelongToOtherState(Marked holder) {
+        long mark = holder.reknit$mark();
+        return has(mark, REPORTS_EXPOSURE) && keeperId(bound(holder, mark)) != keeperId(UndoLog.newborn());
+    }
+
+    private static void reportIfForeign(Marked holder, @Nullable Object part) {
+        UndoLog log = UndoLog.current();
+        if (log == null || isForeign(holder, log)) {
+            met(holder, part);
+        }
+    }
+
+    // ---- writes that a scope has made to the state of another durable object
+
+    /**
+     * Notifies the keepers of changed objects that belong to a state on which this thread has no scope. Does not throw.
+     *
+     * @param from the position of the first log entry to consider
+     */
+    static void committed(UndoLog log, int from) {
+        if (!BY_ID.isEmpty() && log.mark() > from) {
+            ForeignWriteScan.reportCommitted(log, from);
+        }
+    }
+
+    /**
+     * Like {@link #committed}, for changes that are about to be rolled back. A checkpoint may already contain them, or
+     * may be taken before the rollback completes. Does not throw.
+     *
+     * @return the notifications to run after the rollback
+     */
+    static List<Runnable> rollingBack(UndoLog log, int from) {
+        if (BY_ID.isEmpty() || log.mark() == from) {
+            return List.of();
+        }
+        try {
+            return ForeignWriteScan.prepareRollback(log, from);
+        } catch (VirtualMachineError exhausted) {
+            committed(log, from);
+            return List.of();
+        }
+    }
+
+    /** Returns whether an object may belong to a durable object on which this thread has no call or transaction. */
+    static boolean isForeign(Object object, UndoLog log) {
+        if (!(object instanceof Marked marked) || marked.reknit$mark() == 0) {
+            return false;
+        }
+        if (isShared(marked)) {
+            return sharersAndOwner(marked).stream().anyMatch(each -> !log.isIn(each));
+        }
+        Keeper keeper = of(marked);
+        return keeper != null && !log.isIn(keeper);
     }
 
     // ---- sharing objects with other keepers
@@ -319,7 +539,7 @@ public abstract class Keeper {
      */
     private static long markWithoutSharers(Marked object, long mark) {
         boolean isAbandoned =
-                (mark & (SHARED | IN_FINAL_STATE)) == SHARED && find(keeperId(bound(object, mark))) == null;
+                has(mark, SHARED) && !has(mark, IN_FINAL_STATE) && find(keeperId(bound(object, mark))) == null;
         return mark & ~(isAbandoned ? SHARED | WATCHED : SHARED);
     }
 
@@ -467,205 +687,6 @@ public abstract class Keeper {
         }
     }
 
-    // ---- reports of writes, by barriers and tracked collections
-
-    /** Reports a write to a watched object outside a scope. Called by the writer, after the write. */
-    public static void written(Marked object) {
-        Keeper owner;
-        long mark;
-        synchronized (markLock(object)) {
-            mark = object.reknit$mark();
-            if (!has(mark, WATCHED)) {
-                return;
-            }
-            owner = of(object);
-            if (owner != null && UndoLog.isRollingBack(owner)) {
-                return;
-            }
-            object.reknit$mark(mark & ~WATCHED);
-        }
-        if (has(mark, SHARED)) {
-            List<Keeper> all = sharersAndOwner(object);
-            all.forEach(each -> each.sharedWritten(object));
-            if (all.isEmpty() && has(mark, IN_FINAL_STATE)) {
-                reportOrphan(object, mark);
-            }
-        } else if (owner != null) {
-            owner.told(object);
-        } else {
-            reportOrphan(object, mark);
-        }
-    }
-
-    /** Reports a write to an object whose keeper is gone, unless the object is known to have left the state. */
-    private static void reportOrphan(Marked object, long mark) {
-        long claim = bound(object, mark);
-        // The object was found in the final state, or it has a number and that state was never searched.
-        if (wasIssued(claim)
-                && (has(mark, IN_FINAL_STATE)
-                        || ((mark & NUMBER_MASK) != 0 && !Orphans.wasSearched(keeperId(claim))))) {
-            Orphans.report(object);
-        }
-    }
-
-    /** Returns whether any keeper can have issued a claim. A mark that reflection has copied decodes to random bits. */
-    private static boolean wasIssued(long claim) {
-        long last = LAST.get();
-        return last > KEEPERS || (keeperId(claim) <= last && (claim & NUMBER_MASK) <= HIGHEST_NUMBER.get());
-    }
-
-    /**
-     * Like {@link #written(Marked)}, for woven code.
-     *
-     * @param known whether an open scope logs this write; if so, the keeper is not notified
-     */
-    public static void written(Marked object, boolean known) {
-        UndoLog log = UndoLog.current();
-        if (log == null || !(known || log.repeatsWritesOf(object))) {
-            written(object);
-        }
-    }
-
-    /**
-     * Reports a change to one key of a watched map, or one element of a watched set, outside a scope. The writer calls
-     * this after the change: the notification may trigger a checkpoint, which would miss a later change.
-     */
-    public static void written(Marked collection, @Nullable Object key) {
-        Keeper keeper = isShared(collection) ? null : of(collection);
-        if (keeper == null || (!UndoLog.isRollingBack(keeper) && !keeper.told(collection, key))) {
-            written(collection);
-        }
-    }
-
-    /**
-     * Reports that a rollback has left a hash table in an iteration order that replaying the committed calls would not
-     * produce. If the table belongs to another state, its keeper is {@linkplain #rollingBack notified of the change}
-     * anyway.
-     */
-    public static void reordered(Marked table) {
-        Keeper keeper = of(table);
-        if (keeper != null && UndoLog.ofThread().isIn(keeper)) {
-            keeper.toldOfOrder(table);
-        }
-    }
-
-    // ---- reports of exposed objects, which cannot report their own writes
-
-    /**
-     * Reports an exposure: code outside a scope has obtained an untracked object, such as an array or a date, from the
-     * tracked <i>holder</i> that refers to it. Such an object cannot report its own changes.
-     *
-     * @param part the exposed object; null if it may be any object in the holder
-     */
-    public static void met(Marked holder, @Nullable Object part) {
-        long mark = holder.reknit$mark();
-        if (has(mark, REPORTS_EXPOSURE) && has(mark, SHARED)) {
-            sharersAndOwner(holder).forEach(each -> each.handedOut(holder, part));
-        } else if (has(mark, REPORTS_EXPOSURE)) {
-            Keeper keeper = of(holder);
-            if (keeper == null || !keeper.handedOut(holder, part)) {
-                synchronized (markLock(holder)) {
-                    holder.reknit$mark(holder.reknit$mark() & ~REPORTS_EXPOSURE);
-                }
-            }
-        }
-    }
-
-    /** Like {@link #met(Marked, Object)}, for any value that a collection returns. Tracked values are ignored. */
-    public static void handingOut(Marked holder, @Nullable Object part) {
-        if (has(holder.reknit$mark(), REPORTS_EXPOSURE)
-                && !(part instanceof TrackedCollection)
-                && CopyRules.isCopied(part)) {
-            met(holder, part);
-        }
-    }
-
-    /**
-     * Like {@link #handingOut}, but within a scope. The keeper is notified only if this thread has no call open on the
-     * durable object that contains the holder.
-     */
-    public static void reading(Marked holder, @Nullable Object part) {
-        if (mayBelongToOtherState(holder) && !(part instanceof TrackedCollection) && CopyRules.isCopied(part)) {
-            reportIfForeign(holder, part);
-        }
-    }
-
-    /** Like {@link #reading(Marked, Object)}, for all contents of the holder. */
-    public static void reading(Marked holder) {
-        if (mayBelongToOtherState(holder)) {
-            reportIfForeign(holder, null);
-        }
-    }
-
-    /** A quick test: the holder reports exposure, and its owner is not the keeper of the running call. */
-    private static boolean mayBelongToOtherState(Marked holder) {
-        long mark = holder.reknit$mark();
-        return has(mark, REPORTS_EXPOSURE) && keeperId(bound(holder, mark)) != keeperId(UndoLog.newborn());
-    }
-
-    private static void reportIfForeign(Marked holder, @Nullable Object part) {
-        UndoLog log = UndoLog.current();
-        if (log == null || isForeign(holder, log)) {
-            met(holder, part);
-        }
-    }
-
-    /** Like {@link #handingOut}, for all untracked objects in the holder. */
-    public static void met(Marked holder) {
-        met(holder, null);
-    }
-
-    // ---- writes that a scope has made to the state of another durable object
-
-    /**
-     * Notifies the keepers of changed objects that belong to a state on which this thread has no scope. Does not throw.
-     *
-     * @param from the position of the first log entry to consider
-     */
-    static void committed(UndoLog log, int from) {
-        if (!BY_ID.isEmpty() && log.mark() > from) {
-            ForeignWriteScan.reportCommitted(log, from);
-        }
-    }
-
-    /**
-     * Like {@link #committed}, for changes that are about to be rolled back. A checkpoint may already contain them, or
-     * may be taken before the rollback completes. Does not throw.
-     *
-     * @return the notifications to run after the rollback
-     */
-    static List<Runnable> rollingBack(UndoLog log, int from) {
-        if (BY_ID.isEmpty() || log.mark() == from) {
-            return List.of();
-        }
-        try {
-            return ForeignWriteScan.prepareRollback(log, from);
-        } catch (VirtualMachineError exhausted) {
-            committed(log, from);
-            return List.of();
-        }
-    }
-
-    /**
-     * Returns the keeper whose mark an object carries, or null if no live keeper has marked it. The object is a part of
-     * that keeper's state, or was created in a call on that state and may have become a part.
-     */
-    public static @Nullable Keeper of(Object object) {
-        return object instanceof Marked marked ? find(ownerId(marked)) : null;
-    }
-
-    /** Returns whether an object may belong to a durable object on which this thread has no call or transaction. */
-    static boolean isForeign(Object object, UndoLog log) {
-        if (!(object instanceof Marked marked) || marked.reknit$mark() == 0) {
-            return false;
-        }
-        if (isShared(marked)) {
-            return sharersAndOwner(marked).stream().anyMatch(each -> !log.isIn(each));
-        }
-        Keeper keeper = of(marked);
-        return keeper != null && !log.isIn(keeper);
-    }
-
     // ---- callbacks for subclasses
 
     /**
@@ -734,8 +755,8 @@ public abstract class Keeper {
     }
 
     /**
-     * Decodes a mark to the claim (keeper id and object number) that it holds, or encodes a claim as a mark; the
-     * operation is its own inverse. The result has no flags.
+     * Decodes a mark to its claim, or encodes a claim as a mark without flags. Both are the same operation: an XOR with
+     * the object's identity hash, spread over all bits of the claim. A claim without a number is left as it is.
      */
     private static long bound(Marked object, long mark) {
         long bits = mark & ~FLAGS;
