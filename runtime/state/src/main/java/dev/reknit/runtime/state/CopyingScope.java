@@ -6,14 +6,21 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a {@link LogScope} that copies the objects that cannot log their changes. They are copied into the log
- * when the scope opens, if the receiver refers to them directly, or else on first access. It is a superclass, so that a
- * scope remains one object.
+ * The part of a {@link LogScope} that holds copies of the objects whose changes write no entries to the undo log. It is
+ * a superclass, so that a scope remains one object. There are three kinds of copies, each with its section below:
  *
- * <p>Each copy becomes a snapshot entry in the undo log, and {@code copied} prevents a second copy in the same scope. A
+ * <ul>
+ *   <li><i>Snapshots</i> of untracked objects, which cannot log their changes. They are taken when the scope opens, if
+ *       the receiver refers to the objects directly, or else on first access.
+ *   <li>{@linkplain ScopeTouches <i>Touches</i>}: copies of objects that are passed to code without write barriers.
+ *   <li>{@linkplain ScopeCaches <i>Caches</i>}: the transient fields of objects in a shared store.
+ * </ul>
+ *
+ * <p>Each snapshot becomes an entry in the undo log, and {@code copied} prevents a second copy in the same scope. A
  * nested scope makes its own copies, since it must restore the contents at its own start. When it succeeds, its set is
  * merged into that of the enclosing scope by {@link #addCopied}; after a rollback, {@link #handOverRestored} also logs
  * the snapshots again.
@@ -21,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * <p>An object that cannot be copied rejects the call only while the outermost scope is opening, when nothing has
  * changed yet. Later it is only recorded, and a rollback reports it as not restored.
  *
- * <p>An object is <i>tracked</i> if it logs its own changes. A <i>part</i> is an object within the state of a durable
- * object; the {@link CommitListener} of that object reports whether an object may be one.
+ * <p>A <i>part</i> is an object within the state of a durable object; the {@link CommitListener} of that object reports
+ * whether an object may be one.
  */
 abstract class CopyingScope extends Scope {
     final UndoLog log;
@@ -42,6 +49,14 @@ abstract class CopyingScope extends Scope {
     @Nullable
     Wrappers wrappers;
 
+    /** Null until this scope has passed an object to code without barriers. */
+    @Nullable
+    ScopeTouches touches;
+
+    /** Null until needed. */
+    @Nullable
+    ScopeCaches caches;
+
     CopyingScope(UndoLog log, int depth) {
         this.log = log;
         this.depth = depth;
@@ -52,6 +67,8 @@ abstract class CopyingScope extends Scope {
 
     /** Returns the receiver of the call; null if the method is static. */
     abstract @Nullable Object receiver();
+
+    // ---- taking snapshots
 
     /** Makes the copies that precede the call. */
     void copyRoots(CheckpointPlan plan, @Nullable Object self, @Nullable Object @Nullable [] arguments) {
@@ -65,14 +82,17 @@ abstract class CopyingScope extends Scope {
         }
         for (int i = 0; arguments != null && i < arguments.length; i++) {
             Object argument = arguments[i];
-            // Even if arguments are not rolled back, one that an enclosing scope has copied counts as state.
-            if (argument != null
-                    && (plan.arguments() ? CopyRules.isCopied(argument) : isCopiedByAnyEnclosing(argument))) {
+            if (argument != null && needsSnapshot(argument, plan)) {
                 Capture capture = newCapture(plan);
                 capture.root(argument, plan.parameter(i));
                 runAndLog(capture);
             }
         }
+    }
+
+    /** Even if the plan does not roll back arguments, one that an enclosing scope has copied counts as state. */
+    private boolean needsSnapshot(Object argument, CheckpointPlan plan) {
+        return plan.arguments() ? CopyRules.isCopied(argument) : isCopiedByAnyEnclosing(argument);
     }
 
     /**
@@ -132,15 +152,11 @@ abstract class CopyingScope extends Scope {
         return isPart;
     }
 
-    /**
-     * Copies an accessed object and its contents, once per scope. While the scope opens, it skips the library objects
-     * that barriers will copy on use. Afterwards it skips iterators, which the running call is using.
-     */
+    /** Copies an accessed object and its contents, once per scope. */
     void copy(Object object) {
-        Set<Object> known = copied;
-        if (known != null && known.contains(object)) {
+        if (hasCopied(object)) {
             log.interim().accessedAgain(object);
-        } else if (opening ? !Libraries.isCopiedOnUse(object, listener()) : !(object instanceof Iterator)) {
+        } else if (!isExemptFromCopy(object)) {
             StateParts.usedUnderLock(object);
             Capture capture = newCapture(Objects.requireNonNull(plan));
             capture.reached(object, receiver());
@@ -148,21 +164,12 @@ abstract class CopyingScope extends Scope {
         }
     }
 
-    /** Returns whether the enclosing scope has already copied every object in a snapshot. */
-    boolean enclosingScopeHasCopied(GraphSnapshot snapshot) {
-        Set<Object> outer = log.scope(depth - 1).copied;
-        return outer != null && snapshot.isWithin(outer);
-    }
-
-    /** Returns whether an enclosing scope has copied an object. */
-    boolean isCopiedByAnyEnclosing(Object object) {
-        for (int i = 0; i < depth; i++) {
-            Set<Object> held = log.scope(i).copied;
-            if (held != null && held.contains(object)) {
-                return true;
-            }
-        }
-        return false;
+    /**
+     * While the scope opens, it skips the library objects that barriers will copy on use. Afterwards it skips
+     * iterators, which the running call is using.
+     */
+    private boolean isExemptFromCopy(Object object) {
+        return opening ? Libraries.isCopiedOnUse(object, listener()) : object instanceof Iterator;
     }
 
     boolean hasCopied(Object object) {
@@ -192,6 +199,25 @@ abstract class CopyingScope extends Scope {
         log.end(SnapshotUndo.SNAPSHOT);
     }
 
+    // ---- the snapshots of enclosing scopes
+
+    /** Returns whether the enclosing scope has already copied every object in a snapshot. */
+    boolean enclosingScopeHasCopied(GraphSnapshot snapshot) {
+        Set<Object> outer = log.scope(depth - 1).copied;
+        return outer != null && snapshot.isWithin(outer);
+    }
+
+    /** Returns whether an enclosing scope has copied an object. */
+    boolean isCopiedByAnyEnclosing(Object object) {
+        for (int i = 0; i < depth; i++) {
+            Set<Object> held = log.scope(i).copied;
+            if (held != null && held.contains(object)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /**
      * Passes the restored snapshots to the enclosing scope. They match their objects again, and the enclosing call may
      * have obtained references to those objects meanwhile. Snapshots of tracked collections are excluded: a collection
@@ -213,11 +239,94 @@ abstract class CopyingScope extends Scope {
     /** Merges the smaller set into the larger, so that a deep recursion does not copy the set at each level. */
     void addCopied(Set<Object> known) {
         Set<Object> own = copied;
-        if (own == null || own.size() < known.size()) {
+        if (own == null) {
             copied = known;
+        } else if (own.size() < known.size()) {
+            copied = known;
+            known.addAll(own);
+        } else {
+            own.addAll(known);
         }
+    }
+
+    // ---- touches
+
+    ScopeTouches touches() {
+        if (touches == null) {
+            touches = new ScopeTouches(log);
+        }
+        return touches;
+    }
+
+    int touchCount() {
+        return touches == null ? 0 : touches.all().size();
+    }
+
+    boolean hasTouched(Object object) {
+        return touches != null && touches.has(object);
+    }
+
+    boolean hasChangedTouchedCollection() {
+        return touches != null && touches.hasChangedCollection();
+    }
+
+    boolean hasChangedTouchedPart() {
+        return touches != null && touches.hasChangedPart();
+    }
+
+    void reportRecentTouches() {
+        withTouches(ScopeTouches::reportRecent);
+    }
+
+    /** Called after the log has dropped redundant entries, which may have shortened it. */
+    void entriesDropped() {
+        if (touches != null) {
+            touches.limitPositions();
+        }
+    }
+
+    /**
+     * Discards the touches of this scope and of its nested scopes, unless a touched part has changed. Another call can
+     * then change those parts, and a rollback of this scope does not undo its changes.
+     */
+    boolean discardUnchangedTouches() {
+        if (touches != null && (log.isBusy() || touches.hasChangedPart())) {
+            return false;
+        }
+        if (depth + 1 < log.depth() && !log.scope(depth + 1).discardUnchangedTouches()) {
+            return false;
+        }
+        touches = null;
+        log.touches().clearSkipped();
+        return true;
+    }
+
+    /** Runs an action on the touches with the log paused, since comparing may call application code that writes. */
+    void withTouches(Consumer<ScopeTouches> action) {
+        ScopeTouches own = touches;
         if (own != null) {
-            Objects.requireNonNull(copied).addAll(copied == own ? known : own);
+            UndoLog paused = UndoLog.pause();
+            try {
+                action.accept(own);
+            } finally {
+                UndoLog.resume(paused);
+            }
         }
+    }
+
+    // ---- caches
+
+    /** Saves the transient fields of objects in a shared store, if the outermost call uses one. */
+    void captureCaches(@Nullable Object self, @Nullable Object @Nullable [] arguments) {
+        if (log.completion != null) {
+            caches().capture(self, arguments);
+        }
+    }
+
+    ScopeCaches caches() {
+        if (caches == null) {
+            caches = new ScopeCaches();
+        }
+        return caches;
     }
 }

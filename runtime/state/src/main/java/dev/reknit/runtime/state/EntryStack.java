@@ -122,7 +122,7 @@ abstract class EntryStack {
     /**
      * Positions the cursor on the complete entry that ends at these counts.
      *
-     * @return the start of the entry, to be decoded with {@link #references} and {@link #numbers}
+     * @return the start of the entry, to be decoded with {@link #firstReference} and {@link #firstNumber}
      */
     final long read(int toReferences, int toNumbers) {
         referenceCount = toReferences;
@@ -130,11 +130,13 @@ abstract class EntryStack {
         return takeNumber();
     }
 
-    static int references(long start) {
+    /** Returns the index of an entry's first reference, given its start. */
+    static int firstReference(long start) {
         return (int) (start >>> 32);
     }
 
-    static int numbers(long start) {
+    /** Returns the index of an entry's first number, given its start. */
+    static int firstNumber(long start) {
         return (int) start;
     }
 
@@ -153,25 +155,27 @@ abstract class EntryStack {
         return numbers[--numberCount];
     }
 
+    // ---- removing
+
     /** Removes an entry. Removing an entry other than the last leaves an unused gap. */
     final void drop(long start, int toReferences) {
         if (toReferences == referencesDone) {
-            referencesDone = references(start);
-            numbersDone = numbers(start);
+            referencesDone = firstReference(start);
+            numbersDone = firstNumber(start);
             Arrays.fill(references, referencesDone, toReferences, null);
         } else {
             references[toReferences - 1] = NOTHING;
-            Arrays.fill(references, references(start), toReferences - 1, null);
+            Arrays.fill(references, firstReference(start), toReferences - 1, null);
         }
     }
 
     /** Removes all entries. */
     final void clear() {
-        int kept = referencesDone <= FEW ? referencesDone : 0;
-        clearAllButUndos(kept);
+        int clearedSingly = referencesDone <= FEW ? referencesDone : 0;
+        clearAllButUndos(clearedSingly);
         int used = Math.max(referenceCount, referencesDone);
-        if (used > kept) {
-            Arrays.fill(references, kept, used, null);
+        if (used > clearedSingly) {
+            Arrays.fill(references, clearedSingly, used, null);
         }
         referenceCount = 0;
         referencesDone = 0;
@@ -194,11 +198,11 @@ abstract class EntryStack {
         int endOfNumbers = numbersDone;
         for (int end = toReferences; end > 0; ) {
             long start = numbers[endOfNumbers - 1];
-            for (int i = references(start); i < end - 1; i++) {
+            for (int i = firstReference(start); i < end - 1; i++) {
                 references[i] = null;
             }
-            end = references(start);
-            endOfNumbers = numbers(start);
+            end = firstReference(start);
+            endOfNumbers = firstNumber(start);
         }
     }
 

@@ -6,73 +6,55 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One running checkpointed call or savepoint, which owns the entries that were added to its thread's {@link UndoLog}
- * since it began. {@link CheckpointGate} takes the locks and opens it. If the call fails, the entries are rolled back.
- * If it succeeds, they are reported to the object's {@link CommitListener}, and pass to the enclosing scope. Every
- * outcome finishes in {@link #end}. A thread has one instance per nesting depth, and reuses it.
+ * since it began. If the call fails, the entries are rolled back. If it succeeds, they are reported to the object's
+ * {@link CommitListener}, and pass to the enclosing scope. The superclass copies the objects that write no entries. A
+ * thread has one instance per nesting depth, and reuses it; a {@code depth} of 0 means its outermost scope.
  *
- * <p>{@link #begin} resets the instance, and {@link #opened} makes the first copies. After the body, one of these
- * methods ends the scope:
+ * <p>The sections of this class follow the life of a scope:
  *
- * <ul>
- *   <li>{@code succeeded} without a transaction as its argument, for an ordinary call or a released savepoint.
- *   <li>{@link #commit(Object, RedoListener)}, for a call that logs effects, and the two public methods that take
- *       {@link HeldLocks}, for the outermost scope of a transaction. They commit first, and roll back if that fails.
- *   <li>{@link #failed}, which rolls back only for the exceptions that the method's plan selects.
- *   <li>{@link #rollBack()}, for a trial or a savepoint.
- * </ul>
+ * <ol>
+ *   <li><b>Opening.</b> {@link CheckpointGate} takes the locks, {@link #begin} resets the instance, and
+ *       {@link #opened} makes the first copies.
+ *   <li><b>The outcome.</b> After the body, one method decides between success and rollback:
+ *       <ul>
+ *         <li>{@code succeeded} without a transaction as its argument, for an ordinary call or a released savepoint.
+ *         <li>{@link #commit(Object, RedoListener)}, for a call that logs effects, and the two public methods that take
+ *             {@link HeldLocks}, for the outermost scope of a transaction. They commit, and roll back if that fails.
+ *         <li>{@link #failed}, which rolls back only for the exceptions that the method's plan selects.
+ *         <li>{@link #rollBack()}, for a trial or a savepoint.
+ *       </ul>
+ *   <li><b>Rollback.</b> Every rollback goes through {@link #undo}, which sets {@code undone}.
+ *   <li><b>Closing.</b> Every outcome finishes in {@link #end}. It reports a commit unless {@code undone} is set, and
+ *       releases the lock.
+ * </ol>
  *
- * <p>Every rollback, also that for a rejected result, goes through {@link #undo}. That sets {@code undone}, so
- * {@link #end} reports no commit. A {@code depth} of 0 means the thread's outermost scope. A <i>unit</i> is a
- * transaction, a <i>repeatable</i> scope is that of a journaled call, and {@code log.mark()} is the end of the log.
+ * <p>A <i>unit</i> is a transaction, a <i>repeatable</i> scope is that of a journaled call, and {@code log.mark()} is
+ * the end of the log. A <i>touch</i> is the copy of an object that was passed to code without write barriers; to
+ * <i>report</i> it is to add an entry for the object if that has changed, so that the commit finds the change.
  */
 final class LogScope extends CopyingScope {
     /** Redundant entries are dropped if that takes a scan of at most this many references per dropped reference. */
     private static final int MAX_SCAN_RATIO = 4;
 
+    // ---- the call; set when the scope opens
+
     private @Nullable Object self;
+
     /** The receiver's lock. It is null for an atomic call and a savepoint, whose transaction holds the locks. */
     private @Nullable InstanceLock lock;
 
     /** How many times this thread held the lock before the call. Set by the gate that has taken the lock. */
     int heldBefore;
 
-    private int startPosition;
-    private int arrayEntriesBefore;
-    private long outerEpoch;
-    private long outerInitialMark;
-
-    /** The number of references in nested scopes' entries that this scope's own entries make redundant. */
-    private int redundantReferences;
-
-    /** Whether the scope was rolled back. Entries added since then belong to the enclosing scope. */
-    private boolean undone;
-
     /** Whether this is the scope of a journaled call. */
     private boolean repeatable;
 
-    /** Whether this scope's changes have been written to a redo record. */
-    private boolean committed;
-
     /** Whether this scope, or an enclosing one, is that of a method with a timeout. */
     private boolean isTimed;
-
-    /** Within a timed scope, the other receivers whose nested calls have returned with entries; null until needed. */
-    private @Nullable OtherReceivers others;
-
-    private final Compensations compensations = new Compensations();
-    private @Nullable ScopeCaches caches;
-
-    /** The copies of objects that this scope has passed to code without barriers; null until there is one. */
-    private @Nullable ScopeTouches touches;
-
-    /** Checks that a rollback has restored the state; null except in verification mode. */
-    @Nullable
-    RollbackCheck check;
 
     /** The savepoint that this scope implements; null if this is the scope of a call. */
     private @Nullable ScopeSavepoint savepoint;
@@ -80,67 +62,41 @@ final class LogScope extends CopyingScope {
     /** For a savepoint, the listener of the call in which it was set. */
     private @Nullable CommitListener inheritedListener;
 
+    /** Checks that a rollback has restored the state; null except in verification mode. */
+    @Nullable
+    RollbackCheck check;
+
+    // ---- the state of the log when the scope opened
+
+    private int startPosition;
+    private int arrayEntriesBefore;
+    private long outerEpoch;
+    private long outerInitialMark;
+
+    // ---- collected from nested calls
+
+    /** The number of references in nested scopes' entries that this scope's own entries make redundant. */
+    private int redundantReferences;
+
+    /** Within a timed scope, the other receivers whose nested calls have returned with entries; null until needed. */
+    private @Nullable OtherReceivers others;
+
+    /** The objects whose nested calls are already in the journal, and that must commit again after a rollback. */
+    private final Compensations compensations = new Compensations();
+
+    // ---- the outcome
+
+    /** Whether the scope was rolled back. Entries added since then belong to the enclosing scope. */
+    private boolean undone;
+
+    /** Whether this scope's changes have been written to a redo record. */
+    private boolean committed;
+
     LogScope(UndoLog log, int depth) {
         super(log, depth);
     }
 
     // ---- opening
-
-    /** Opens the scope of a savepoint. As at the start of a call, it copies the untracked fields of the receivers. */
-    static void openSavepoint(UndoLog log, ScopeSavepoint point) {
-        LogScope around = log.scope(log.depth() - 1);
-        LogScope scope = log.open(Objects.requireNonNull(around.plan), /* self= */ null, /* lock= */ null);
-        scope.savepoint = point;
-        scope.inheritedListener = around.listener();
-        scope.check = Verification.isOn() ? new RollbackCheck(scope) : null;
-        scope.opening = true;
-        try {
-            for (int i = 0; i < scope.depth; i++) {
-                LogScope call = log.scope(i);
-                if (call.self != null) {
-                    scope.copyRoots(Objects.requireNonNull(call.plan), call.self, null);
-                    scope.captureCaches(call.self, null);
-                }
-            }
-        } finally {
-            scope.opening = false;
-        }
-    }
-
-    /** Makes the copies that precede the call, and returns this scope. If that fails, the scope is closed. */
-    Scope opened(CheckpointPlan plan, @Nullable Object self, @Nullable Object @Nullable [] arguments) {
-        try {
-            if (Verification.isOn()) {
-                check = new RollbackCheck(this);
-                check.expect(plan, arguments, /* isAtomic= */ lock == null);
-            }
-            opening = true;
-            copyRoots(plan, self, arguments);
-            opening = false;
-            if (lock == null && arguments != null) { // An atomic call.
-                copyAtomicArguments(self, arguments);
-            }
-            captureCaches(self, arguments);
-            return this;
-        } catch (Throwable failure) {
-            end();
-            throw failure;
-        }
-    }
-
-    /** Saves the transient fields of objects in a shared store, if the outermost call uses one. */
-    private void captureCaches(@Nullable Object self, @Nullable Object @Nullable [] arguments) {
-        if (log.completion != null) {
-            caches().capture(self, arguments);
-        }
-    }
-
-    ScopeCaches caches() {
-        if (caches == null) {
-            caches = new ScopeCaches();
-        }
-        return caches;
-    }
 
     /** Resets this instance for a new call. Called by the log. */
     void begin(
@@ -165,90 +121,50 @@ final class LogScope extends CopyingScope {
         copied = null;
     }
 
-    // ---- touches: copies of objects that were passed to code without write barriers
-
-    ScopeTouches touches() {
-        if (touches == null) {
-            touches = new ScopeTouches(log);
-        }
-        return touches;
-    }
-
-    int touchCount() {
-        return touches == null ? 0 : touches.all().size();
-    }
-
-    boolean hasTouched(Object object) {
-        return touches != null && touches.has(object);
-    }
-
-    /**
-     * Discards the touches of this scope and of its nested scopes, unless a touched part has changed. Another call can
-     * then change those parts, and a rollback of this scope does not undo its changes.
-     */
-    boolean discardUnchangedTouches() {
-        if (touches != null && (log.isBusy() || touches.hasChangedPart())) {
-            return false;
-        }
-        if (depth + 1 < log.depth() && !log.scope(depth + 1).discardUnchangedTouches()) {
-            return false;
-        }
-        touches = null;
-        log.touches().clearSkipped();
-        return true;
-    }
-
-    boolean hasChangedTouchedCollection() {
-        return touches != null && touches.hasChangedCollection();
-    }
-
-    boolean hasChangedTouchedPart() {
-        return touches != null && touches.hasChangedPart();
-    }
-
-    /** Returns whether the call has changed the state of its durable receiver so far. */
-    boolean hasChangedReceiver() {
-        CommitListener listener = listener();
-        return listener != null && (listener.isStateChanged(log, startPosition) || hasChangedTouchedPart());
-    }
-
-    void reportRecentTouches() {
-        withTouches(ScopeTouches::reportRecent);
-    }
-
-    void entriesDropped() {
-        if (touches != null) {
-            touches.limitPositions();
-        }
-    }
-
-    /** Returns whether a listener reads the log when this scope ends. A transaction reads it only once, at commit. */
-    private boolean isCommitPoint() {
-        return log.unit() == null && (repeatable || (listener() != null && outermostOnItsObject() == this));
-    }
-
-    private void reportTouches() {
-        if (touches != null && !undone && isCommitPoint()) {
-            try {
-                withTouches(ScopeTouches::report);
-                withTouches(ScopeTouches::retainReported);
-            } catch (VirtualMachineError exhausted) {
-                // Ignored, since the scope must end. Replay repeats the unreported change; checkpoints detect it.
+    /** Makes the copies that precede the call, and returns this scope. If that fails, the scope is closed. */
+    Scope opened(CheckpointPlan plan, @Nullable Object self, @Nullable Object @Nullable [] arguments) {
+        try {
+            if (Verification.isOn()) {
+                check = new RollbackCheck(this);
+                check.expect(plan, arguments, /* isAtomic= */ lock == null);
             }
+            opening = true;
+            copyRoots(plan, self, arguments);
+            opening = false;
+            if (lock == null && arguments != null) { // An atomic call.
+                copyAtomicArguments(self, arguments);
+            }
+            captureCaches(self, arguments);
+            return this;
+        } catch (Throwable failure) {
+            end();
+            throw failure;
         }
     }
 
-    /** Runs an action on the touches with the log paused, since comparing may call application code that writes. */
-    private void withTouches(Consumer<ScopeTouches> action) {
-        ScopeTouches own = touches;
-        if (own != null) {
-            UndoLog paused = UndoLog.pause();
-            try {
-                action.accept(own);
-            } finally {
-                UndoLog.resume(paused);
+    /** Opens the scope of a savepoint. As at the start of a call, it copies the untracked fields of the receivers. */
+    static void openSavepoint(UndoLog log, ScopeSavepoint point) {
+        LogScope around = log.scope(log.depth() - 1);
+        LogScope scope = log.open(Objects.requireNonNull(around.plan), /* self= */ null, /* lock= */ null);
+        scope.savepoint = point;
+        scope.inheritedListener = around.listener();
+        scope.check = Verification.isOn() ? new RollbackCheck(scope) : null;
+        scope.opening = true;
+        try {
+            for (int i = 0; i < scope.depth; i++) {
+                LogScope call = log.scope(i);
+                if (call.self != null) {
+                    scope.copyRoots(Objects.requireNonNull(call.plan), call.self, null);
+                    scope.captureCaches(call.self, null);
+                }
             }
+        } finally {
+            scope.opening = false;
         }
+    }
+
+    void beginRepeatable() {
+        repeatable = true;
     }
 
     // ---- the outcomes of a call
@@ -265,7 +181,7 @@ final class LogScope extends CopyingScope {
 
     @Override
     public void succeeded() {
-        endInnerOrFail();
+        endNestedScopesOrFail();
         reportTouches();
         rejectForbiddenChanges();
         end();
@@ -273,7 +189,7 @@ final class LogScope extends CopyingScope {
 
     @Override
     public void succeeded(@Nullable Object result) {
-        endInnerOrFail();
+        endNestedScopesOrFail();
         try {
             CheckpointPlan plan = Objects.requireNonNull(this.plan);
             if (plan.rejects().test(self, result)) {
@@ -299,11 +215,33 @@ final class LogScope extends CopyingScope {
         commitTransaction(unit, /* hasResult= */ false, null);
     }
 
+    private void commitTransaction(HeldLocks unit, boolean hasResult, @Nullable Object result) {
+        try {
+            endNestedScopes();
+            CheckpointPlan called = Objects.requireNonNull(plan);
+            if (hasResult && rejects(called, result)) {
+                unit.takeBack(); // Announces the rollback.
+                undoAndReport(called, null);
+            } else {
+                if (touches != null) {
+                    withTouches(ScopeTouches::report);
+                }
+                checkSharedStoreCommit();
+                unit.commit(log);
+            }
+        } catch (Throwable failure) {
+            undoIfPlanSelects(failure);
+            throw failure;
+        } finally {
+            end();
+        }
+    }
+
     @Override
     public void commit(@Nullable Object result, RedoListener journal) {
         CheckpointPlan called = Objects.requireNonNull(plan);
         try {
-            endInner();
+            endNestedScopes();
             if (rejects(called, result)) {
                 undoAndReport(called, null);
                 return;
@@ -328,85 +266,10 @@ final class LogScope extends CopyingScope {
         }
     }
 
-    private void checkSharedStoreCommit() {
-        if (log.completion != null) {
-            log.completion.beforeCommit(log, startPosition);
-        }
-    }
-
-    boolean isCommitted() {
-        return committed;
-    }
-
-    private void commitTransaction(HeldLocks unit, boolean hasResult, @Nullable Object result) {
-        try {
-            endInner();
-            CheckpointPlan called = Objects.requireNonNull(plan);
-            if (hasResult && rejects(called, result)) {
-                unit.takeBack(); // Announces the rollback.
-                undoAndReport(called, null);
-            } else {
-                if (touches != null) {
-                    withTouches(ScopeTouches::report);
-                }
-                checkSharedStoreCommit();
-                unit.commit(log);
-            }
-        } catch (Throwable failure) {
-            undoIfPlanSelects(failure);
-            throw failure;
-        } finally {
-            end();
-        }
-    }
-
-    /** A result predicate that throws counts as a rejection: it will throw again in its policy, and fail the call. */
-    private boolean rejects(CheckpointPlan called, @Nullable Object result) {
-        try {
-            return called.rejects().test(self, result);
-        } catch (Throwable failure) {
-            return true;
-        }
-    }
-
-    /** Rolls back and throws if the call has changed an object that no longer accepts changes, or is read-only. */
-    private void rejectForbiddenChanges() {
-        String why = lock == null ? null : lock.refusal();
-        boolean hasEntries = !undone && log.mark() != startPosition;
-        if (why == null && hasEntries && violatesReadOnly()) {
-            why = "it has changed its object, but is @Checkpointed(readOnly = true). Make the change in another method,"
-                    + " or remove readOnly";
-        }
-        HeldLocks unit = log.unit();
-        if (why == null && hasEntries && lock != null && unit != null) {
-            why = unit.refusalOfChanges(listener());
-        }
-        if (why != null && hasEntries && isChanged()) {
-            CheckpointPlan called = Objects.requireNonNull(plan);
-            IllegalStateException refused = new IllegalStateException(called.site() + " was rolled back: " + why);
-            try {
-                undoAndReport(called, refused);
-            } finally {
-                end();
-            }
-            throw refused;
-        }
-    }
-
-    private boolean violatesReadOnly() {
-        CommitListener listener = plan != null && plan.readOnly() ? listener() : null;
-        return listener != null && listener.isStateChanged(log, startPosition);
-    }
-
-    private boolean isChanged() {
-        CommitListener listener = listener();
-        return listener == null || listener.isChanged(log, startPosition);
-    }
-
     @Override
     public void failed(Throwable failure) {
         try {
-            endInner();
+            endNestedScopes();
             undoIfPlanSelects(failure);
             reportTouches();
         } finally {
@@ -425,7 +288,7 @@ final class LogScope extends CopyingScope {
      */
     boolean rollBack(boolean handsOver) {
         try {
-            endInner();
+            endNestedScopes();
             List<RestoreFailure> failures = new ArrayList<>(0);
             int unused = undo(failures, handsOver);
             if (!handsOver) {
@@ -446,11 +309,22 @@ final class LogScope extends CopyingScope {
         }
     }
 
+    // ---- steps that several outcomes share
+
+    private void endNestedScopesOrFail() {
+        try {
+            endNestedScopes();
+        } catch (VirtualMachineError exhausted) {
+            failed(exhausted);
+            throw exhausted;
+        }
+    }
+
     /**
      * Releases the savepoints of this call. Also rolls back and closes the scopes of nested calls that exhausted the
      * stack or the heap before they could close them. If that fails too, their entries pass to this scope.
      */
-    private void endInner() {
+    private void endNestedScopes() {
         try {
             while (log.depth() > depth + 1) {
                 LogScope inner = log.scope(log.depth() - 1);
@@ -467,13 +341,71 @@ final class LogScope extends CopyingScope {
         }
     }
 
-    private void endInnerOrFail() {
+    /** A result predicate that throws counts as a rejection: it will throw again in its policy, and fail the call. */
+    private boolean rejects(CheckpointPlan called, @Nullable Object result) {
         try {
-            endInner();
-        } catch (VirtualMachineError exhausted) {
-            failed(exhausted);
-            throw exhausted;
+            return called.rejects().test(self, result);
+        } catch (Throwable failure) {
+            return true;
         }
+    }
+
+    private void reportTouches() {
+        if (touches != null && !undone && isCommitPoint()) {
+            try {
+                withTouches(ScopeTouches::report);
+                withTouches(ScopeTouches::retainReported);
+            } catch (VirtualMachineError exhausted) {
+                // Ignored, since the scope must end. Replay repeats the unreported change; checkpoints detect it.
+            }
+        }
+    }
+
+    /** Returns whether a listener reads the log when this scope ends. A transaction reads it only once, at commit. */
+    private boolean isCommitPoint() {
+        return log.unit() == null && (repeatable || (listener() != null && outermostOnItsObject() == this));
+    }
+
+    private void checkSharedStoreCommit() {
+        if (log.completion != null) {
+            log.completion.beforeCommit(log, startPosition);
+        }
+    }
+
+    /** Rolls back and throws if the call has changed an object that no longer accepts changes, or is read-only. */
+    private void rejectForbiddenChanges() {
+        String why = lock == null ? null : lock.refusal();
+        if (undone || log.mark() == startPosition) {
+            return; // The call leaves no entries.
+        }
+        if (why == null && violatesReadOnly()) {
+            why = "it has changed its object, but is @Checkpointed(readOnly = true). Make the change in another method,"
+                    + " or remove readOnly";
+        }
+        HeldLocks unit = log.unit();
+        if (why == null && lock != null && unit != null) {
+            why = unit.refusalOfChanges(listener());
+        }
+        if (why != null && isChanged()) {
+            CheckpointPlan called = Objects.requireNonNull(plan);
+            IllegalStateException refused = new IllegalStateException(called.site() + " was rolled back: " + why);
+            try {
+                undoAndReport(called, refused);
+            } finally {
+                end();
+            }
+            throw refused;
+        }
+    }
+
+    private boolean violatesReadOnly() {
+        CommitListener listener = plan != null && plan.readOnly() ? listener() : null;
+        return listener != null && listener.isStateChanged(log, startPosition);
+    }
+
+    private boolean isChanged() {
+        CommitListener listener = listener();
+        return listener == null || listener.isChanged(log, startPosition);
     }
 
     // ---- rollback
@@ -508,18 +440,6 @@ final class LogScope extends CopyingScope {
         }
     }
 
-    private List<Touch> touchesToRestore() {
-        try {
-            withTouches(own -> {
-                own.report();
-                log.touches().resolve(this);
-            });
-        } catch (RuntimeException | VirtualMachineError unresolved) {
-            // Ignored: the objects that are already known to be parts are still restored.
-        }
-        return touches().toRestore(startPosition);
-    }
-
     /**
      * Rolls back, and returns the number of restored objects and changes. Undoing removes the entries, so the tasks
      * that depend on them are prepared first: the new commits of objects whose nested calls are already in the journal,
@@ -540,21 +460,14 @@ final class LogScope extends CopyingScope {
         }
         undone = true;
         if (touches != null && depth > 0) {
-            withTouches(own -> own.rolledBack(touched));
-            if (isCommitPoint()) {
-                // Keep an unreported touch only for an object whose copy handOverRestored() may pass on.
-                touches()
-                        .all()
-                        .removeIf(each ->
-                                !each.reported && (copiedObjects == null || !copiedObjects.contains(each.object)));
-            }
+            renewTouches(touched, copiedObjects);
         }
         log.rollback().runLogAgainTasks();
         if (depth > 0) {
             log.scope(depth - 1).redundantReferences = 0;
-        }
-        if (copiedObjects != null && depth > 0 && handsOver) {
-            handOverRestored(snapshots, copiedObjects);
+            if (copiedObjects != null && handsOver) {
+                handOverRestored(snapshots, copiedObjects);
+            }
         }
         compensating.forEach(Runnable::run);
         if (caches != null) {
@@ -564,6 +477,28 @@ final class LogScope extends CopyingScope {
             log.completion.rolledBack(this::isUnusedByEnclosingCalls);
         }
         return restored;
+    }
+
+    private List<Touch> touchesToRestore() {
+        try {
+            withTouches(own -> {
+                own.report();
+                log.touches().resolve(this);
+            });
+        } catch (RuntimeException | VirtualMachineError unresolved) {
+            // Ignored: the objects that are already known to be parts are still restored.
+        }
+        return touches().toRestore(startPosition);
+    }
+
+    /** Prepares the touches of a nested scope that was rolled back for the enclosing scope, which adopts them. */
+    private void renewTouches(List<Touch> restored, @Nullable Set<Object> copiedObjects) {
+        withTouches(own -> own.rolledBack(restored));
+        if (isCommitPoint()) {
+            // Keep an unreported touch only for an object whose copy handOverRestored() may pass on.
+            List<Touch> all = touches().all();
+            all.removeIf(each -> !each.reported && (copiedObjects == null || !copiedObjects.contains(each.object)));
+        }
     }
 
     /** Returns whether this scope is nested, and no enclosing call has the object as its receiver. */
@@ -602,24 +537,8 @@ final class LogScope extends CopyingScope {
         if (followsJournaledCall && !undone) {
             log.interim().beforeHandOver(this);
         }
-        if (held != null && !undone) {
-            boolean isReadOnly = Objects.requireNonNull(plan).readOnly();
-            if (!isReadOnly) {
-                held.committed(self, log, depth, startPosition);
-            }
-            // No listener has received the entries, but they may include writes to parts of other durable objects.
-            if (depth == 0 && (isReadOnly || held.listener() == null)) {
-                Keeper.committed(log, 0);
-            }
-        }
-        HeldLocks unit = log.unit();
-        if (unit != null && held != null && !undone && changedObjectThatJoinsTransactions()) {
-            unit.joinedCallChanged();
-        }
-        // Only the outermost call on an object releases its lock, and only outside a transaction.
-        if (held != null && heldBefore == 0 && held.listener() != null && unit == null) {
-            CheckpointPlan called = Objects.requireNonNull(plan);
-            held.leaving(undone ? Answer.SAFE : called.answer(), called.site());
+        if (held != null) {
+            reportOutcome(held);
         }
         if (depth > 0 && !undone) {
             handOver();
@@ -639,38 +558,26 @@ final class LogScope extends CopyingScope {
         }
     }
 
-    /** Resets this scope, and releases its lock before the work that needs heap, such as the deferred tasks. */
-    private void close() {
-        InstanceLock held = lock;
-        touches = null;
-        if (caches != null) {
-            caches.end(null);
+    /** Notifies the receiver's listener, the keepers of other changed objects, and the transaction. */
+    private void reportOutcome(InstanceLock held) {
+        if (!undone) {
+            boolean isReadOnly = Objects.requireNonNull(plan).readOnly();
+            if (!isReadOnly) {
+                held.committed(self, log, depth, startPosition);
+            }
+            // No listener has received the entries, but they may include writes to parts of other durable objects.
+            if (depth == 0 && (isReadOnly || held.listener() == null)) {
+                Keeper.committed(log, 0);
+            }
         }
-        compensations.end(null);
-        plan = null;
-        self = null;
-        lock = null;
-        copied = null;
-        wrappers = null;
-        if (others != null) {
-            others.clear();
+        HeldLocks unit = log.unit();
+        if (unit != null && !undone && changedObjectThatJoinsTransactions()) {
+            unit.joinedCallChanged();
         }
-        savepoint = null;
-        inheritedListener = null;
-        AssertionError verificationFailure = null;
-        if (check != null) {
-            verificationFailure = check.mismatch;
-            check = null;
-        }
-        log.close(outerEpoch, outerInitialMark);
-        if (held != null) {
-            log.leave(held, heldBefore); // The outermost scope of a transaction has no lock.
-        }
-        if (depth == 0) {
-            log.ended(undone);
-        }
-        if (verificationFailure != null) {
-            throw verificationFailure;
+        // Only the outermost call on an object releases its lock, and only outside a transaction.
+        if (heldBefore == 0 && held.listener() != null && unit == null) {
+            CheckpointPlan called = Objects.requireNonNull(plan);
+            held.leaving(undone ? Answer.SAFE : called.answer(), called.site());
         }
     }
 
@@ -713,13 +620,51 @@ final class LogScope extends CopyingScope {
         LogScope outer = log.scope(depth - 1);
         int redundant = outer.redundantReferences;
         outer.redundantReferences = 0;
-        if (hasCopies || (long) redundant * MAX_SCAN_RATIO >= log.mark() - startPosition) {
-            return hasCopies || redundant > 0;
+        if (hasCopies) {
+            return true;
+        }
+        if ((long) redundant * MAX_SCAN_RATIO >= log.mark() - startPosition) {
+            return redundant > 0;
         }
         if (depth > 1) {
             log.scope(depth - 2).redundantReferences += redundant;
         }
         return false;
+    }
+
+    /** Resets this scope, and releases its lock before the work that needs heap, such as the deferred tasks. */
+    private void close() {
+        InstanceLock held = lock;
+        touches = null;
+        if (caches != null) {
+            caches.end(null);
+        }
+        compensations.end(null);
+        plan = null;
+        self = null;
+        lock = null;
+        copied = null;
+        wrappers = null;
+        if (others != null) {
+            others.clear();
+        }
+        savepoint = null;
+        inheritedListener = null;
+        AssertionError verificationFailure = null;
+        if (check != null) {
+            verificationFailure = check.mismatch;
+            check = null;
+        }
+        log.close(outerEpoch, outerInitialMark);
+        if (held != null) {
+            log.leave(held, heldBefore); // The outermost scope of a transaction has no lock.
+        }
+        if (depth == 0) {
+            log.ended(undone);
+        }
+        if (verificationFailure != null) {
+            throw verificationFailure;
+        }
     }
 
     // ---- accessors
@@ -756,10 +701,6 @@ final class LogScope extends CopyingScope {
         return outermost == null ? this : outermost;
     }
 
-    void beginRepeatable() {
-        repeatable = true;
-    }
-
     OtherReceivers others() {
         if (others == null) {
             others = new OtherReceivers();
@@ -774,6 +715,16 @@ final class LogScope extends CopyingScope {
     /** Returns the position of the log at which this scope opened. */
     int start() {
         return startPosition;
+    }
+
+    /** Returns whether the call has changed the state of its durable receiver so far. */
+    boolean hasChangedReceiver() {
+        CommitListener listener = listener();
+        return listener != null && (listener.isStateChanged(log, startPosition) || hasChangedTouchedPart());
+    }
+
+    boolean isCommitted() {
+        return committed;
     }
 
     /** Notes that a nested scope has added a redundant entry with this many references. */

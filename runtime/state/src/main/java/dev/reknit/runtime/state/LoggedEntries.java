@@ -8,18 +8,23 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Read-only queries over the complete entries of an {@link UndoLog}, from the newest to the oldest. An entry occupies a
- * range in each of two arrays. Its last reference is its {@link Undo}. Its last {@code long} is its start: the index of
- * its first reference in the high half, and of its first {@code long} in the low half. {@code log.mark()} is the end of
- * the newest entry.
+ * Read-only queries over the complete entries of an {@link UndoLog}. They serve two purposes: to hash the entries of a
+ * call, by which a replay is compared with the original, and to find the objects that the entries have changed.
  *
- * <p>Each scan walks backwards: the start of one entry is the end of the previous one. The private methods receive only
- * an entry's values, from {@code first} up to but excluding {@code end}, without its {@code Undo} and its start. The
- * values that this class reads directly are:
+ * <p>An entry occupies a range in each of the two arrays of the {@link EntryStack}:
+ *
+ * <pre>
+ * references: | value | ... | value | Undo  |
+ * numbers:    | value | ... | value | start |
+ * </pre>
+ *
+ * <p>The start packs the indexes at which both ranges begin, which is where those of the previous entry end. So each
+ * scan walks from the newest entry, which ends at {@code log.mark()}, to the oldest. The private methods receive only
+ * an entry's values, from {@code first} up to but excluding {@code end}. The values that this class reads directly are:
  *
  * <ul>
  *   <li>{@code FIELDS}: the old references, and then the object.
- *   <li>{@code ELEMENT}: the old reference and the array; the last {@code long} is the index.
+ *   <li>{@code ELEMENT}: the old reference and the array; the last number is the index.
  *   <li>{@code WHOLE}: the copy and the array.
  *   <li>{@code SNAPSHOT}: the snapshot.
  * </ul>
@@ -31,6 +36,8 @@ final class LoggedEntries {
         this.log = log;
     }
 
+    // ---- hashing
+
     /** Sums the hashes of the entries from a position on, so that their order does not matter. */
     long digestSince(int from) {
         long sum = 0;
@@ -40,12 +47,14 @@ final class LoggedEntries {
         int endOfNumbers = log.numbersDone();
         while (end > from) {
             long start = numbers[endOfNumbers - 1];
+            int first = EntryStack.firstReference(start);
+            int firstNumber = EntryStack.firstNumber(start);
             Undo undo = (Undo) Objects.requireNonNull(references[end - 1]);
             if (undo != EntryStack.NOTHING && !(undo instanceof TouchUndo)) {
-                sum += digest(undo, (int) (start >>> 32), end - 1, (int) start, endOfNumbers - 1);
+                sum += digest(undo, first, end - 1, firstNumber, endOfNumbers - 1);
             }
-            end = (int) (start >>> 32);
-            endOfNumbers = (int) start;
+            end = first;
+            endOfNumbers = firstNumber;
         }
         return sum;
     }
@@ -54,34 +63,35 @@ final class LoggedEntries {
     void digestSince(int opened, int from, Digests into, @Nullable WrittenValues written) {
         long fields = 0;
         long collections = 0;
-        boolean copied = false;
+        boolean hasSnapshot = false;
         @Nullable Object[] references = log.references;
         long[] numbers = log.numbers;
         int end = log.mark();
         int endOfNumbers = log.numbersDone();
         while (end > opened) {
             long start = numbers[endOfNumbers - 1];
-            int first = (int) (start >>> 32);
+            int first = EntryStack.firstReference(start);
+            int firstNumber = EntryStack.firstNumber(start);
             Undo undo = (Undo) Objects.requireNonNull(references[end - 1]);
             if (undo == SnapshotUndo.SNAPSHOT) {
-                copied = true;
+                hasSnapshot = true;
                 if (written != null) {
                     ((GraphSnapshot) Objects.requireNonNull(references[first])).reportChanged(written);
                 }
             } else if (end > from && undo != EntryStack.NOTHING) {
                 if (undo.isOfFields) {
-                    fields += digest(undo, first, end - 1, (int) start, endOfNumbers - 1);
+                    fields += digest(undo, first, end - 1, firstNumber, endOfNumbers - 1);
                 } else if (undo.isOfCollections) {
-                    collections += digest(undo, first, end - 1, (int) start, endOfNumbers - 1);
+                    collections += digest(undo, first, end - 1, firstNumber, endOfNumbers - 1);
                 }
                 if (written != null) {
                     reportWritten(undo, first, end - 1, endOfNumbers - 1, written);
                 }
             }
             end = first;
-            endOfNumbers = (int) start;
+            endOfNumbers = firstNumber;
         }
-        into.set(fields, copied ? 0 : Digests.known(collections));
+        into.set(fields, hasSnapshot ? 0 : Digests.known(collections)); // 0 means unknown.
     }
 
     /** Hashes one entry, without the trailing numbers that its {@code Undo} excludes from the hash. */
@@ -108,9 +118,13 @@ final class LoggedEntries {
         if (undo == FieldsUndo.FIELDS) {
             to.fields(Objects.requireNonNull(references[end - 1]), references, first, end - 1);
         } else if (undo == ArrayLog.ELEMENT) {
-            ArrayLog.report(Objects.requireNonNull(references[end - 1]), (int) log.numbers[endOfNumbers - 1], to);
+            Object array = Objects.requireNonNull(references[end - 1]);
+            int index = (int) log.numbers[endOfNumbers - 1];
+            ArrayLog.report(array, index, to);
         } else if (undo == ArrayLog.WHOLE) {
-            ArrayLog.report(Objects.requireNonNull(references[end - 1]), Objects.requireNonNull(references[first]), to);
+            Object array = Objects.requireNonNull(references[end - 1]);
+            Object copy = Objects.requireNonNull(references[first]);
+            ArrayLog.report(array, copy, to);
         } else if (to.isWhole() && undo.isAboutState && !hashIdentifiesPosition(undo, first, end)) {
             to.passedOver(); // No hash covers this change.
         }
@@ -136,6 +150,8 @@ final class LoggedEntries {
         return log.references[undo.key > 0 ? first + undo.key : end + undo.key];
     }
 
+    // ---- finding the changed objects
+
     /** Reports the objects that the entries from a position on have changed, possibly with duplicates. */
     void changedSince(int from, ChangedObjects to) {
         @Nullable Object[] references = log.references;
@@ -144,33 +160,61 @@ final class LoggedEntries {
         int endOfNumbers = log.numbersDone();
         while (end > from) {
             long start = numbers[endOfNumbers - 1];
+            int first = EntryStack.firstReference(start);
+            int firstNumber = EntryStack.firstNumber(start);
             Undo undo = (Undo) Objects.requireNonNull(references[end - 1]);
-            int first = (int) (start >>> 32);
             if (undo == ArrayLog.ELEMENT) {
-                to.changedElement(Objects.requireNonNull(references[end - 2]), (int) numbers[endOfNumbers - 2]);
+                Object array = Objects.requireNonNull(references[end - 2]);
+                int index = (int) numbers[endOfNumbers - 2];
+                to.changedElement(array, index);
             } else if (undo.isAboutState) {
                 reportChanged(undo, first, end - 1, to);
             }
             end = first;
-            endOfNumbers = (int) start;
+            endOfNumbers = firstNumber;
+        }
+    }
+
+    /** Reports the object that one entry has changed, through the callback for that kind of entry. */
+    private void reportChanged(Undo undo, int first, int end, ChangedObjects to) {
+        @Nullable Object[] references = log.references;
+        Object changed = first == end ? undo.changed(null, null) : undo.changed(references[first], references[end - 1]);
+        if (changed == null) {
+            return;
+        }
+        if (changed instanceof Several several) {
+            to.copied(several);
+        } else if (undo == ArrayLog.WHOLE) {
+            to.copiedArray(changed, Objects.requireNonNull(references[first]));
+        } else if (undo == TouchUndo.PART) {
+            to.touched(changed);
+        } else if (undo == TouchUndo.POSSIBLE_PART) {
+            to.touchedUnknown();
+        } else if (undo.key != 0) {
+            to.changed(changed, key(undo, first, end));
+        } else {
+            to.changed(changed);
         }
     }
 
     /** Returns the position of each object's oldest entry, among the entries from a position on. */
     Map<Object, Integer> oldestPositions(int from) {
         Map<Object, Integer> oldest = new IdentityHashMap<>();
-        for (int end = log.mark(), numbers = log.numbersDone(); end > from; ) {
-            long start = log.numbers[numbers - 1];
-            int first = EntryStack.references(start);
+        int end = log.mark();
+        int endOfNumbers = log.numbersDone();
+        while (end > from) {
+            long start = log.numbers[endOfNumbers - 1];
+            int first = EntryStack.firstReference(start);
             Undo undo = (Undo) Objects.requireNonNull(log.references[end - 1]);
-            Object changed = first == end - 1 ? null : undo.changed(log.references[first], log.references[end - 2]);
+            boolean hasValues = first != end - 1;
+            Object changed = hasValues ? undo.changed(log.references[first], log.references[end - 2]) : null;
             if (changed instanceof GraphSnapshot snapshot) {
                 snapshot.forEach(each -> oldest.put(each, first));
             } else if (changed != null) {
                 oldest.put(changed, first);
             }
             end = first;
-            numbers = EntryStack.numbers(start);
+            endOfNumbers = EntryStack.firstNumber(start);
         }
         return oldest;
     }
@@ -190,28 +234,5 @@ final class LoggedEntries {
             }
         }
         return holders;
-    }
-
-    /** Reports the object that one entry has changed, through the callback for that kind of entry. */
-    private void reportChanged(Undo undo, int first, int end, ChangedObjects to) {
-        @Nullable Object[] references = log.references;
-        Object changed =
-                undo.changed(first == end ? null : references[first], first == end ? null : references[end - 1]);
-        if (changed == null) {
-            return;
-        }
-        if (changed instanceof Several several) {
-            to.copied(several);
-        } else if (undo == ArrayLog.WHOLE) {
-            to.copiedArray(changed, Objects.requireNonNull(references[first]));
-        } else if (undo == TouchUndo.PART) {
-            to.touched(changed);
-        } else if (undo == TouchUndo.POSSIBLE_PART) {
-            to.touchedUnknown();
-        } else if (undo.key != 0) {
-            to.changed(changed, key(undo, first, end));
-        } else {
-            to.changed(changed);
-        }
     }
 }

@@ -12,10 +12,10 @@ import java.util.Set;
  * collects the count of restored objects and the failures. Each undo log reuses one instance.
  *
  * <p>The log calls {@link #begin}, and then undoes its entries, the newest first. A snapshot entry calls
- * {@link #restore(GraphSnapshot)}, and between the entries the log restores the touches of that position. In this
- * order, a table may be refilled while its keys still have the values of the failed call. So {@link #rehashIfNeeded}
- * follows the last entry, and retries the {@code damaged} snapshots, those that had failures. After {@link #end}, the
- * scope calls {@link #runLogAgainTasks}.
+ * {@link #restore(GraphSnapshot)}, and between the entries the log calls {@link #restoreTouches}. In this order, a
+ * table may be refilled while its keys still have the values of the failed call. So {@link #rehashIfNeeded} follows the
+ * last entry, and retries the {@code damaged} snapshots, those that had failures. After {@link #end}, the scope calls
+ * {@link #runLogAgainTasks}.
  */
 final class Rollback {
     /** Limits the number of rehashing passes, in case a key returns a different hash code each time. */
@@ -76,7 +76,7 @@ final class Rollback {
      * @param count the number of touches at the start of the list that are not restored yet
      * @return the number of touches that remain to be restored
      */
-    int restore(List<Touch> touched, int count, int position) {
+    int restoreTouches(List<Touch> touched, int count, int position) {
         int left = count;
         while (left > 0 && touched.get(left - 1).position >= position) {
             left--;

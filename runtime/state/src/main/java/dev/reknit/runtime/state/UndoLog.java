@@ -63,7 +63,17 @@ public final class UndoLog extends EntryStack {
 
     private static final ThreadLocal<UndoLog> LOGS = Unloading.threadLocal(() -> NONE);
 
-    /** The epoch of the innermost scope. */
+    /** This thread's slot. It refers to this log while a scope is open, unless the log is paused. */
+    private final ScopeSlot slot;
+
+    /** Set while the state is copied or restored. Application methods that run meanwhile open no scopes. */
+    private boolean busy;
+
+    /** A one-entry cache: the last class whose instances were found to need no copy. */
+    private @Nullable Class<?> lastClassWithoutCopy;
+
+    // ---- the innermost scope
+
     private long epoch;
 
     /** The stamp that an object gets when it is saved: the higher of {@code epoch} and {@code renewedEpoch}. */
@@ -75,16 +85,7 @@ public final class UndoLog extends EntryStack {
     /** The initial mark of new objects; 0 if no keeper tracks them. */
     private long initialMark;
 
-    private final ScopeIds epochs = new ScopeIds();
-
-    /** A one-entry cache: the last class whose instances were found to need no copy. */
-    private @Nullable Class<?> lastClassWithoutCopy;
-
-    /** This thread's slot. It refers to this log while a scope is open, except during a rollback. */
-    private final ScopeSlot slot;
-
-    /** Set while the state is copied or restored. Application methods that run meanwhile open no scopes. */
-    private boolean busy;
+    // ---- reset after the outermost scope
 
     /** Set once the removal of redundant entries has run out of stack or memory; no more entries are dropped then. */
     private boolean keepsRedundant;
@@ -92,14 +93,19 @@ public final class UndoLog extends EntryStack {
     /** The locks of the thread's current transaction; null outside a transaction. */
     private @Nullable HeldLocks unit;
 
+    /** Commits the outermost call's changes to shared stores; null unless that call has used such a store. */
+    Residence.@Nullable Completion completion;
+
     /** Receives the values that a {@linkplain #beginRepeatable replayable} call writes; null outside such a call. */
     private @Nullable WrittenValues writtenValues;
 
-    /** The initial mark of objects that the replayable call creates. */
+    /** The initial mark of objects that the replayable call creates. Valid while {@code writtenValues} is set. */
     private long replayableInitialMark;
 
     /** The journal of the running call that logs effects; null outside such a call. */
     private @Nullable RedoListener redo;
+
+    // ---- set only in a temporary log
 
     /** If this log serves a class initializer, the log that the thread used before; otherwise null. */
     private @Nullable UndoLog suspended;
@@ -110,12 +116,11 @@ public final class UndoLog extends EntryStack {
     /** Whether this is the temporary log of {@link #apart}. */
     private boolean isApart;
 
+    // ---- components
+
+    private final ScopeIds epochs = new ScopeIds();
     private final OpenScopes scopes = new OpenScopes(this);
     private final ArrayList<Runnable> deferred = new ArrayList<>(0);
-
-    /** Commits the outermost call's changes to shared stores; null unless that call has used such a store. */
-    Residence.@Nullable Completion completion;
-
     private final Rollback rollback = new Rollback();
     private final InterimChanges interim = new InterimChanges(this);
     private final ArrayMarks arrays = new ArrayMarks(this);
@@ -124,6 +129,8 @@ public final class UndoLog extends EntryStack {
     private UndoLog(ScopeSlot slot) {
         this.slot = slot;
     }
+
+    // ---- finding the log of this thread
 
     /** Returns the log to write to, or null if this thread is in no scope. */
     public static @Nullable UndoLog current() {
@@ -137,11 +144,6 @@ public final class UndoLog extends EntryStack {
      */
     public static int flag() {
         return ScopeSlot.flag();
-    }
-
-    /** Returns whether this thread has no open scope. A scope that is being rolled back counts as open. */
-    public static boolean isOutside() {
-        return LOGS.get().depth() == 0;
     }
 
     /** Like {@link #current}, but always looks the log up in the thread-local variable. */
@@ -159,15 +161,7 @@ public final class UndoLog extends EntryStack {
         return log;
     }
 
-    /** Returns whether a scope is open on an object whose listener is of the given class. */
-    public boolean isWithin(Class<? extends CommitListener> kind) {
-        for (int i = 0; i < depth(); i++) {
-            if (kind.isInstance(scope(i).listener())) {
-                return true;
-            }
-        }
-        return false;
-    }
+    // ---- temporary logs, which hide the open scopes of the thread
 
     /** Runs a task as if this thread were in no scope. */
     public static void apart(Runnable task) {
@@ -210,6 +204,159 @@ public final class UndoLog extends EntryStack {
         }
     }
 
+    // ---- opening and closing scopes
+
+    /** Opens a scope within those that this thread has open. */
+    LogScope open(CheckpointPlan plan, @Nullable Object self, @Nullable InstanceLock lock) {
+        slot.opening();
+        LogScope scope = scopes.next();
+        scope.begin(plan, self, lock, epoch, initialMark);
+        Keeper keeper = lock == null ? null : lock.keeper();
+        if (keeper != null) {
+            initialMark = keeper.unnumbered();
+        }
+        epoch = scopes.depth() == 0 ? epochs.outermost() : epochs.next();
+        currentStamp = epoch;
+        slot.active = this;
+        scopes.opened();
+        return scope;
+    }
+
+    /** Releases the lock of a call whose scope could not be opened. An outermost call also runs its completion. */
+    void notOpened(InstanceLock lock, int heldBefore) {
+        lock.leave(heldBefore);
+        if (completion != null && unit == null && depth() == 0) {
+            ended(/* isRolledBack= */ true);
+        }
+    }
+
+    /**
+     * Drops those entries of the innermost scope, which is ending successfully, for which the enclosing scope has an
+     * older entry for the same location. So a long call with many nested calls keeps one copy of the data that they all
+     * use.
+     */
+    void dropRedundant(int toPosition, LogScope ending) {
+        if (keepsRedundant) {
+            return;
+        }
+        try {
+            int references = mark();
+            int numbers = numbersDone();
+            while (references > toPosition) {
+                long start = read(references, numbers);
+                if (takeUndo().isRedundant(this, ending)) {
+                    drop(start, references);
+                }
+                references = firstReference(start);
+                numbers = firstNumber(start);
+            }
+            ending.entriesDropped();
+            arrays.copyOverBudget();
+        } catch (VirtualMachineError exhausted) {
+            // Stop dropping redundant entries; keeping them is harmless.
+            keepsRedundant = true;
+        }
+    }
+
+    /** Closes the innermost scope. Its entries now belong to the enclosing scope. */
+    void close(long outerEpoch, long outerInitialMark) {
+        scopes.closed();
+        touches.closed();
+        epoch = outerEpoch;
+        currentStamp = Math.max(outerEpoch, renewedEpoch);
+        initialMark = outerInitialMark;
+        if (scopes.depth() == 0) {
+            slot.active = null;
+            slot.patience = ScopeSlot.PATIENCE;
+            keepsRedundant = false;
+            writtenValues = null;
+            redo = null;
+            arrays.clear();
+            interim.clear();
+            clear();
+        }
+    }
+
+    /** Releases the lock of a nested call, or passes it to the transaction if there is one. */
+    void leave(InstanceLock lock, int heldBefore) {
+        HeldLocks around = unit;
+        if (around == null) {
+            lock.leave(heldBefore);
+        } else {
+            around.keep(lock, heldBefore);
+        }
+    }
+
+    /** After the last scope: ends the transaction, commits to shared stores, and runs the deferred tasks. */
+    void ended(boolean isRolledBack) {
+        Residence.Completion sharedCommit = completion;
+        try {
+            completion = null;
+            endTransaction(); // Before the deferred tasks, whose list needs heap.
+            if (sharedCommit != null) {
+                sharedCommit.complete(isRolledBack);
+            }
+        } finally {
+            runDeferred();
+        }
+    }
+
+    private void endTransaction() {
+        HeldLocks ended = unit;
+        unit = null;
+        if (ended != null) {
+            ended.release();
+        }
+    }
+
+    private void runDeferred() {
+        // A task may defer further tasks.
+        while (!deferred.isEmpty()) {
+            List<Runnable> tasks = List.copyOf(deferred);
+            deferred.clear();
+            tasks.forEach(Runnable::run);
+        }
+    }
+
+    /**
+     * Defers a task until the outermost scope has ended and its lock is released. The task is lost if memory runs out
+     * here.
+     */
+    public void afterwards(Runnable task) {
+        deferred.add(task);
+    }
+
+    /** Like {@link #afterwards}, in this thread's log. May be called just after its last scope has closed. */
+    public static void afterScopes(Runnable task) {
+        ofThread().afterwards(task);
+    }
+
+    // ---- saving the fields of woven objects, once per scope
+
+    /** Whether an object was saved in the innermost scope, or in one that has ended within it. */
+    public boolean isSaved(long stamp) {
+        return epochs.isWithin(currentStamp, stamp);
+    }
+
+    /**
+     * Completes the entry for an object's fields. Called by woven code, which then stamps the object with the epoch.
+     *
+     * @param level identifies the class in the object's hierarchy that declares the fields
+     * @param stamp the object's previous stamp
+     */
+    public void end(Tracked object, int level, long stamp) {
+        // The caller has reserved the last reference slot for the object.
+        put(object);
+        put((long) level);
+        put(stamp);
+        int before = mark();
+        end(FieldsUndo.FIELDS);
+        // If an enclosing scope has saved the object too, it counts this entry as redundant, to be dropped later.
+        if (scopes.depth() > 1 && epochs.isWithin(scopes.epochOf(0), stamp)) {
+            scopes.at(scopes.lastUpTo(stamp)).savedAgain(mark() - before);
+        }
+    }
+
     /** Returns the stamp to give to an object that is saved now. */
     public long epoch() {
         return currentStamp;
@@ -226,18 +373,192 @@ public final class UndoLog extends EntryStack {
         currentStamp = renewedEpoch;
     }
 
-    Touches touches() {
-        return touches;
+    /**
+     * Returns the initial mark for an object that this thread creates, or 0 for none. An object that is created in a
+     * call on a durable object may become part of its state, so it is watched from the start.
+     */
+    public static long newborn() {
+        UndoLog log = current();
+        return log == null ? 0 : log.initialMark;
     }
 
-    /** Returns whether the innermost scope has changed an untracked collection that it has touched but not copied. */
-    public boolean hasChangedTouchedCollection() {
-        return scopes.innermost().hasChangedTouchedCollection();
+    // ---- copying untracked objects
+
+    /** Copies an object that woven code reads or a collection is about to return, if its type cannot be tracked. */
+    public static void reach(@Nullable Object object, UndoLog log) {
+        if (object != null && object.getClass() != log.lastClassWithoutCopy) {
+            log.copyIfUntracked(object);
+        }
     }
 
-    InterimChanges interim() {
-        return interim;
+    /** Like {@link #reach(Object, UndoLog)}, for callers that do not have the log, such as constructors. */
+    public static void reach(@Nullable Object object) {
+        UndoLog log = current();
+        if (log != null) {
+            reach(object, log);
+        }
     }
+
+    /**
+     * Like {@link #reach(Object, UndoLog)}, for a value that woven code reads from an array. A nested array is not
+     * copied, because its elements are logged one by one.
+     */
+    public static void reachElement(@Nullable Object element, UndoLog log) {
+        if (element != null && !element.getClass().isArray()) {
+            reach(element, log);
+        }
+    }
+
+    /** Like {@link #reachElement(Object, UndoLog)}, for constructors. */
+    public static void reachElement(@Nullable Object element) {
+        UndoLog log = current();
+        if (log != null) {
+            reachElement(element, log);
+        }
+    }
+
+    private void copyIfUntracked(Object object) {
+        // A synchronized view of a tracked collection is copied only where the replay hash may depend on that copy.
+        if (!CopyRules.isCopied(object)) {
+            lastClassWithoutCopy = object.getClass();
+        } else if (SynchronizedViews.unwrap(object) == object || scopes.mayBeReplayed()) {
+            copy(object);
+        }
+    }
+
+    /**
+     * Copies a parameter of a woven method if it is known to be state: an enclosing call has copied it, or a durable
+     * object has it as a part. The method may change the parameter without ever reading it from a field.
+     */
+    public static void meet(@Nullable Object parameter, UndoLog log) {
+        if (parameter != null) {
+            LogScope innermost = log.scopes.innermost();
+            if (parameter.getClass() != log.lastClassWithoutCopy && innermost.isCopiedByAnyEnclosing(parameter)) {
+                innermost.copy(parameter);
+            } else {
+                innermost.copyParts(parameter);
+            }
+        }
+    }
+
+    /**
+     * Copies the contents of an object and all untracked objects that are reachable from it, unless the innermost scope
+     * has already copied them.
+     *
+     * @throws dev.reknit.StateCaptureException if an object cannot be copied while the outermost scope is being opened
+     */
+    public void copy(Object object) {
+        scopes.innermost().copy(object);
+    }
+
+    // ---- rollback
+
+    /**
+     * Undoes all entries down to a position. If stack or memory runs out, the entries that were undone are gone from
+     * the log, and another call can undo the rest.
+     *
+     * @param failures collects the failures to restore an object
+     * @param snapshots collects the restored snapshots, newest first
+     * @param touched copies to restore in order with the entries, oldest first
+     * @return the number of objects and changes that were restored
+     */
+    int undoTo(int toPosition, List<RestoreFailure> failures, List<GraphSnapshot> snapshots, List<Touch> touched) {
+        UndoLog before = slot.active;
+        boolean busyBefore = busy;
+        slot.active = null;
+        busy = true;
+        rollback.begin(failures, snapshots);
+        try {
+            int touchesLeft = rollback.restoreTouches(touched, touched.size(), mark());
+            while (mark() > toPosition) {
+                undoLast();
+                rollback.count();
+                touchesLeft = rollback.restoreTouches(touched, touchesLeft, mark());
+            }
+            rollback.rehashIfNeeded();
+        } catch (VirtualMachineError exhausted) {
+            // The records of ArrayMarks may now refer to entries that are gone.
+            keepsRedundant = true;
+            throw exhausted;
+        } finally {
+            slot.active = before;
+            busy = busyBefore;
+            rollback.end();
+        }
+        return rollback.restored();
+    }
+
+    private void undoLast() {
+        long start = read(mark(), numbersDone());
+        Undo undo = takeUndo();
+        try {
+            undo.undo(this);
+        } catch (VirtualMachineError exhausted) {
+            throw exhausted;
+        } catch (Throwable failure) {
+            rollback.failed(undo, failure);
+        }
+        drop(start, mark());
+    }
+
+    /**
+     * Schedules a task that logs an entry again, once all entries of the failing scope are undone. Used for an undone
+     * entry that the enclosing scope still needs.
+     */
+    public void logAgain(Runnable task) {
+        rollback.logAgain(task);
+    }
+
+    // ---- pausing
+
+    /**
+     * Pauses logging until {@link #resume}, for code that saves or compares the state within a scope. The entries of a
+     * call must not depend on such work: recovery compares them, and saves nothing.
+     *
+     * @return the paused log; null if this thread is in no scope, or has already paused
+     */
+    public static @Nullable UndoLog pause() {
+        UndoLog log = current();
+        if (log != null) {
+            log.busy = true;
+            log.slot.active = null;
+        }
+        return log;
+    }
+
+    /** Resumes logging, given the result of {@link #pause}. */
+    public static void resume(@Nullable UndoLog paused) {
+        if (paused != null) {
+            paused.slot.active = paused;
+            paused.busy = false;
+        }
+    }
+
+    /** Completes a capture with logging paused, since it may call application methods and tracked collections. */
+    GraphSnapshot read(Capture capture) {
+        boolean busyBefore = busy;
+        UndoLog before = slot.active;
+        busy = true;
+        slot.active = null;
+        try {
+            return capture.finish();
+        } finally {
+            slot.active = before;
+            busy = busyBefore;
+        }
+    }
+
+    /** Returns whether logging is paused because the runtime is reading or restoring state on this thread. */
+    public static boolean isPaused() {
+        return LOGS.get().busy;
+    }
+
+    /** Returns whether the state is being copied or restored. */
+    boolean isBusy() {
+        return busy;
+    }
+
+    // ---- journaled calls that recovery replays
 
     /**
      * Makes the open scopes {@linkplain InterimChanges report} their changes so far. Called before the scope of a
@@ -251,17 +572,6 @@ public final class UndoLog extends EntryStack {
     }
 
     /**
-     * Returns the initial mark for an object that this thread creates, or 0 for none. An object that is created in a
-     * call on a durable object may become part of its state, so it is watched from the start.
-     */
-    public static long newborn() {
-        UndoLog log = current();
-        return log == null ? 0 : log.initialMark;
-    }
-
-    // ---- journaled calls
-
-    /**
      * Marks the innermost scope as that of a call that recovery will replay, until {@link #endRepeatable} or the end of
      * the outermost scope.
      *
@@ -273,37 +583,19 @@ public final class UndoLog extends EntryStack {
         scopes.innermost().beginRepeatable();
     }
 
+    /** Ends the period that {@link #beginRepeatable} began. */
+    public void endRepeatable() {
+        writtenValues = null;
+    }
+
     boolean isInRepeatable() {
         return writtenValues != null;
     }
 
-    /** Marks the innermost scope as that of a journaled call that logs effects, up to {@link #endRedo}. */
-    public void beginRedo(RedoListener journal) {
-        // Add an empty entry: tryOvertake then lets no other call run first while this one waits on its monitor.
-        begin(0, 0);
-        end(NOTHING);
-        redo = journal;
-        scopes.innermost().beginRepeatable();
-    }
-
-    /** Ends the period that {@link #beginRedo} began. Called when the body of the call has ended. */
-    public void endRedo() {
-        redo = null;
-    }
-
-    /** Returns the journal of the running call that logs effects, or null. */
-    public @Nullable RedoListener redo() {
-        return redo;
-    }
-
-    /** Returns whether the changes of the innermost scope, which is ending, are in a redo record. */
-    public boolean isCommitted() {
-        return scopes.innermost().isCommitted();
-    }
-
-    /** Ends the period that {@link #beginRepeatable} began. */
-    public void endRepeatable() {
-        writtenValues = null;
+    /** Returns the receiver of a replayable call's writes; null outside such a call, and while logging is paused. */
+    public static @Nullable WrittenValues repeatable() {
+        UndoLog log = current();
+        return log == null ? null : log.writtenValues;
     }
 
     /**
@@ -313,12 +605,6 @@ public final class UndoLog extends EntryStack {
      */
     boolean repeatsWritesOf(Marked object) {
         return writtenValues != null && object.reknit$mark() == replayableInitialMark;
-    }
-
-    /** Returns the receiver of a replayable call's writes; null outside such a call, and while logging is paused. */
-    public static @Nullable WrittenValues repeatable() {
-        UndoLog log = current();
-        return log == null ? null : log.writtenValues;
     }
 
     /** Records that an element, a key or a value is added to a collection. */
@@ -346,145 +632,62 @@ public final class UndoLog extends EntryStack {
         }
     }
 
-    // ---- objects whose fields woven code saves
+    // ---- journaled calls that log effects
 
-    /** Whether an object was saved in the innermost scope, or in one that has ended within it. */
-    public boolean isSaved(long stamp) {
-        return epochs.isWithin(currentStamp, stamp);
+    /** Marks the innermost scope as that of a journaled call that logs effects, up to {@link #endRedo}. */
+    public void beginRedo(RedoListener journal) {
+        // Add an empty entry: tryOvertake then lets no other call run first while this one waits on its monitor.
+        begin(0, 0);
+        end(NOTHING);
+        redo = journal;
+        scopes.innermost().beginRepeatable();
+    }
+
+    /** Ends the period that {@link #beginRedo} began. Called when the body of the call has ended. */
+    public void endRedo() {
+        redo = null;
+    }
+
+    /** Returns the journal of the running call that logs effects, or null. */
+    public @Nullable RedoListener redo() {
+        return redo;
+    }
+
+    /** Returns whether the changes of the innermost scope, which is ending, are in a redo record. */
+    public boolean isCommitted() {
+        return scopes.innermost().isCommitted();
+    }
+
+    // ---- transactions
+
+    /** Returns whether a call may begin a transaction. Recovery and nested calls on the same object may not. */
+    boolean mayJoinTransaction(Object self) {
+        return unit == null
+                && !busy
+                && !isApart
+                && suspended == null
+                && !InstanceLock.of(self).isHeldByCurrentThread();
     }
 
     /**
-     * Completes the entry for an object's fields. Called by woven code, which then stamps the object with the epoch.
-     *
-     * @param level identifies the class in the object's hierarchy that declares the fields
-     * @param stamp the object's previous stamp
+     * Begins a transaction, which ends with the outermost scope. Its locks are released before any other deferred task
+     * runs.
      */
-    public void end(Tracked object, int level, long stamp) {
-        // The caller has reserved the last reference slot for the object.
-        put(object);
-        put((long) level);
-        put(stamp);
-        int before = mark();
-        end(FieldsUndo.FIELDS);
-        // If an enclosing scope has saved the object too, it counts this entry as redundant, to be dropped later.
-        if (scopes.depth() > 1 && epochs.isWithin(scopes.epochOf(0), stamp)) {
-            scopes.at(scopes.lastUpTo(stamp)).savedAgain(mark() - before);
-        }
+    void begin(HeldLocks begun) {
+        unit = begun;
     }
 
-    /** The generator of this thread's epochs. */
-    ScopeIds epochs() {
-        return epochs;
+    /** Returns the locks of the current transaction, or null outside a transaction. */
+    public @Nullable HeldLocks unit() {
+        return unit;
     }
 
-    // ---- rollback
-
-    /**
-     * Undoes all entries down to a position. If stack or memory runs out, the entries that were undone are gone from
-     * the log, and another call can undo the rest.
-     *
-     * @param failures collects the failures to restore an object
-     * @param taken collects the restored snapshots, newest first
-     * @param touched copies to restore in order with the entries, oldest first
-     * @return the number of objects and changes that were restored
-     */
-    int undoTo(int toReferences, List<RestoreFailure> failures, List<GraphSnapshot> taken, List<Touch> touched) {
-        UndoLog before = slot.active;
-        boolean busyBefore = busy;
-        slot.active = null;
-        busy = true;
-        rollback.begin(failures, taken);
-        try {
-            int touchesLeft = rollback.restore(touched, touched.size(), mark());
-            while (mark() > toReferences) {
-                undoLast();
-                rollback.count();
-                touchesLeft = rollback.restore(touched, touchesLeft, mark());
-            }
-            rollback.rehashIfNeeded();
-        } catch (VirtualMachineError exhausted) {
-            // The records of ArrayMarks may now refer to entries that are gone.
-            keepsRedundant = true;
-            throw exhausted;
-        } finally {
-            slot.active = before;
-            busy = busyBefore;
-            rollback.end();
-        }
-        return rollback.restored();
+    /** Returns the locks of the calling thread's transaction, or null outside a transaction. */
+    static @Nullable HeldLocks unitOfThread() {
+        return LOGS.get().unit;
     }
 
-    /**
-     * Schedules a task that logs an entry again, once all entries of the failing scope are undone. Used for an undone
-     * entry that the enclosing scope still needs.
-     */
-    public void logAgain(Runnable task) {
-        rollback.logAgain(task);
-    }
-
-    /** Returns the state of the rollback in progress. */
-    Rollback rollback() {
-        return rollback;
-    }
-
-    private void undoLast() {
-        long start = read(mark(), numbersDone());
-        Undo undo = takeUndo();
-        try {
-            undo.undo(this);
-        } catch (VirtualMachineError exhausted) {
-            throw exhausted;
-        } catch (Throwable failure) {
-            rollback.failed(undo, failure);
-        }
-        drop(start, mark());
-    }
-
-    /**
-     * Drops those entries of the innermost scope, which is ending successfully, for which the enclosing scope has an
-     * older entry for the same location. So a long call with many nested calls keeps one copy of the data that they all
-     * use.
-     */
-    void dropRedundant(int toReferences, LogScope ending) {
-        if (keepsRedundant) {
-            return;
-        }
-        try {
-            int references = mark();
-            int numbers = numbersDone();
-            while (references > toReferences) {
-                long start = read(references, numbers);
-                if (takeUndo().isRedundant(this, ending)) {
-                    drop(start, references);
-                }
-                references = references(start);
-                numbers = numbers(start);
-            }
-            ending.entriesDropped();
-            arrays.copyOverBudget();
-        } catch (VirtualMachineError exhausted) {
-            // Stop dropping redundant entries; keeping them is harmless.
-            keepsRedundant = true;
-        }
-    }
-
-    // ---- scopes
-
-    /** Opens a scope within those that this thread has open. */
-    LogScope open(CheckpointPlan plan, @Nullable Object self, @Nullable InstanceLock lock) {
-        slot.opening();
-        LogScope scope = scopes.next();
-        scope.begin(plan, self, lock, epoch, initialMark);
-        Keeper keeper = lock == null ? null : lock.keeper();
-        if (keeper != null) {
-            initialMark = keeper.unnumbered();
-        }
-        epoch = scopes.depth() == 0 ? epochs.outermost() : epochs.next();
-        currentStamp = epoch;
-        slot.active = this;
-        scopes.opened();
-        return scope;
-    }
+    // ---- queries about the open scopes
 
     /** How many scopes are open. */
     public int depth() {
@@ -496,129 +699,24 @@ public final class UndoLog extends EntryStack {
         return scopes.at(at);
     }
 
-    /** Closes the innermost scope. Its entries now belong to the enclosing scope. */
-    void close(long outerEpoch, long outerInitialMark) {
-        scopes.closed();
-        touches.closed();
-        epoch = outerEpoch;
-        currentStamp = Math.max(outerEpoch, renewedEpoch);
-        initialMark = outerInitialMark;
-        if (scopes.depth() == 0) {
-            slot.active = null;
-            slot.patience = ScopeSlot.PATIENCE;
-            keepsRedundant = false;
-            writtenValues = null;
-            redo = null;
-            arrays.clear();
-            interim.clear();
-            clear();
-        }
+    /** Returns whether this thread has no open scope. A scope that is being rolled back counts as open. */
+    public static boolean isOutside() {
+        return LOGS.get().depth() == 0;
     }
-
-    // ---- transactions
-
-    /** Returns the locks of the calling thread's transaction, or null outside a transaction. */
-    static @Nullable HeldLocks unitOfThread() {
-        return LOGS.get().unit;
-    }
-
-    /** Returns the locks of the current transaction, or null outside a transaction. */
-    public @Nullable HeldLocks unit() {
-        return unit;
-    }
-
-    /**
-     * Begins a transaction, which ends with the outermost scope. Its locks are released before any other deferred task
-     * runs.
-     */
-    void begin(HeldLocks begun) {
-        unit = begun;
-    }
-
-    /** Returns whether a call may begin a transaction. Recovery and nested calls on the same object may not. */
-    boolean mayJoinTransaction(Object self) {
-        return unit == null
-                && !busy
-                && !isApart
-                && suspended == null
-                && !InstanceLock.of(self).isHeldByCurrentThread();
-    }
-
-    private void endTransaction() {
-        HeldLocks ended = unit;
-        unit = null;
-        if (ended != null) {
-            ended.release();
-        }
-    }
-
-    /** Releases the lock of a nested call, or passes it to the transaction if there is one. */
-    void leave(InstanceLock lock, int heldBefore) {
-        HeldLocks around = unit;
-        if (around == null) {
-            lock.leave(heldBefore);
-        } else {
-            around.keep(lock, heldBefore);
-        }
-    }
-
-    /** Releases the lock of a call whose scope could not be opened. An outermost call also runs its completion. */
-    void notOpened(InstanceLock lock, int heldBefore) {
-        lock.leave(heldBefore);
-        if (completion != null && unit == null && depth() == 0) {
-            ended(/* isRolledBack= */ true);
-        }
-    }
-
-    // ---- deferred tasks
-
-    /**
-     * Defers a task until the outermost scope has ended and its lock is released. The task is lost if memory runs out
-     * here.
-     */
-    public void afterwards(Runnable task) {
-        deferred.add(task);
-    }
-
-    /** Like {@link #afterwards}, in this thread's log. May be called just after its last scope has closed. */
-    public static void afterScopes(Runnable task) {
-        ofThread().afterwards(task);
-    }
-
-    /** After the last scope: ends the transaction, commits to shared stores, and runs the deferred tasks. */
-    void ended(boolean isRolledBack) {
-        Residence.Completion sharedCommit = completion;
-        try {
-            completion = null;
-            endTransaction(); // Before the deferred tasks, whose list needs heap.
-            if (sharedCommit != null) {
-                sharedCommit.complete(isRolledBack);
-            }
-        } finally {
-            runDeferred();
-        }
-    }
-
-    private void runDeferred() {
-        // A task may defer further tasks.
-        while (!deferred.isEmpty()) {
-            List<Runnable> tasks = List.copyOf(deferred);
-            deferred.clear();
-            tasks.forEach(Runnable::run);
-        }
-    }
-
-    // ---- queries about the open scopes
 
     /** Returns whether an open scope with this epoch encloses the innermost scope. */
     boolean isOpen(long scopeEpoch) {
         return scopes.depth() > 1 && scopes.epochOf(scopes.lastUpTo(scopeEpoch)) == scopeEpoch;
     }
 
-    /** Returns whether this thread is rolling back a call on a keeper's object. Its writes do not count then. */
-    static boolean isRollingBack(Keeper keeper) {
-        UndoLog log = LOGS.get();
-        return log.busy && log.isIn(keeper);
+    /** Returns whether a scope is open on an object whose listener is of the given class. */
+    public boolean isWithin(Class<? extends CommitListener> kind) {
+        for (int i = 0; i < depth(); i++) {
+            if (kind.isInstance(scope(i).listener())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns whether this thread has a scope or a transaction lock on a keeper's object. */
@@ -632,10 +730,26 @@ public final class UndoLog extends EntryStack {
         return around != null && around.holds(keeper);
     }
 
+    /** Returns whether this thread is rolling back a call on a keeper's object. Its writes do not count then. */
+    static boolean isRollingBack(Keeper keeper) {
+        UndoLog log = LOGS.get();
+        return log.busy && log.isIn(keeper);
+    }
+
     /** Returns whether this thread has a scope on the object that a lock guards. */
     static boolean isThreadIn(InstanceLock lock) {
         UndoLog log = current();
         return log != null && log.outermostOn(lock) != null;
+    }
+
+    @Nullable
+    LogScope outermostOn(InstanceLock lock) {
+        for (int i = 0; i < scopes.depth(); i++) {
+            if (scopes.at(i).isOn(lock)) {
+                return scopes.at(i);
+            }
+        }
+        return null;
     }
 
     /**
@@ -653,134 +767,30 @@ public final class UndoLog extends EntryStack {
                 && call.discardUnchangedTouches();
     }
 
-    @Nullable
-    LogScope outermostOn(InstanceLock lock) {
-        for (int i = 0; i < scopes.depth(); i++) {
-            if (scopes.at(i).isOn(lock)) {
-                return scopes.at(i);
-            }
-        }
-        return null;
+    /** Returns whether the innermost scope has changed an untracked collection that it has touched but not copied. */
+    public boolean hasChangedTouchedCollection() {
+        return scopes.innermost().hasChangedTouchedCollection();
     }
 
-    // ---- pausing the log, and copying untracked objects
+    // ---- components
 
-    /** Returns whether the state is being copied or restored. */
-    boolean isBusy() {
-        return busy;
+    ScopeIds epochs() {
+        return epochs;
     }
 
-    /** Completes a capture with logging paused, since it may call application methods and tracked collections. */
-    GraphSnapshot read(Capture capture) {
-        boolean busyBefore = busy;
-        UndoLog before = slot.active;
-        busy = true;
-        slot.active = null;
-        try {
-            return capture.finish();
-        } finally {
-            slot.active = before;
-            busy = busyBefore;
-        }
+    Rollback rollback() {
+        return rollback;
     }
 
-    /**
-     * Pauses logging until {@link #resume}, for code that saves or compares the state within a scope. The entries of a
-     * call must not depend on such work: recovery compares them, and saves nothing.
-     *
-     * @return the paused log; null if this thread is in no scope, or has already paused
-     */
-    public static @Nullable UndoLog pause() {
-        UndoLog log = current();
-        if (log != null) {
-            log.busy = true;
-            log.slot.active = null;
-        }
-        return log;
+    InterimChanges interim() {
+        return interim;
     }
 
-    /** Resumes logging, given the result of {@link #pause}. */
-    public static void resume(@Nullable UndoLog paused) {
-        if (paused != null) {
-            paused.slot.active = paused;
-            paused.busy = false;
-        }
-    }
-
-    /** Returns whether logging is paused because the runtime is reading or restoring state on this thread. */
-    public static boolean isPaused() {
-        return LOGS.get().busy;
-    }
-
-    /** Returns the record of the arrays that were written in this scope. */
     ArrayMarks arrays() {
         return arrays;
     }
 
-    /**
-     * Copies the contents of an object and all untracked objects that are reachable from it, unless the innermost scope
-     * has already copied them.
-     *
-     * @throws dev.reknit.StateCaptureException if an object cannot be copied while the outermost scope is being opened
-     */
-    public void copy(Object object) {
-        scopes.innermost().copy(object);
-    }
-
-    /**
-     * Like {@link #reach(Object, UndoLog)}, for a value that woven code reads from an array. A nested array is not
-     * copied, because its elements are logged one by one.
-     */
-    public static void reachElement(@Nullable Object element, UndoLog log) {
-        if (element != null && !element.getClass().isArray()) {
-            reach(element, log);
-        }
-    }
-
-    /** Copies an object that woven code reads or a collection is about to return, if its type cannot be tracked. */
-    public static void reach(@Nullable Object object, UndoLog log) {
-        if (object != null && object.getClass() != log.lastClassWithoutCopy) {
-            log.copyIfUntracked(object);
-        }
-    }
-
-    /**
-     * Copies a parameter of a woven method if it is known to be state: an enclosing call has copied it, or a durable
-     * object has it as a part. The method may change the parameter without ever reading it from a field.
-     */
-    public static void meet(@Nullable Object parameter, UndoLog log) {
-        if (parameter != null) {
-            LogScope innermost = log.scopes.innermost();
-            if (parameter.getClass() != log.lastClassWithoutCopy && innermost.isCopiedByAnyEnclosing(parameter)) {
-                innermost.copy(parameter);
-            } else {
-                innermost.copyParts(parameter);
-            }
-        }
-    }
-
-    private void copyIfUntracked(Object object) {
-        // A synchronized view of a tracked collection is copied only where the replay hash may depend on that copy.
-        if (!CopyRules.isCopied(object)) {
-            lastClassWithoutCopy = object.getClass();
-        } else if (SynchronizedViews.unwrap(object) == object || scopes.mayBeReplayed()) {
-            copy(object);
-        }
-    }
-
-    /** Like {@link #reach(Object, UndoLog)}, for callers that do not have the log, such as constructors. */
-    public static void reach(@Nullable Object object) {
-        UndoLog log = current();
-        if (log != null) {
-            reach(object, log);
-        }
-    }
-
-    /** Like {@link #reachElement(Object, UndoLog)}, for constructors. */
-    public static void reachElement(@Nullable Object element) {
-        UndoLog log = current();
-        if (log != null) {
-            reachElement(element, log);
-        }
+    Touches touches() {
+        return touches;
     }
 }
