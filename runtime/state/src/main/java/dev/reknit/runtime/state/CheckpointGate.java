@@ -90,6 +90,27 @@ public final class CheckpointGate {
     }
 
     /**
+     * Returns the guard of a transaction that a call of this method joins. It behaves as that of an atomic method with
+     * default attributes.
+     */
+    @Internal
+    public CheckpointGate forTransaction() {
+        CheckpointGate gate = of(lookup, name, descriptor);
+        gate.linked = Objects.requireNonNull(linked).map(CheckpointPlan::forTransaction);
+        return gate;
+    }
+
+    /** Returns a guard that is opened without a receiver, and whose results the predicates of {@code self} test. */
+    @Internal
+    public CheckpointGate detachedFrom(@Nullable Object self) {
+        CheckpointGate gate = of(lookup, name, descriptor);
+        gate.linked = link().map(plan -> plan.detachedFrom(self));
+        return gate;
+    }
+
+    // ---- ordinary calls
+
+    /**
      * Waits until no other thread is in a checkpointed method of the object, and opens a scope.
      *
      * @param self the receiver; a call without one is not guarded
@@ -100,10 +121,7 @@ public final class CheckpointGate {
      * @throws dev.reknit.CheckpointDeadlockException if waiting would deadlock
      */
     public Scope open(@Nullable Object self, @Nullable Object @Nullable [] arguments) {
-        Optional<CheckpointPlan> known = linked;
-        if (known == null) {
-            known = link();
-        }
+        Optional<CheckpointPlan> known = linkedPlan();
         if (known.isEmpty() || self == null) {
             return Scope.UNGUARDED;
         }
@@ -124,100 +142,6 @@ public final class CheckpointGate {
     private static Scope reserveConnectionsAndOpen(
             CheckpointPlan plan, Object self, @Nullable Object @Nullable [] arguments) {
         return PoolOrder.open(plan.site(), PoolOrder.Call.OTHER, () -> lockAndOpen(plan, self, arguments));
-    }
-
-    /**
-     * Opens a scope around a call of an atomic method. If this throws, nothing has changed, and the body must not run.
-     *
-     * @param self the receiver; null if the method is static
-     * @param arguments the arguments, of which the durable ones are locked; may be null if all are primitives
-     * @param unit this thread's {@linkplain HeldLocks#current current} transaction, or a new one that ends with this
-     *     call
-     * @throws dev.reknit.StateCaptureException if an object cannot be captured
-     * @throws dev.reknit.CheckpointDeadlockException if waiting for an object would deadlock
-     * @throws dev.reknit.LockTimeoutException if an object was not released in time
-     * @throws IllegalStateException if called within a checkpointed method that is not atomic
-     */
-    public Scope open(@Nullable Object self, @Nullable Object @Nullable [] arguments, HeldLocks unit) {
-        Optional<CheckpointPlan> known = linked;
-        if (known == null) {
-            known = link();
-        }
-        return known.isEmpty() ? Scope.UNGUARDED : openAtomic(known.get(), self, arguments, unit);
-    }
-
-    /**
-     * Returns the guard of a transaction that a call of this method joins. It behaves as that of an atomic method with
-     * default attributes.
-     */
-    @Internal
-    public CheckpointGate forTransaction() {
-        CheckpointGate gate = of(lookup, name, descriptor);
-        gate.linked = Objects.requireNonNull(linked).map(CheckpointPlan::forTransaction);
-        return gate;
-    }
-
-    /** Returns a guard that is opened without a receiver, and whose results the predicates of {@code self} test. */
-    @Internal
-    public CheckpointGate detachedFrom(@Nullable Object self) {
-        CheckpointGate gate = of(lookup, name, descriptor);
-        gate.linked = link().map(plan -> plan.detachedFrom(self));
-        return gate;
-    }
-
-    /** Returns whether any environment has a connection pool, whose connections calls reserve before they lock. */
-    @Internal
-    public static boolean hasPools() {
-        return hasPools;
-    }
-
-    /** Returns the method's location, for messages. */
-    public Site site() {
-        Optional<CheckpointPlan> known = linked;
-        if (known == null) {
-            known = link();
-        }
-        return known.isEmpty()
-                ? new Site(lookup.lookupClass(), name + "()")
-                : known.get().site();
-    }
-
-    /**
-     * Waits until no other thread is in a checkpointed method of the object. A method that takes the object's monitor
-     * before {@link #open} calls this first, because a deadlock can be reported to a thread that waits here, but not to
-     * one that is blocked on a monitor.
-     *
-     * @throws dev.reknit.CheckpointDeadlockException if waiting would deadlock; the monitor must not be taken then
-     */
-    public void approach(Object self) {
-        InstanceLock lock = InstanceLock.of(self);
-        if (lock.isLocked() && !UndoLog.ofThread().isBusy()) {
-            lock.pass(self, new Site(lookup.lookupClass(), name + "()"));
-        }
-    }
-
-    private synchronized Optional<CheckpointPlan> link() {
-        Optional<CheckpointPlan> known = linked;
-        if (known == null) {
-            known = plan();
-            linked = known;
-        }
-        return known;
-    }
-
-    private Optional<CheckpointPlan> plan() {
-        try {
-            return Optional.of(CheckpointPlan.link(lookup, name, descriptor));
-        } catch (Exception | LinkageError failure) {
-            IncompleteRuntimeException.throwIfCauseOf(failure);
-            Environment.current().publish(new Event.PlanFailed(new Site(lookup.lookupClass(), name + "()"), failure));
-            return Optional.empty();
-        }
-    }
-
-    /** Names the method for messages. */
-    public String describe() {
-        return site().toString();
     }
 
     /**
@@ -257,6 +181,45 @@ public final class CheckpointGate {
             throw failure;
         }
         return scope.opened(plan, self, arguments);
+    }
+
+    /**
+     * Waits until no other thread is in a checkpointed method of the object. A method that takes the object's monitor
+     * before {@link #open} calls this first, because a deadlock can be reported to a thread that waits here, but not to
+     * one that is blocked on a monitor.
+     *
+     * @throws dev.reknit.CheckpointDeadlockException if waiting would deadlock; the monitor must not be taken then
+     */
+    public void approach(Object self) {
+        InstanceLock lock = InstanceLock.of(self);
+        if (lock.isLocked() && !UndoLog.ofThread().isBusy()) {
+            lock.pass(self, new Site(lookup.lookupClass(), name + "()"));
+        }
+    }
+
+    /** Returns whether any environment has a connection pool, whose connections calls reserve before they lock. */
+    @Internal
+    public static boolean hasPools() {
+        return hasPools;
+    }
+
+    // ---- atomic calls
+
+    /**
+     * Opens a scope around a call of an atomic method. If this throws, nothing has changed, and the body must not run.
+     *
+     * @param self the receiver; null if the method is static
+     * @param arguments the arguments, of which the durable ones are locked; may be null if all are primitives
+     * @param unit this thread's {@linkplain HeldLocks#current current} transaction, or a new one that ends with this
+     *     call
+     * @throws dev.reknit.StateCaptureException if an object cannot be captured
+     * @throws dev.reknit.CheckpointDeadlockException if waiting for an object would deadlock
+     * @throws dev.reknit.LockTimeoutException if an object was not released in time
+     * @throws IllegalStateException if called within a checkpointed method that is not atomic
+     */
+    public Scope open(@Nullable Object self, @Nullable Object @Nullable [] arguments, HeldLocks unit) {
+        Optional<CheckpointPlan> known = linkedPlan();
+        return known.isEmpty() ? Scope.UNGUARDED : openAtomic(known.get(), self, arguments, unit);
     }
 
     /**
@@ -302,6 +265,45 @@ public final class CheckpointGate {
             throw new RefusedCallException(plan.site() + why
                     + ": its rollback would undo a committed transaction. Make that method @Atomic,"
                     + " too, or call this one from outside");
+        }
+    }
+
+    // ---- the plan
+
+    /** Returns the method's location, for messages. */
+    public Site site() {
+        Optional<CheckpointPlan> known = linkedPlan();
+        return known.isEmpty()
+                ? new Site(lookup.lookupClass(), name + "()")
+                : known.get().site();
+    }
+
+    /** Names the method for messages. */
+    public String describe() {
+        return site().toString();
+    }
+
+    private Optional<CheckpointPlan> linkedPlan() {
+        Optional<CheckpointPlan> known = linked;
+        return known != null ? known : link();
+    }
+
+    private synchronized Optional<CheckpointPlan> link() {
+        Optional<CheckpointPlan> known = linked;
+        if (known == null) {
+            known = readPlan();
+            linked = known;
+        }
+        return known;
+    }
+
+    private Optional<CheckpointPlan> readPlan() {
+        try {
+            return Optional.of(CheckpointPlan.link(lookup, name, descriptor));
+        } catch (Exception | LinkageError failure) {
+            IncompleteRuntimeException.throwIfCauseOf(failure);
+            Environment.current().publish(new Event.PlanFailed(new Site(lookup.lookupClass(), name + "()"), failure));
+            return Optional.empty();
         }
     }
 }

@@ -42,10 +42,8 @@ import org.jspecify.annotations.Nullable;
  * class, {@code heldBefore} is the thread's hold count before a call took the lock; 0 means that the lock is new to the
  * transaction.
  *
- * <p>Not thread-safe.
- *
- * <p>A {@link Keeper} is the change tracker of one durable object. Other classes call the
- * transaction a <i>unit</i>.
+ * <p>A {@link Keeper} is the change tracker of one durable object. Other classes call the transaction a <i>unit</i>.
+ * Not thread-safe.
  *
  * @hidden Internal; not part of the API.
  */
@@ -66,8 +64,10 @@ public abstract class HeldLocks {
     private static final int MAX_LINEAR_SEARCH = 8;
 
     private final List<InstanceLock> locks = new ArrayList<>(4);
+
+    /** The keepers of the first {@code indexedLocks} locks. Filled only by {@link #holds}, if the locks are many. */
     private final Set<@Nullable Keeper> keepers = Collections.newSetFromMap(new IdentityHashMap<>(0));
-    /** The number of locks whose keepers are in the set. */
+
     private int indexedLocks;
 
     /**
@@ -80,6 +80,7 @@ public abstract class HeldLocks {
     private long limitNanos;
 
     private boolean hasLockTimeout;
+
     /** Why new calls are rejected; null while they are admitted. Set by {@link #refuseCalls}. */
     private @Nullable String refusal;
 
@@ -90,6 +91,8 @@ public abstract class HeldLocks {
     public static @Nullable HeldLocks current() {
         return UndoLog.unitOfThread();
     }
+
+    // ---- implemented by the transaction
 
     /**
      * Commits the changes in the log. Called with all locks held, when the outermost call has returned. An exception
@@ -121,100 +124,13 @@ public abstract class HeldLocks {
         return null;
     }
 
-    /** Returns why the running code must not change an object; null if it may. */
-    final @Nullable String refusalOfChanges(@Nullable CommitListener object) {
-        if (object == null || !object.joinsTransactions()) {
-            return null;
-        }
-        return isSuspended() ? SUSPENDED : innerTransactionRefusal();
-    }
-
-    /** Returns whether an object joins transactions, and this one is suspended. */
-    private boolean isSuspendedFor(@Nullable CommitListener object) {
-        return object != null && object.joinsTransactions() && isSuspended();
-    }
-
     /** Called when a call has acquired a lock after waiting for it. */
     protected void waited(long nanos) {}
 
     /** Called when a call has waited for a lock, and has not acquired it. */
     protected void waitedInVain(long nanos, FaultToleranceException refused) {}
 
-    /**
-     * Rejects new calls within this transaction. Used while their changes would belong to another transaction.
-     *
-     * @param why the reason and the remedy; null to admit calls again
-     */
-    public final void refuseCalls(@Nullable String why) {
-        refusal = why;
-    }
-
-    /** Throws if calls are currently rejected. */
-    final void throwIfCallsRefused(Site site) {
-        if (refusal != null) {
-            throw new RefusedCallException(site + " is refused: " + refusal);
-        }
-    }
-
-    /** Sets a savepoint. Returns null if this thread is not logging the changes of this transaction. */
-    @Internal
-    @SuppressWarnings("exports") // Only Reknit's modules call this.
-    public final @Nullable UndoPoint setUndoPoint() {
-        UndoLog log = activeLog();
-        return log == null ? null : ScopeSavepoint.set(log, this);
-    }
-
-    /**
-     * Returns a value that differs from an earlier one if this transaction has made a call or a change in between. A
-     * repeated write of the running method counts only if a savepoint was set since its last write.
-     *
-     * @return null if this thread is not logging the changes of this transaction
-     */
-    @Internal
-    public final @Nullable Object progress() {
-        UndoLog log = activeLog();
-        return log == null ? null : ScopeSavepoint.progress(log);
-    }
-
-    /** Returns whether this is the transaction of this thread, and no call is running within its outermost scope. */
-    @Internal
-    public final boolean isBetweenCalls() {
-        return current() == this
-                && UndoLog.ofThread().depth() > 0
-                && ScopeSavepoint.areAllSavepointsFrom(UndoLog.ofThread(), 1);
-    }
-
-    private @Nullable UndoLog activeLog() {
-        UndoLog log = UndoLog.current();
-        return log != null && log.unit() == this ? log : null;
-    }
-
-    /** Enumerates the held locks. */
-    public final void forEachLock(Consumer<InstanceLock> to) {
-        locks.forEach(to);
-    }
-
-    /**
-     * Lets the next nested call set the lock timeout. Used when the outermost call is only a wrapper around that nested
-     * call.
-     */
-    public final void delegateLimit() {
-        hasLockTimeout = false;
-    }
-
-    /** Sets how long a call may wait for a lock, unless an enclosing call has already set that timeout. */
-    final void setLockTimeoutIfAbsent(long nanos) {
-        if (!hasLockTimeout) {
-            limitNanos = nanos;
-            hasLockTimeout = true;
-        }
-    }
-
-    final long limitNanos() {
-        return limitNanos;
-    }
-
-    // ---- Acquiring locks
+    // ---- acquiring locks
 
     /**
      * Locks the receiver, unless it is stateless, and the arguments that are durable or can be rolled back.
@@ -224,17 +140,7 @@ public abstract class HeldLocks {
      */
     final void enter(@Nullable Object self, @Nullable Object @Nullable [] arguments, Site site) {
         throwIfCallsRefused(site);
-        List<Object> objects = new ArrayList<>(4);
-        if (self != null && (InstanceLock.isDurable(self) || HAS_STATE.get(self.getClass()))) {
-            objects.add(self);
-        }
-        if (arguments != null) {
-            for (Object each : arguments) {
-                if (each instanceof Tracked && (InstanceLock.isDurable(each) || isPlainState(each))) {
-                    objects.add(each);
-                }
-            }
-        }
+        List<Object> objects = objectsToLock(self, arguments);
         for (int i = 0; i < objects.size(); i++) {
             if (isSuspendedFor(InstanceLock.listenerOf(objects.get(i)))) {
                 throw new RefusedCallException(site + " is refused: " + SUSPENDED);
@@ -243,10 +149,10 @@ public abstract class HeldLocks {
         if (objects.size() > 1) {
             objects.sort((one, other) -> InstanceLock.compare(InstanceLock.of(one), InstanceLock.of(other)));
         }
-        // Consecutive shared objects are reserved together. "reserved" is the index at which the next group begins.
-        for (int i = 0, reserved = 0; i < objects.size(); i++) {
-            if (i == reserved) {
-                reserved += reserve(objects, i);
+        int nextGroup = 0; // Consecutive shared objects are reserved as a group, before the first is locked.
+        for (int i = 0; i < objects.size(); i++) {
+            if (i == nextGroup) {
+                nextGroup += reserve(objects, i);
             }
             lock(objects.get(i), site);
         }
@@ -286,6 +192,26 @@ public abstract class HeldLocks {
         keep(lock, heldBefore);
     }
 
+    /** Keeps an object reachable until the transaction ends. Called before the object is locked. */
+    final void retain(Object object, InstanceLock lock) {
+        if (!lock.isHeldByCurrentThread()) {
+            retained.add(object);
+        }
+    }
+
+    /** Takes over the lock of a nested call that has ended, unless the transaction already holds it. */
+    final void keep(InstanceLock lock, int heldBefore) {
+        if (heldBefore == 0 && lock.isHeldByCurrentThread()) {
+            try {
+                locks.add(lock);
+            } catch (OutOfMemoryError exhausted) {
+                lock.leave(/* heldBefore= */ 0);
+                throw exhausted;
+            }
+        }
+        lock.leave(Math.max(heldBefore, 1)); // One hold remains, for the transaction.
+    }
+
     /** Locks an object of this process if its lock can be {@linkplain #borrow borrowed}, and returns whether it has. */
     @Internal
     public final boolean lockIfIdle(Object object, Predicate<Thread> isBackground, Object name) {
@@ -317,7 +243,8 @@ public abstract class HeldLocks {
         try {
             while (!lock.tryLock()) {
                 Thread owner = lock.owner();
-                if (owner != null && (!isBackground.test(owner) || lock.isHeldByUnit())) {
+                boolean isHeldByCall = owner != null && (!isBackground.test(owner) || lock.isHeldByUnit());
+                if (isHeldByCall) {
                     return false;
                 }
                 if (owner != null && clock.nanoTime() - began >= limitNanos) {
@@ -342,11 +269,21 @@ public abstract class HeldLocks {
         }
     }
 
-    /** Keeps an object reachable until the transaction ends. Called before the object is locked. */
-    final void retain(Object object, InstanceLock lock) {
-        if (!lock.isHeldByCurrentThread()) {
-            retained.add(object);
+    // ---- choosing the objects to lock
+
+    private static List<Object> objectsToLock(@Nullable Object self, @Nullable Object @Nullable [] arguments) {
+        List<Object> objects = new ArrayList<>(4);
+        if (self != null && (InstanceLock.isDurable(self) || HAS_STATE.get(self.getClass()))) {
+            objects.add(self);
         }
+        if (arguments != null) {
+            for (Object each : arguments) {
+                if (each instanceof Tracked && (InstanceLock.isDurable(each) || isPlainState(each))) {
+                    objects.add(each);
+                }
+            }
+        }
+        return objects;
     }
 
     /**
@@ -355,81 +292,6 @@ public abstract class HeldLocks {
      */
     private static boolean isPlainState(Object object) {
         return HAS_STATE.get(object.getClass()) && !CopyRules.isStable(object) && Keeper.of(object) == null;
-    }
-
-    /** Takes over the lock of a nested call that has ended, unless the transaction already holds it. */
-    final void keep(InstanceLock lock, int heldBefore) {
-        if (heldBefore == 0 && lock.isHeldByCurrentThread()) {
-            try {
-                locks.add(lock);
-            } catch (OutOfMemoryError exhausted) {
-                lock.leave(/* heldBefore= */ 0);
-                throw exhausted;
-            }
-        }
-        lock.leave(Math.max(heldBefore, 1)); // One hold remains, for the transaction.
-    }
-
-    /** Returns whether this transaction holds the lock of a keeper's object. */
-    final boolean holds(Keeper keeper) {
-        if (locks.size() > MAX_LINEAR_SEARCH) {
-            while (indexedLocks < locks.size()) {
-                keepers.add(locks.get(indexedLocks++).keeper());
-            }
-            return keepers.contains(keeper);
-        }
-        for (InstanceLock each : locks) {
-            if (each.keeper() == keeper) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    final int lockCount() {
-        return locks.size();
-    }
-
-    // ---- Releasing locks
-
-    /** Returns whether {@link #releaseSharedFrom} would release an object. */
-    final boolean hasSharedFrom(int count) {
-        for (int i = count; i < locks.size(); i++) {
-            Residence residence = locks.get(i).residence();
-            if (residence != null && residence.followsSavepoints()) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /**
-     * Releases the shared objects that were locked after a savepoint, because the rollback to it has released their
-     * rows. A later call locks them again, and so sees the changes of other processes.
-     */
-    final void releaseSharedFrom(int count) {
-        for (int i = locks.size() - 1; i >= count; i--) {
-            Residence residence = locks.get(i).residence();
-            if (residence != null && residence.followsSavepoints()) {
-                InstanceLock lock = locks.remove(i);
-                lock.leaving(Answer.SAFE, null);
-                lock.leave(/* heldBefore= */ 0);
-                residence.leaveRolledBack();
-                keepers.clear();
-                indexedLocks = 0;
-            }
-        }
-    }
-
-    /** Releases all locks. Called when the outermost call has ended. */
-    final void release() {
-        for (int i = locks.size() - 1; i >= 0; i--) {
-            locks.get(i).leaving(Answer.SAFE, null);
-            locks.get(i).leave(/* heldBefore= */ 0);
-        }
-        locks.clear();
-        Reference.reachabilityFence(retained);
-        retained.clear();
     }
 
     /**
@@ -461,5 +323,162 @@ public abstract class HeldLocks {
                 || type == String.class
                 || type.isAnnotationPresent(dev.reknit.Checkpointed.class);
         return !(Modifier.isFinal(field.getModifiers()) && isConstant);
+    }
+
+    // ---- releasing locks
+
+    /** Releases all locks. Called when the outermost call has ended. */
+    final void release() {
+        for (int i = locks.size() - 1; i >= 0; i--) {
+            locks.get(i).leaving(Answer.SAFE, null);
+            locks.get(i).leave(/* heldBefore= */ 0);
+        }
+        locks.clear();
+        Reference.reachabilityFence(retained);
+        retained.clear();
+    }
+
+    /**
+     * Releases the shared objects that were locked after a savepoint, because the rollback to it has released their
+     * rows. A later call locks them again, and so sees the changes of other processes.
+     */
+    final void releaseSharedFrom(int count) {
+        for (int i = locks.size() - 1; i >= count; i--) {
+            Residence residence = locks.get(i).residence();
+            if (residence != null && residence.followsSavepoints()) {
+                InstanceLock lock = locks.remove(i);
+                lock.leaving(Answer.SAFE, null);
+                lock.leave(/* heldBefore= */ 0);
+                residence.leaveRolledBack();
+                keepers.clear();
+                indexedLocks = 0;
+            }
+        }
+    }
+
+    /** Returns whether {@link #releaseSharedFrom} would release an object. */
+    final boolean hasSharedFrom(int count) {
+        for (int i = count; i < locks.size(); i++) {
+            Residence residence = locks.get(i).residence();
+            if (residence != null && residence.followsSavepoints()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    // ---- the held locks
+
+    /** Enumerates the held locks. */
+    public final void forEachLock(Consumer<InstanceLock> to) {
+        locks.forEach(to);
+    }
+
+    final int lockCount() {
+        return locks.size();
+    }
+
+    /** Returns whether this transaction holds the lock of a keeper's object. */
+    final boolean holds(Keeper keeper) {
+        if (locks.size() > MAX_LINEAR_SEARCH) {
+            while (indexedLocks < locks.size()) {
+                keepers.add(locks.get(indexedLocks++).keeper());
+            }
+            return keepers.contains(keeper);
+        }
+        for (InstanceLock each : locks) {
+            if (each.keeper() == keeper) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    // ---- the lock timeout
+
+    /** Sets how long a call may wait for a lock, unless an enclosing call has already set that timeout. */
+    final void setLockTimeoutIfAbsent(long nanos) {
+        if (!hasLockTimeout) {
+            limitNanos = nanos;
+            hasLockTimeout = true;
+        }
+    }
+
+    /**
+     * Lets the next nested call set the lock timeout. Used when the outermost call is only a wrapper around that nested
+     * call.
+     */
+    public final void delegateLimit() {
+        hasLockTimeout = false;
+    }
+
+    final long limitNanos() {
+        return limitNanos;
+    }
+
+    // ---- rejecting calls and changes
+
+    /**
+     * Rejects new calls within this transaction. Used while their changes would belong to another transaction.
+     *
+     * @param why the reason and the remedy; null to admit calls again
+     */
+    public final void refuseCalls(@Nullable String why) {
+        refusal = why;
+    }
+
+    /** Throws if calls are currently rejected. */
+    final void throwIfCallsRefused(Site site) {
+        if (refusal != null) {
+            throw new RefusedCallException(site + " is refused: " + refusal);
+        }
+    }
+
+    /** Returns why the running code must not change an object; null if it may. */
+    final @Nullable String refusalOfChanges(@Nullable CommitListener object) {
+        if (object == null || !object.joinsTransactions()) {
+            return null;
+        }
+        return isSuspended() ? SUSPENDED : innerTransactionRefusal();
+    }
+
+    /** Returns whether an object joins transactions, and this one is suspended. */
+    private boolean isSuspendedFor(@Nullable CommitListener object) {
+        return object != null && object.joinsTransactions() && isSuspended();
+    }
+
+    // ---- savepoints
+
+    /** Sets a savepoint. Returns null if this thread is not logging the changes of this transaction. */
+    @Internal
+    @SuppressWarnings("exports") // Only Reknit's modules call this.
+    public final @Nullable UndoPoint setUndoPoint() {
+        UndoLog log = activeLog();
+        return log == null ? null : ScopeSavepoint.set(log, this);
+    }
+
+    /**
+     * Returns a value that differs from an earlier one if this transaction has made a call or a change in between. A
+     * repeated write of the running method counts only if a savepoint was set since its last write.
+     *
+     * @return null if this thread is not logging the changes of this transaction
+     */
+    @Internal
+    public final @Nullable Object progress() {
+        UndoLog log = activeLog();
+        return log == null ? null : ScopeSavepoint.progress(log);
+    }
+
+    /** Returns whether this is the transaction of this thread, and no call is running within its outermost scope. */
+    @Internal
+    public final boolean isBetweenCalls() {
+        return current() == this
+                && UndoLog.ofThread().depth() > 0
+                && ScopeSavepoint.areAllSavepointsFrom(UndoLog.ofThread(), 1);
+    }
+
+    private @Nullable UndoLog activeLog() {
+        UndoLog log = UndoLog.current();
+        return log != null && log.unit() == this ? log : null;
     }
 }

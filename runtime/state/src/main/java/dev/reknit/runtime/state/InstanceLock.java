@@ -58,6 +58,9 @@ public final class InstanceLock extends ReentrantLock {
     /** How often a waiting thread checks for a deadlock, and whether another transaction holds the lock. */
     private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** The time limit that {@link Residence#enter} receives for a call outside a transaction. */
+    private static final long NOT_ATOMIC = -1;
+
     /**
      * The listener for changes; null if the object is not durable. Set before the object is published, or with the lock
      * held.
@@ -84,131 +87,132 @@ public final class InstanceLock extends ReentrantLock {
 
     private InstanceLock() {}
 
-    // ---- the residence, and the order of locks
+    // ---- finding the lock of an object
 
-    /** Returns the coordinator of calls across processes, or null unless several processes share the object. */
-    public @Nullable Residence residence() {
-        return residence;
+    /** Returns the lock of an object. Every call with the same object returns the same lock. */
+    public static InstanceLock of(Object object) {
+        if (object instanceof Tracked tracked) {
+            InstanceLock lock = tracked.reknit$lock();
+            return lock != null ? lock : create(tracked);
+        }
+        return UntrackedLocks.CACHE.get(object, any -> new InstanceLock());
     }
 
-    /** Sets the residence, through which each call excludes other processes and loads their changes. */
-    public void residence(Residence own) {
-        residence = own;
-    }
-
-    /** Compares two locks by the order in which atomic calls acquire them. */
-    static int compare(InstanceLock one, InstanceLock other) {
-        int order = Integer.compare(one.rank(), other.rank());
-        return order != 0 ? order : one.tieBreaker().compareTo(other.tieBreaker());
-    }
-
-    private String tieBreaker() {
-        return residence == null ? "" : residence.tieBreaker();
-    }
-
-    private int rank() {
-        return residence == null ? System.identityHashCode(this) : residence.rank();
-    }
-
-    /** Returns whether the owner of this lock is waiting for the current thread, directly or through other threads. */
-    public boolean isOwnerWaitingForThisThread() {
-        try (Waiter waiter = Waiter.begin(this::owner, () -> "waits for another process")) {
-            return !waiter.circleOfWaiters().isEmpty();
+    private static InstanceLock create(Tracked object) {
+        synchronized (InstanceLock.class) {
+            InstanceLock lock = object.reknit$lock();
+            if (lock == null) {
+                lock = new InstanceLock();
+                object.reknit$lock(lock);
+            }
+            return lock;
         }
     }
 
-    // ---- rejecting changes
+    /** Returns the listener of an object's lock; null if the object is not durable. Creates no lock. */
+    @Internal
+    public static @Nullable CommitListener listenerOf(@Nullable Object object) {
+        InstanceLock lock = object instanceof Tracked tracked ? tracked.reknit$lock() : null;
+        return lock == null ? null : lock.commitListener;
+    }
+
+    @Internal
+    public static boolean isDurable(@Nullable Object object) {
+        return listenerOf(object) != null;
+    }
+
+    // ---- acquiring and releasing the lock for a call
 
     /**
-     * Rejects further changes: a call that changes the object is rolled back, and throws.
+     * Acquires the lock, which is reentrant. Returns without the lock if its owner is blocked on the object's monitor,
+     * and this thread holds that monitor.
      *
-     * @param why a sentence that ends with the remedy; null to allow changes again
-     * @throws LockTimeoutException if an atomic method holds the object, and does not end in time
-     * @throws CheckpointDeadlockException if a call on the object waits for a lock that this thread holds
+     * @throws CheckpointDeadlockException if waiting would deadlock; the lock is not acquired then
      */
-    public void refuse(@Nullable String why) {
-        if (why == null) {
-            refusal = null;
-            return;
+    void enter(Object object, Site site) {
+        CommitListener listener = commitListener;
+        if (listener != null && !isHeldByCurrentThread()) {
+            listener.entering(site);
         }
-        if (!acquireOutsideCall(/* breaksDeadlock= */ true)) {
-            throw new LockTimeoutException("An object cannot be closed, since it is held by " + holder
-                    + ", which has not finished in time. Try again later, or raise its @Atomic(lockTimeout)");
+        if (residence != null && !isHeldByCurrentThread()) {
+            enterShared(residence, object, site);
+        } else {
+            acquireLocally(object, site);
         }
+    }
+
+    /**
+     * As {@link #enter}, for a read-only call outside of a transaction. The call does not exclude other processes from
+     * a shared object. The caller releases the lock on a failure.
+     */
+    void enterToRead(Object object, Site site) {
+        if (residence != null && !isHeldByCurrentThread()) {
+            residence.enterToRead(() -> acquireLocally(object, site));
+        } else {
+            enter(object, site);
+        }
+    }
+
+    /** Locks an object that several processes share, through its residence. Only a transaction passes a timeout. */
+    private void enterShared(Residence shared, Object object, Site site) {
+        HeldLocks unit = HeldLocks.current();
         try {
-            refusal = why;
-        } finally {
+            shared.enter(unit == null ? NOT_ATOMIC : unit.limitNanos(), () -> acquireLocally(object, site));
+        } catch (Throwable failure) {
+            leave(/* heldBefore= */ 0);
+            throw failure;
+        }
+    }
+
+    /** Acquires the lock within this process, unless {@link LockWait} lets the call overtake the owner. */
+    private void acquireLocally(Object object, Site site) {
+        if (!tryLock()) {
+            new LockWait(this, object, site).enter();
+        }
+        countCall();
+    }
+
+    /** Counts an outermost acquisition. The count is needed only once some state has an unwoven part. */
+    void countCall() {
+        if (PartOwners.isUsed() && getHoldCount() == 1) {
+            calls = calls() + 1;
+        }
+    }
+
+    int calls() {
+        return calls;
+    }
+
+    /**
+     * Waits until no other thread holds the lock, without acquiring it. A thread that is about to take the object's
+     * monitor waits here, where a deadlock can still be reported to it.
+     *
+     * @throws CheckpointDeadlockException if waiting would deadlock
+     */
+    void pass(Object object, Site site) {
+        if (!isHeldByCurrentThread()) {
+            new LockWait(this, object, site).pass();
+        }
+    }
+
+    /**
+     * Releases this call's hold, and any holds that nested calls could not release after a stack overflow.
+     *
+     * @param heldBefore this thread's hold count before the call acquired the lock
+     */
+    void leave(int heldBefore) {
+        if (heldBefore == 0 && holder != null && isHeldByCurrentThread()) {
+            holder(null);
+        }
+        // A residence may keep one hold beyond the call, until it has committed the changes.
+        boolean isRetained = heldBefore == 0 && residence != null && residence.isRetained();
+        int remainingHolds = isRetained ? 1 : heldBefore;
+        while (getHoldCount() > remainingHolds) {
             unlock();
         }
     }
 
-    /** Returns the reason why changes are rejected, or null if the object may be changed. */
-    @Nullable
-    String refusal() {
-        return refusal;
-    }
-
-    // ---- the listener, and its notifications
-
-    /** Returns the listener for the object's changes, or null. */
-    public @Nullable CommitListener listener() {
-        return commitListener;
-    }
-
-    /** Returns the change tracker of the object's state, or null. */
-    @Nullable
-    Keeper keeper() {
-        CommitListener listener = commitListener;
-        return listener == null ? null : listener.keeper();
-    }
-
-    /** Replaces the listener; null removes it. The caller holds the lock. */
-    public void listener(@Nullable CommitListener listener) {
-        commitListener = listener;
-    }
-
-    /**
-     * Returns the listener that {@link #tell} has set, or null.
-     *
-     * @deprecated Use {@link #listener()}.
-     */
-    @Deprecated
-    public @Nullable Changes changes() {
-        return commitListener instanceof Changes listener ? listener : null;
-    }
-
-    /**
-     * Replaces the listener.
-     *
-     * @deprecated Use {@link #listener(CommitListener)}.
-     */
-    @Deprecated
-    public void tell(@Nullable Changes listener) {
-        listener(listener);
-    }
-
-    /**
-     * Notifies the listener that a scope on the object has succeeded, unless it is nested in another scope on the
-     * object.
-     *
-     * @param depth the nesting depth of the scope; 0 for the outermost
-     * @param from the position in the log at which the scope opened
-     */
-    void committed(@Nullable Object self, UndoLog log, int depth, int from) {
-        CommitListener listener = commitListener;
-        if (listener == null || log.mark() == from || log.unit() != null) {
-            return; // Not durable, nothing logged, or in a transaction, which collects its changes when it ends.
-        }
-        for (int i = 0; i < depth; i++) {
-            if (log.scope(i).isOn(this)) {
-                return;
-            }
-        }
-        listener.committed(log, from, /* settled= */ depth == 0);
-        if (depth > 0) {
-            notifyOfOutcomeLater(self, listener, log);
-        }
-    }
+    // ---- notifying the listener at the end of a call
 
     /** Reports an untracked result of a call as {@linkplain CommitListener#handedOut exposed}. Does not throw. */
     public void returned(@Nullable Object result) {
@@ -231,15 +235,26 @@ public final class InstanceLock extends ReentrantLock {
         }
     }
 
-    /** Calls {@link CommitListener#leaving}. Does not throw, since the lock must be released in any case. */
-    void leaving(Answer answer, @Nullable Site site) {
+    /**
+     * Notifies the listener that a scope on the object has succeeded, unless it is nested in another scope on the
+     * object.
+     *
+     * @param depth the nesting depth of the scope; 0 for the outermost
+     * @param from the position in the log at which the scope opened
+     */
+    void committed(@Nullable Object self, UndoLog log, int depth, int from) {
         CommitListener listener = commitListener;
-        try {
-            if (listener != null && isHeldByCurrentThread()) {
-                listener.leaving(answer, site);
+        if (listener == null || log.mark() == from || log.unit() != null) {
+            return; // Not durable, nothing logged, or in a transaction, which collects its changes when it ends.
+        }
+        for (int i = 0; i < depth; i++) {
+            if (log.scope(i).isOn(this)) {
+                return;
             }
-        } catch (VirtualMachineError exhausted) {
-            // The call then returns without waiting for earlier calls to become durable.
+        }
+        listener.committed(log, from, /* settled= */ depth == 0);
+        if (depth > 0) {
+            notifyOfOutcomeLater(self, listener, log);
         }
     }
 
@@ -286,120 +301,19 @@ public final class InstanceLock extends ReentrantLock {
         }
     }
 
-    // ---- finding the lock of an object
-
-    /** Returns the lock of an object. Every call with the same object returns the same lock. */
-    public static InstanceLock of(Object object) {
-        if (object instanceof Tracked tracked) {
-            InstanceLock lock = tracked.reknit$lock();
-            return lock != null ? lock : create(tracked);
-        }
-        return UntrackedLocks.CACHE.get(object, any -> new InstanceLock());
-    }
-
-    private static InstanceLock create(Tracked object) {
-        synchronized (InstanceLock.class) {
-            InstanceLock lock = object.reknit$lock();
-            if (lock == null) {
-                lock = new InstanceLock();
-                object.reknit$lock(lock);
-            }
-            return lock;
-        }
-    }
-
-    /** Returns the listener of an object's lock; null if the object is not durable. Creates no lock. */
-    @Internal
-    public static @Nullable CommitListener listenerOf(@Nullable Object object) {
-        InstanceLock lock = object instanceof Tracked tracked ? tracked.reknit$lock() : null;
-        return lock == null ? null : lock.commitListener;
-    }
-
-    @Internal
-    public static boolean isDurable(@Nullable Object object) {
-        return listenerOf(object) != null;
-    }
-
-    // ---- acquiring the lock
-
-    /**
-     * Acquires the lock, which is reentrant. Returns without the lock if its owner is blocked on the object's monitor,
-     * and this thread holds that monitor.
-     *
-     * @throws CheckpointDeadlockException if waiting would deadlock; the lock is not acquired then
-     */
-    void enter(Object object, Site site) {
+    /** Calls {@link CommitListener#leaving}. Does not throw, since the lock must be released in any case. */
+    void leaving(Answer answer, @Nullable Site site) {
         CommitListener listener = commitListener;
-        if (listener != null && !isHeldByCurrentThread()) {
-            listener.entering(site);
-        }
-        if (residence != null && !isHeldByCurrentThread()) {
-            enterShared(residence, object, site);
-        } else {
-            acquireLocally(object, site);
-        }
-    }
-
-    /** Locks an object that several processes share, through its residence. Only a transaction passes a timeout. */
-    private void enterShared(Residence shared, Object object, Site site) {
-        HeldLocks unit = HeldLocks.current();
         try {
-            shared.enter(unit == null ? -1 : unit.limitNanos(), () -> acquireLocally(object, site));
-        } catch (Throwable failure) {
-            leave(/* heldBefore= */ 0);
-            throw failure;
+            if (listener != null && isHeldByCurrentThread()) {
+                listener.leaving(answer, site);
+            }
+        } catch (VirtualMachineError exhausted) {
+            // The call then returns without waiting for earlier calls to become durable.
         }
     }
 
-    /**
-     * As {@link #enter}, for a read-only call outside of a transaction. The call does not exclude other processes from
-     * a shared object. The caller releases the lock on a failure.
-     */
-    void enterToRead(Object object, Site site) {
-        if (residence != null && !isHeldByCurrentThread()) {
-            residence.enterToRead(() -> acquireLocally(object, site));
-        } else {
-            enter(object, site);
-        }
-    }
-
-    /** Acquires the lock within this process, unless {@link LockWait} lets the call overtake the owner. */
-    private void acquireLocally(Object object, Site site) {
-        if (!tryLock()) {
-            new LockWait(this, object, site).enter();
-        }
-        countCall();
-    }
-
-    /** Counts an outermost acquisition. The count is needed only once some state has an unwoven part. */
-    void countCall() {
-        if (PartOwners.isUsed() && getHoldCount() == 1) {
-            calls = calls() + 1;
-        }
-    }
-
-    /** Returns whether the owner thread, in a transaction or not, is blocked, waiting or sleeping. */
-    @Internal
-    public boolean isHolderWaiting() {
-        Thread thread = getOwner();
-        return thread != null && thread.getState() != Thread.State.RUNNABLE;
-    }
-
-    int calls() {
-        return calls;
-    }
-
-    /**
-     * Waits until no other thread holds the lock, without acquiring it. A thread that is about to take the object's
-     * monitor waits here, where a deadlock can still be reported to it.
-     *
-     * @throws CheckpointDeadlockException if waiting would deadlock
-     */
-    void pass(Object object, Site site) {
-        if (!isHeldByCurrentThread()) {
-            new LockWait(this, object, site).pass();
-        }
-    }
+    // ---- acquiring the lock for work other than a call
 
     /**
      * Acquires the lock for work other than a call, such as a checkpoint. It waits for ordinary calls without a limit,
@@ -409,6 +323,35 @@ public final class InstanceLock extends ReentrantLock {
      */
     public boolean await() {
         return acquireOutsideCall(/* breaksDeadlock= */ false);
+    }
+
+    /**
+     * Rejects further changes: a call that changes the object is rolled back, and throws.
+     *
+     * @param why a sentence that ends with the remedy; null to allow changes again
+     * @throws LockTimeoutException if an atomic method holds the object, and does not end in time
+     * @throws CheckpointDeadlockException if a call on the object waits for a lock that this thread holds
+     */
+    public void refuse(@Nullable String why) {
+        if (why == null) {
+            refusal = null;
+            return;
+        }
+        if (!acquireOutsideCall(/* breaksDeadlock= */ true)) {
+            throw new LockTimeoutException("An object cannot be closed, since it is held by " + holder
+                    + ", which has not finished in time. Try again later, or raise its @Atomic(lockTimeout)");
+        }
+        try {
+            refusal = why;
+        } finally {
+            unlock();
+        }
+    }
+
+    /** Returns the reason why changes are rejected, or null if the object may be changed. */
+    @Nullable
+    String refusal() {
+        return refusal;
     }
 
     /**
@@ -472,17 +415,48 @@ public final class InstanceLock extends ReentrantLock {
         }
     }
 
-    // ---- the holder and the owner, and releasing the lock
+    // ---- the order in which atomic calls acquire locks
+
+    /** Compares two locks by the order in which atomic calls acquire them. */
+    static int compare(InstanceLock one, InstanceLock other) {
+        int order = Integer.compare(one.rank(), other.rank());
+        return order != 0 ? order : one.tieBreaker().compareTo(other.tieBreaker());
+    }
+
+    private int rank() {
+        return residence == null ? System.identityHashCode(this) : residence.rank();
+    }
+
+    private String tieBreaker() {
+        return residence == null ? "" : residence.tieBreaker();
+    }
+
+    // ---- the owner and the holder
+
+    /** Returns the thread that holds this lock, or null. */
+    @Nullable
+    Thread owner() {
+        return getOwner();
+    }
+
+    /** Returns whether the owner of this lock is waiting for the current thread, directly or through other threads. */
+    public boolean isOwnerWaitingForThisThread() {
+        try (Waiter waiter = Waiter.begin(this::owner, () -> "waits for another process")) {
+            return !waiter.circleOfWaiters().isEmpty();
+        }
+    }
+
+    /** Returns whether the owner thread, in a transaction or not, is blocked, waiting or sleeping. */
+    @Internal
+    public boolean isHolderWaiting() {
+        Thread thread = getOwner();
+        return thread != null && thread.getState() != Thread.State.RUNNABLE;
+    }
 
     /** Returns the transaction that holds this lock until it ends, or null. */
     @Nullable
     HeldLocks holder() {
         return holder;
-    }
-
-    /** Returns whether a transaction holds this lock. */
-    public boolean isHeldByUnit() {
-        return holder != null;
     }
 
     /** Sets or clears the transaction that holds this lock. The caller holds the lock. */
@@ -491,25 +465,57 @@ public final class InstanceLock extends ReentrantLock {
         HOLDER.lazySet(this, unit);
     }
 
-    /** Returns the thread that holds this lock, or null. */
+    /** Returns whether a transaction holds this lock. */
+    public boolean isHeldByUnit() {
+        return holder != null;
+    }
+
+    // ---- the listener and the residence
+
+    /** Returns the listener for the object's changes, or null. */
+    public @Nullable CommitListener listener() {
+        return commitListener;
+    }
+
+    /** Replaces the listener; null removes it. The caller holds the lock. */
+    public void listener(@Nullable CommitListener listener) {
+        commitListener = listener;
+    }
+
+    /** Returns the change tracker of the object's state, or null. */
     @Nullable
-    Thread owner() {
-        return getOwner();
+    Keeper keeper() {
+        CommitListener listener = commitListener;
+        return listener == null ? null : listener.keeper();
+    }
+
+    /** Returns the coordinator of calls across processes, or null unless several processes share the object. */
+    public @Nullable Residence residence() {
+        return residence;
+    }
+
+    /** Sets the residence, through which each call excludes other processes and loads their changes. */
+    public void residence(Residence own) {
+        residence = own;
     }
 
     /**
-     * Releases this call's hold, and any holds that nested calls could not release after a stack overflow.
+     * Returns the listener that {@link #tell} has set, or null.
      *
-     * @param heldBefore this thread's hold count before the call acquired the lock
+     * @deprecated Use {@link #listener()}.
      */
-    void leave(int heldBefore) {
-        if (heldBefore == 0 && holder != null && isHeldByCurrentThread()) {
-            holder(null);
-        }
-        // A residence may keep one hold beyond the call, until it has committed the changes.
-        int remainingHolds = heldBefore == 0 && residence != null && residence.isRetained() ? 1 : heldBefore;
-        while (getHoldCount() > remainingHolds) {
-            unlock();
-        }
+    @Deprecated
+    public @Nullable Changes changes() {
+        return commitListener instanceof Changes listener ? listener : null;
+    }
+
+    /**
+     * Replaces the listener.
+     *
+     * @deprecated Use {@link #listener(CommitListener)}.
+     */
+    @Deprecated
+    public void tell(@Nullable Changes listener) {
+        listener(listener);
     }
 }

@@ -78,10 +78,14 @@ final class LockWait {
             enterInTransaction(unit);
         } else if (lock.residence() != null) {
             await(owner -> false); // Several processes share the object, so its commit needs the lock.
-        } else if (!hasMonitor || !UndoLog.isThreadIn(lock)) {
-            // Skipped by a call that is nested in one which has already overtaken the owner.
+        } else if (!isNestedInOvertakingCall()) {
             await(this::tryOvertakeOwner);
         }
+    }
+
+    /** This thread lacks the lock. So if it has a scope on the object, that call has overtaken the owner. */
+    private boolean isNestedInOvertakingCall() {
+        return hasMonitor && UndoLog.isThreadIn(lock);
     }
 
     private void enterInTransaction(HeldLocks unit) {
@@ -104,11 +108,6 @@ final class LockWait {
         if (!hasMonitor && await(this::ownerAwaitsNotification)) {
             lock.unlock();
         }
-    }
-
-    /** A condition under which a call may proceed although another thread holds the lock. */
-    private interface Bypass {
-        boolean applies(Thread owner);
     }
 
     /** Returns true if the lock was acquired, and false if the call may proceed without it. */
@@ -161,23 +160,16 @@ final class LockWait {
         return unit == null ? limit.left(now) : began + unit.limitNanos() - now;
     }
 
+    // ---- proceeding without the lock
+
+    /** A condition under which a call may proceed although another thread holds the lock. */
+    private interface Bypass {
+        boolean applies(Thread owner);
+    }
+
     private boolean mayBypass(Bypass bypass) {
         Thread owner = lock.owner();
         return owner != null && owner.getState() != Thread.State.RUNNABLE && bypass.applies(owner);
-    }
-
-    /** Registers this thread as waiting, and throws if that closes a cycle of object locks. */
-    private Waiter registerWaiter() {
-        synchronized (CYCLE_SEARCH_LOCK) {
-            Waiter waiter = Waiter.begin(lock::owner, () -> "in " + site + " waits for " + name());
-            try {
-                throwIfDeadlocked(waiter.circleOfWaiters());
-                return waiter;
-            } catch (CheckpointDeadlockException refused) {
-                waiter.close();
-                throw refused;
-            }
-        }
     }
 
     /**
@@ -197,6 +189,20 @@ final class LockWait {
     }
 
     // ---- deadlocks
+
+    /** Registers this thread as waiting, and throws if that closes a cycle of object locks. */
+    private Waiter registerWaiter() {
+        synchronized (CYCLE_SEARCH_LOCK) {
+            Waiter waiter = Waiter.begin(lock::owner, () -> "in " + site + " waits for " + name());
+            try {
+                throwIfDeadlocked(waiter.circleOfWaiters());
+                return waiter;
+            } catch (CheckpointDeadlockException refused) {
+                waiter.close();
+                throw refused;
+            }
+        }
+    }
 
     /** Searches twice, since a call that is still in {@link #registerWaiter} may be about to break the cycle itself. */
     private static List<String> confirmedCycle(Waiter waiter) {
@@ -223,10 +229,7 @@ final class LockWait {
      */
     private void checkSuspect(long now) {
         Thread owner = lock.owner();
-        if (!hasMonitor
-                || owner == null
-                || owner.getState() != Thread.State.BLOCKED
-                || LockOwner.of(owner.getId()).lock() != null) {
+        if (!hasMonitor || owner == null || !isBlockedOnUnknownMonitor(owner)) {
             suspect = null;
         } else if (owner != suspect) {
             suspect = owner;
@@ -239,6 +242,13 @@ final class LockWait {
                             + name()));
         }
     }
+
+    private static boolean isBlockedOnUnknownMonitor(Thread thread) {
+        return thread.getState() == Thread.State.BLOCKED
+                && LockOwner.of(thread.getId()).lock() == null;
+    }
+
+    // ---- messages
 
     private String name() {
         String type = object.getClass().getName();
