@@ -24,7 +24,7 @@ final class Libraries {
     /** The constant that the weaver adds to a class whose objects can be saved. */
     private static final String SAVEABLE_MARKER = "reknit$state";
 
-    private static final ClassValue<Boolean> UNWOVEN = new ClassValue<>() {
+    private static final ClassValue<Boolean> IS_LIBRARY = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
             return !type.isArray()
@@ -35,7 +35,7 @@ final class Libraries {
         }
     };
 
-    private static final ClassValue<Boolean> WITH_STATE = new ClassValue<>() {
+    private static final ClassValue<Boolean> HAS_LIBRARY_STATE = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
             boolean found = isLibrary(type);
@@ -46,7 +46,7 @@ final class Libraries {
         }
     };
 
-    private static final ClassValue<Optional<Field>> OUTER = new ClassValue<>() {
+    private static final ClassValue<Optional<Field>> ENCLOSING_INSTANCE_FIELD = new ClassValue<>() {
         @Override
         protected Optional<Field> computeValue(Class<?> type) {
             return Stream.<Class<?>>iterate(type, each -> each != null && !TypeRules.isJdk(each), Class::getSuperclass)
@@ -72,14 +72,34 @@ final class Libraries {
 
     private Libraries() {}
 
-    /** Returns whether a class is a collection or a map, or writes or replaces its serialized form. */
-    static boolean writesContents(Class<?> type) {
-        return WRITES_CONTENTS.get(type);
-    }
+    // ---- telling libraries from the application
 
     /** Returns whether a class belongs to a library. */
     static boolean isLibrary(Class<?> type) {
-        return UNWOVEN.get(type);
+        return IS_LIBRARY.get(type);
+    }
+
+    private static boolean isWoven(Class<?> type) {
+        return declaredFields(type)
+                .anyMatch(each -> each.getName().equals(TrackedFields.COPIED)
+                        || each.getName().equals(SAVEABLE_MARKER));
+    }
+
+    /** Returns whether a class belongs to a library, or inherits fields from one, as a generated message does. */
+    static boolean hasLibraryState(Class<?> type) {
+        return HAS_LIBRARY_STATE.get(type);
+    }
+
+    private static boolean hasInstanceFields(Class<?> type) {
+        return declaredFields(type).anyMatch(each -> !Modifier.isStatic(each.getModifiers()));
+    }
+
+    private static Stream<Field> declaredFields(Class<?> type) {
+        try {
+            return Stream.of(type.getDeclaredFields());
+        } catch (LinkageError missing) {
+            return Stream.empty(); // The type of a field belongs to an optional dependency that is missing.
+        }
     }
 
     /**
@@ -105,10 +125,7 @@ final class Libraries {
         return String.valueOf(source == null ? null : source.getLocation());
     }
 
-    /** Returns whether a class belongs to a library, or inherits fields from one, as a generated message does. */
-    static boolean hasLibraryState(Class<?> type) {
-        return WITH_STATE.get(type);
-    }
+    // ---- the fields of a library's class
 
     /** Returns the role of a field in an object of the given class. */
     static FieldRole role(Field field, Class<?> type) {
@@ -142,6 +159,13 @@ final class Libraries {
         }
     }
 
+    /** Returns whether a class is a collection or a map, or writes or replaces its serialized form. */
+    static boolean writesContents(Class<?> type) {
+        return WRITES_CONTENTS.get(type);
+    }
+
+    // ---- the objects of a library
+
     /**
      * Returns whether an object is a library's session, client or pool. Its transient fields lead to infrastructure
      * that other threads share.
@@ -167,28 +191,10 @@ final class Libraries {
     /** Returns the enclosing instance of an inner object; null if it has none. */
     static @Nullable Object outerOf(Object inner) {
         try {
-            Field outer = OUTER.get(inner.getClass()).orElse(null);
+            Field outer = ENCLOSING_INSTANCE_FIELD.get(inner.getClass()).orElse(null);
             return outer == null ? null : outer.get(inner);
         } catch (IllegalAccessException impossible) {
             throw new AssertionError(impossible);
-        }
-    }
-
-    private static boolean isWoven(Class<?> type) {
-        return declaredFields(type)
-                .anyMatch(each -> each.getName().equals(TrackedFields.COPIED)
-                        || each.getName().equals(SAVEABLE_MARKER));
-    }
-
-    private static boolean hasInstanceFields(Class<?> type) {
-        return declaredFields(type).anyMatch(each -> !Modifier.isStatic(each.getModifiers()));
-    }
-
-    private static Stream<Field> declaredFields(Class<?> type) {
-        try {
-            return Stream.of(type.getDeclaredFields());
-        } catch (LinkageError missing) {
-            return Stream.empty(); // The type of a field belongs to an optional dependency that is missing.
         }
     }
 }

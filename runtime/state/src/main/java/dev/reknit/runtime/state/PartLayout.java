@@ -55,9 +55,11 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
         MUTABLE,
         /** Mutable collections that write to another collection or to an array. */
         WRAPPER,
+        /** NIO buffers, which write to their arrays. */
         BUFFER,
         /** Streams and iterators, whose elements cannot be read in advance. */
         CURSOR,
+        /** Classes outside the JDK whose objects have a {@linkplain Marked mark}. */
         WOVEN,
         /** Other classes: services, or parts that are saved by a codec. */
         UNWOVEN
@@ -79,13 +81,12 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
      * library object. The codec stays if the object's serialized form writes those contents.
      */
     PartLayout forWalk(Object object) {
-        return role != Role.UNWOVEN || (object instanceof Serializable && Libraries.writesContents(object.getClass()))
-                ? this
-                : new PartLayout(
-                        role,
-                        codecs.stream()
-                                .filter(each -> each != InternalsCodec.INSTANCE)
-                                .toList());
+        if (role != Role.UNWOVEN || (object instanceof Serializable && Libraries.writesContents(object.getClass()))) {
+            return this;
+        }
+        return new PartLayout(
+                role,
+                codecs.stream().filter(each -> each != InternalsCodec.INSTANCE).toList());
     }
 
     private static PartLayout examine(Class<?> type) {
@@ -136,33 +137,48 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
         return new PartLayout(wraps ? Role.WRAPPER : Role.MUTABLE, List.of(family.codec()));
     }
 
+    /** Examines a class outside the JDK. Its codecs cover the contents of its JDK superclass, and its own fields. */
     private static PartLayout ofApplication(Class<?> type) {
-        boolean isRecordOrLambda = type.isRecord() || type.isHidden();
+        List<Field> fields = new ArrayList<>();
+        Class<?> jdkSuperclass = collectFields(type, fields);
+        List<Codec<?, ?>> codecs = new ArrayList<>(ofJdk(jdkSuperclass).codecs());
+        if (!fields.isEmpty()) {
+            codecs.add(new ReflectedFields(fields));
+            if (!isRecordOrLambda(type) && Libraries.hasLibraryState(type)) {
+                codecs.add(InternalsCodec.INSTANCE);
+            }
+        }
+        return codecs.isEmpty() ? IGNORED : new PartLayout(roleOfApplication(type), List.copyOf(codecs));
+    }
+
+    /** Adds the fields to copy, up to the nearest superclass in the JDK. Returns that superclass. */
+    private static Class<?> collectFields(Class<?> type, List<Field> fields) {
         // A woven lambda logs its writes, except those to captured arrays if another thread runs it.
         boolean onlyArrays = type.isHidden() && TouchLog.hasBarriers(type);
-        List<Field> fields = new ArrayList<>();
+        boolean skipsValues = isRecordOrLambda(type);
         Class<?> each = type.isHidden() ? type : GeneratedClasses.bean(type);
         for (; !TypeRules.isJdk(each); each = each.getSuperclass()) {
             OpenPackages.share(each);
             for (Field field : each.getDeclaredFields()) {
                 if (FollowedFields.isStateOf(type, field)
                         && (!onlyArrays || field.getType().isArray())
-                        && !(isRecordOrLambda && FollowedFields.isValue(field.getType()))
+                        && !(skipsValues && FollowedFields.isValue(field.getType()))
                         && field.trySetAccessible()) {
                     fields.add(field);
                 }
             }
         }
-        List<Codec<?, ?>> codecs = new ArrayList<>(ofJdk(each).codecs());
-        if (!fields.isEmpty()) {
-            codecs.add(new ReflectedFields(fields));
-            if (!isRecordOrLambda && Libraries.hasLibraryState(type)) {
-                codecs.add(InternalsCodec.INSTANCE);
-            }
+        return each;
+    }
+
+    private static Role roleOfApplication(Class<?> type) {
+        if (isRecordOrLambda(type)) {
+            return Role.HOLDER;
         }
-        Role mutable = Marked.class.isAssignableFrom(type) ? Role.WOVEN : Role.UNWOVEN;
-        return codecs.isEmpty()
-                ? IGNORED
-                : new PartLayout(isRecordOrLambda ? Role.HOLDER : mutable, List.copyOf(codecs));
+        return Marked.class.isAssignableFrom(type) ? Role.WOVEN : Role.UNWOVEN;
+    }
+
+    private static boolean isRecordOrLambda(Class<?> type) {
+        return type.isRecord() || type.isHidden();
     }
 }

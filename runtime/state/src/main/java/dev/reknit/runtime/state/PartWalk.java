@@ -1,5 +1,6 @@
 package dev.reknit.runtime.state;
 
+import dev.reknit.runtime.state.PartLayout.Role;
 import dev.reknit.runtime.state.StateParts.Membership;
 import java.nio.Buffer;
 import java.util.ArrayDeque;
@@ -30,7 +31,9 @@ final class PartWalk implements Codec.References {
     /** The objects that a part refers to. They are visited first, so that no part is mistaken for an outside object. */
     private final Deque<Object> parts = new ArrayDeque<>(4);
 
+    /** The queued objects that only other objects refer to. */
     private final Deque<Object> others = new ArrayDeque<>(4);
+
     /** Whether the object being visited is a part, which makes the objects that it refers to parts too. */
     private boolean inPart;
 
@@ -63,6 +66,7 @@ final class PartWalk implements Codec.References {
         this.visitor = visitor;
     }
 
+    /** Walks from an object, which is known to be a part if {@code isPart}. Skips what earlier calls have seen. */
     void from(@Nullable Object start, boolean isPart) {
         inPart = isPart;
         add(start);
@@ -106,8 +110,7 @@ final class PartWalk implements Codec.References {
 
     /**
      * Reports an object if it may be a part, and queues the objects behind it. Containers and holders, such as tracked
-     * lists and records, need no copy themselves. An unwoven object that is not known to be a part counts as a service,
-     * and is never reported.
+     * lists and records, need no copy themselves.
      */
     private void visit(Object object, boolean isStart) {
         PartLayout layout = PartLayout.of(object);
@@ -116,22 +119,29 @@ final class PartWalk implements Codec.References {
             case CURSOR -> foundHiddenSource |= depth == Depth.ALL;
             case BUFFER -> visitBuffer((Buffer) object);
             case CONTAINER, HOLDER -> follow(object, layout);
-            case MUTABLE, WRAPPER, WOVEN, UNWOVEN -> {
-                Membership membership = inPart ? Membership.PART : StateParts.membership(states, object);
-                inPart = membership == Membership.PART;
-                boolean isService = !inPart && layout.role() == PartLayout.Role.UNWOVEN;
-                if (!isService && membership != Membership.OUTSIDE) {
-                    visitor.visit(object, layout, inPart);
-                }
-                // A wrapper, such as a synchronized list, writes to the object behind it, which may be a part even if
-                // the wrapper is not. Other objects outside the state are entered only at the depth ALL.
-                if (layout.role() == PartLayout.Role.WRAPPER && (!inPart || object instanceof KeySetView)) {
-                    states.get(0).wrappedBy(object).forEach(this::add);
-                } else if (inPart || (depth == Depth.ALL && (isStart || !isService))) {
-                    follow(object, layout);
-                } else if (depth == Depth.ALL && KeptParts.mayBeIn(object)) {
-                    addRetainedParts(object);
-                }
+            case MUTABLE, WRAPPER, WOVEN, UNWOVEN -> visitMutable(object, layout, isStart);
+        }
+    }
+
+    /** An unwoven object that is not known to be a part counts as a service, and is never reported. */
+    private void visitMutable(Object object, PartLayout layout, boolean isStart) {
+        Membership membership = inPart ? Membership.PART : StateParts.membership(states, object);
+        inPart = membership == Membership.PART;
+        boolean isService = !inPart && layout.role() == Role.UNWOVEN;
+        if (!isService && membership != Membership.OUTSIDE) {
+            visitor.visit(object, layout, /* certain= */ inPart);
+        }
+        if (layout.role() == Role.WRAPPER && (!inPart || object instanceof KeySetView)) {
+            // A wrapper, such as a synchronized list, writes to the object behind it, which may be a part even if the
+            // wrapper is not.
+            states.get(0).wrappedBy(object).forEach(this::add);
+        } else if (inPart) {
+            follow(object, layout);
+        } else if (depth == Depth.ALL) { // Only this depth enters other objects outside the state.
+            if (isStart || !isService) {
+                follow(object, layout);
+            } else if (KeptParts.mayBeIn(object)) {
+                addRetainedParts(object);
             }
         }
     }
@@ -156,21 +166,23 @@ final class PartWalk implements Codec.References {
         }
     }
 
+    /** Queues the objects that an object refers to. Its codecs pass them to the three callbacks below. */
     private void follow(Object object, PartLayout layout) {
-        if (depth != Depth.OBJECT
-                && (object instanceof Object[] || !object.getClass().isArray())) {
-            for (Codec<?, ?> each : layout.codecs()) {
-                Saved<?, ?> contents = each == InternalsCodec.INSTANCE ? null : Touch.read(each, object, inPart);
-                if (contents != null) {
-                    contents.references(this);
-                }
+        boolean isPrimitiveArray = object.getClass().isArray() && !(object instanceof Object[]);
+        if (depth == Depth.OBJECT || isPrimitiveArray) {
+            return;
+        }
+        for (Codec<?, ?> each : layout.codecs()) {
+            Saved<?, ?> contents = each == InternalsCodec.INSTANCE ? null : Touch.read(each, object, inPart);
+            if (contents != null) {
+                contents.references(this);
             }
         }
     }
 
     private void add(@Nullable Object object) {
         work++;
-        if (object != null && PartLayout.of(object).role() != PartLayout.Role.IGNORED) {
+        if (object != null && PartLayout.of(object).role() != Role.IGNORED) {
             (inPart ? parts : others).add(object);
         }
     }

@@ -59,15 +59,7 @@ final class ScopeTouches {
         this.log = log;
     }
 
-    List<Touch> all() {
-        return all;
-    }
-
-    /** Returns whether an object needs no further copy, because it has a recent one that is not stale. */
-    boolean has(Object object) {
-        Touch touch = byObject.get(object);
-        return touch != null && touch.recent != null && !touch.isStale();
-    }
+    // ---- copying
 
     /** Copies an object unless it has a current copy. Returns whether a copy was made. */
     boolean add(Object object, PartLayout layout, boolean certain) {
@@ -75,10 +67,15 @@ final class ScopeTouches {
         if (touch == null) {
             touch = new Touch(object, layout, certain, log.mark());
             append(touch);
-            return setRecent(touch, touch.before);
+            setRecent(touch, touch.before);
+            return true;
         }
         touch.certain |= certain;
-        return touch.recent == null && setRecent(touch, touch.now());
+        if (touch.recent != null) {
+            return false;
+        }
+        setRecent(touch, touch.now());
+        return true;
     }
 
     /** Copies a part of a durable object that is not locked, unless it has a copy. */
@@ -92,56 +89,17 @@ final class ScopeTouches {
         }
     }
 
-    /** Returns the search for unlocked parts, which examines each wrapper once. */
-    Wrappers wrappers() {
-        if (wrappers == null) {
-            wrappers = new Wrappers();
-        }
-        return wrappers;
-    }
-
-    /** Returns whether an object has any touch, even a stale one. */
-    boolean contains(Object object) {
-        return byObject.containsKey(object);
-    }
-
-    boolean isStale(Object object) {
-        return contains(object) && current(object) == null;
-    }
-
-    /** Returns the touch of an object, unless it is stale. A stale one still reports changes, beside its successor. */
-    private @Nullable Touch current(Object object) {
-        Touch touch = byObject.get(object);
-        return touch == null || touch.isStale() ? null : touch;
-    }
-
     private void append(Touch touch) {
         all.add(touch);
         byObject.put(touch.object, touch);
     }
 
-    /** Sets the recent copy of a touch. Always returns true. */
-    private boolean setRecent(Touch touch, List<Saved<?, ?>> contents) {
+    private void setRecent(Touch touch, List<Saved<?, ?>> contents) {
         touch.recent = contents;
-        return recentTouches.add(touch);
+        recentTouches.add(touch);
     }
 
-    /** Returns the objects at which a traversal may stop; none if the number of locked durable objects has changed. */
-    Set<Object> covered(int stateCount) {
-        return stateCount == coveredStateCount ? covered : Set.of();
-    }
-
-    /** Records the objects that a traversal of the entire state of {@code stateCount} durable objects has seen. */
-    void cover(Set<Object> seen, int stateCount) {
-        covered = seen;
-        coveredStateCount = stateCount;
-    }
-
-    /** Adds to the number of references that this scope's traversals have followed, and returns the total. */
-    long addWork(long more) {
-        referencesFollowed += more;
-        return referencesFollowed;
-    }
+    // ---- reporting changes
 
     /** Reports the changes made since the last nested replayable call. Called before the next one. */
     void reportRecent() {
@@ -155,32 +113,6 @@ final class ScopeTouches {
         recentTouches.clear();
         covered = Set.of();
         referencesFollowed = 0;
-    }
-
-    boolean hasChangedCollection() {
-        return anyPart(each -> isCollection(each.object) && Touch.differs(each.before));
-    }
-
-    boolean hasChangedPart() {
-        return anyPart(each -> Touch.differs(each.before));
-    }
-
-    private boolean anyPart(Predicate<Touch> test) {
-        UndoLog paused = UndoLog.pause();
-        try {
-            for (Touch each : all) {
-                if (each.certain && test.test(each)) {
-                    return true;
-                }
-            }
-            return false;
-        } finally {
-            UndoLog.resume(paused);
-        }
-    }
-
-    private static boolean isCollection(Object object) {
-        return object instanceof Collection || object instanceof Map || object instanceof BitSet;
     }
 
     /**
@@ -212,33 +144,7 @@ final class ScopeTouches {
         all.forEach(each -> each.recent = null);
     }
 
-    /**
-     * Limits the position of each touch to the end of the log, after the log has shrunk, so that new entries count as
-     * newer than all touches.
-     */
-    void limitPositions() {
-        for (int i = all.size() - 1; i >= 0 && all.get(i).position > log.mark(); i--) {
-            all.get(i).position = log.mark();
-        }
-    }
-
-    /** Takes over the touches of an inner scope, except for objects of which this scope has an older copy. */
-    void adopt(ScopeTouches inner) {
-        for (Touch each : inner.all) {
-            List<Saved<?, ?>> contents = each.recent;
-            Touch own = current(each.object);
-            if (own == null) {
-                own = each;
-                own.recent = null;
-                append(own);
-            }
-            own.certain |= each.certain;
-            own.reported |= each.reported;
-            if (own.recent == null && contents != null) {
-                setRecent(own, contents);
-            }
-        }
-    }
+    // ---- rollback, and the end of a nested scope
 
     /**
      * Returns the touches that a rollback restores, the oldest first.
@@ -252,22 +158,32 @@ final class ScopeTouches {
      */
     List<Touch> toRestore(int from) {
         List<Touch> restored = new ArrayList<>(all);
-        // Restoring an unchanged part without its lock would undo a call that begins at this moment.
-        restored.removeIf(each -> !each.certain || (each.unlocked != null && !each.reported) || logIfStale(each));
+        restored.removeIf(each -> !mayRestore(each));
         if (log.touches().isInJournaledCall()) {
             Map<Object, Integer> oldest = new LoggedEntries(log).oldestPositions(from);
+            // Keep only the touches of objects that have an older entry.
             restored.removeIf(each -> oldest.getOrDefault(each.object, Integer.MAX_VALUE) >= each.position);
         }
         return restored;
     }
 
-    /** Returns whether a changed part cannot be restored, and writes that once to the application log. */
-    private static boolean logIfStale(Touch touch) {
-        boolean isStale = touch.isStale();
-        if (isStale && touch.unlocked != null) {
-            touch.unlocked.reportNotRestored(touch.object);
+    /** Returns whether a touch is restored. That a changed part is stale is written once to the application log. */
+    private static boolean mayRestore(Touch touch) {
+        if (!touch.certain) {
+            return false;
         }
-        return isStale;
+        UnlockedUse use = touch.unlocked;
+        if (use == null) {
+            return true;
+        }
+        if (!touch.reported) {
+            return false; // Restoring an unchanged part without its lock would undo a call that begins at this moment.
+        }
+        if (touch.isStale()) {
+            use.reportNotRestored(touch.object);
+            return false;
+        }
+        return true;
     }
 
     /**
@@ -281,5 +197,113 @@ final class ScopeTouches {
             each.reported = false;
         }
         limitPositions();
+    }
+
+    /**
+     * Limits the position of each touch to the end of the log, after the log has shrunk, so that new entries count as
+     * newer than all touches.
+     */
+    void limitPositions() {
+        for (int i = all.size() - 1; i >= 0 && all.get(i).position > log.mark(); i--) {
+            all.get(i).position = log.mark();
+        }
+    }
+
+    /** Takes over the touches of an inner scope, except for objects of which this scope has an older copy. */
+    void adopt(ScopeTouches inner) {
+        for (Touch each : inner.all) {
+            List<Saved<?, ?>> innerRecent = each.recent;
+            Touch own = current(each.object);
+            if (own == null) {
+                own = each;
+                own.recent = null;
+                append(own);
+            }
+            own.certain |= each.certain;
+            own.reported |= each.reported;
+            if (own.recent == null && innerRecent != null) {
+                setRecent(own, innerRecent);
+            }
+        }
+    }
+
+    // ---- queries
+
+    List<Touch> all() {
+        return all;
+    }
+
+    /** Returns whether an object needs no further copy, because it has a recent one that is not stale. */
+    boolean has(Object object) {
+        Touch touch = byObject.get(object);
+        return touch != null && touch.recent != null && !touch.isStale();
+    }
+
+    /** Returns whether an object has any touch, even a stale one. */
+    boolean contains(Object object) {
+        return byObject.containsKey(object);
+    }
+
+    boolean isStale(Object object) {
+        return contains(object) && current(object) == null;
+    }
+
+    /** Returns the touch of an object, unless it is stale. A stale one still reports changes, beside its successor. */
+    private @Nullable Touch current(Object object) {
+        Touch touch = byObject.get(object);
+        return touch == null || touch.isStale() ? null : touch;
+    }
+
+    boolean hasChangedCollection() {
+        return anyPart(each -> isCollection(each.object) && Touch.differs(each.before));
+    }
+
+    boolean hasChangedPart() {
+        return anyPart(each -> Touch.differs(each.before));
+    }
+
+    private boolean anyPart(Predicate<Touch> test) {
+        UndoLog paused = UndoLog.pause();
+        try {
+            for (Touch each : all) {
+                if (each.certain && test.test(each)) {
+                    return true;
+                }
+            }
+            return false;
+        } finally {
+            UndoLog.resume(paused);
+        }
+    }
+
+    private static boolean isCollection(Object object) {
+        return object instanceof Collection || object instanceof Map || object instanceof BitSet;
+    }
+
+    // ---- the progress of this scope's traversals, which Touches uses to avoid repeating them
+
+    /** Returns the objects at which a traversal may stop; none if the number of locked durable objects has changed. */
+    Set<Object> covered(int stateCount) {
+        return stateCount == coveredStateCount ? covered : Set.of();
+    }
+
+    /** Records the objects that a traversal of the entire state of {@code stateCount} durable objects has seen. */
+    void cover(Set<Object> seen, int stateCount) {
+        covered = seen;
+        coveredStateCount = stateCount;
+    }
+
+    /** Adds to the number of references that this scope's traversals have followed, and returns the total. */
+    long addWork(long more) {
+        referencesFollowed += more;
+        return referencesFollowed;
+    }
+
+    /** Returns the search for unlocked parts, which examines each wrapper once. */
+    Wrappers wrappers() {
+        if (wrappers == null) {
+            wrappers = new Wrappers();
+        }
+        return wrappers;
     }
 }

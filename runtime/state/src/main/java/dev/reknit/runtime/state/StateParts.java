@@ -13,17 +13,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether an object is a {@linkplain dev.reknit.runtime.state part} of one durable object, that is, reachable
- * from its state. If a failed call has passed objects to a library, the rollback must restore those that are parts, and
- * leave caches, metrics and services alone. Used with the durable object's lock held, unless a method says otherwise.
+ * The view that calls have of the {@linkplain dev.reknit.runtime.state parts} of one durable object, that is, of the
+ * objects that are reachable from its state. The subclass supplies what the store knows. Used with the durable object's
+ * lock held, unless a method says otherwise. It has three jobs, each with its section below:
  *
- * <p>Most parts are {@linkplain #isKnown(Object) known}, because a checkpoint has saved them or they carry a mark. An
- * array or date that a journaled call has added since the last checkpoint may not be. Only a search of the whole state
- * distinguishes it from an outside object. That search is deferred until a rollback needs the answer, or until repeated
- * copies of the object have cost as much as the search would.
+ * <p><b>Membership.</b> If a failed call has passed objects to a library, the rollback must restore those that are
+ * parts, and leave caches, metrics and services alone. Most parts are {@linkplain #isKnown(Object) known}, because a
+ * checkpoint has saved them or they carry a mark. An array or date that a journaled call has added since the last
+ * checkpoint may not be. Only a search of the whole state distinguishes it from an outside object. That search is
+ * deferred until a rollback needs the answer, or until repeated copies of the object have cost as much as the search
+ * would.
  *
- * <p>An instance also lists the parts that calls on other objects are using {@linkplain UnlockedUse without the lock}.
- * And it {@linkplain #markJoined notes} that a call has waited for other threads, whose writes its undo log lacks.
+ * <p><b>Missed changes.</b> Two flags say that a call may have changed a part without copying it first. Reading a flag
+ * resets it.
+ *
+ * <p><b>Use without the lock.</b> A call on another object may hold an unmarked part, such as a date. It finds this
+ * state through {@link PartOwners}, and is listed here for the time of its {@link UnlockedUse}.
  *
  * @hidden Internal; not part of the API.
  */
@@ -39,12 +44,16 @@ public abstract class StateParts {
 
     /** The number of references that the last search visited. */
     private long searchCost;
-    /** Set by {@link #membership(Object)}, and reset by {@link #takeAssumedOutside}. */
+
+    /** Whether {@link #membership(Object)} has ruled an object out because of an earlier search. */
     private boolean assumedOutside;
-    /** Set by {@link #markJoined}, and reset by {@link #takeJoined}. */
+
+    /** Whether a call has waited for other threads, whose writes its undo log lacks. */
     private boolean joined;
+
     /** The entry that {@link PartOwners} has for the parts of this state; null until {@link #own} is called. */
     private PartOwners.@Nullable Owners asOwner;
+
     /** The calls that use a part without the lock, by part; null until needed. Guarded by its own monitor. */
     private volatile @Nullable Map<Object, UnlockedUse.Users> unlockedUsers;
 
@@ -66,6 +75,8 @@ public abstract class StateParts {
 
     /** Creates an instance that has not searched yet. */
     protected StateParts() {}
+
+    // ---- supplied by the subclass
 
     /** The durable object; null if it was collected. */
     protected abstract @Nullable Object root();
@@ -109,6 +120,130 @@ public abstract class StateParts {
     @Internal
     protected void watch(Object part) {}
 
+    // ---- membership
+
+    /** Whether an object is known to be a part of any of several states. */
+    static boolean isKnown(List<StateParts> owners, Object object) {
+        for (int i = 0; i < owners.size(); i++) {
+            if (owners.get(i).isKnown(object)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the most certain membership that an object has in any of several states. */
+    static Membership membership(List<StateParts> owners, Object object) {
+        Membership best = Membership.OUTSIDE;
+        for (int i = 0; i < owners.size() && best != Membership.PART; i++) {
+            Membership each = owners.get(i).membership(object);
+            best = each.compareTo(best) > 0 ? each : best;
+        }
+        return best;
+    }
+
+    /**
+     * Returns what is known about an object without a new search. If the answer {@code OUTSIDE} rests on an earlier
+     * search, that is noted for {@link #takeAssumedOutside}.
+     */
+    final Membership membership(Object object) {
+        if (isKnown(object)) {
+            return Membership.PART;
+        }
+        if (!mayHaveUnknown()) {
+            return Membership.OUTSIDE;
+        }
+        Candidate candidate = candidates == null ? null : candidates.getIfPresent(object);
+        Membership found = candidate == null ? Membership.UNKNOWN : candidate.membership;
+        assumedOutside |= found == Membership.OUTSIDE;
+        return found;
+    }
+
+    /**
+     * Records the cost of copying an object that is not known to be inside or outside the state. Returns whether the
+     * state should now be searched.
+     *
+     * @param call a token that identifies the running outermost call
+     */
+    final boolean charge(Object object, int size, Object call) {
+        Candidate candidate = candidate(object);
+        if (candidate.firstCall == null) {
+            candidate.firstCall = call;
+        }
+        candidate.copyCost += (long) COST_PER_COPY + size;
+        // The first call may still add the object to the state, so a search during it could not rule the object out.
+        return candidate.firstCall != call && candidate.copyCost > cost();
+    }
+
+    /** The estimated cost of a walk over the whole state. */
+    final long cost() {
+        return Math.max(size(), searchCost);
+    }
+
+    /**
+     * Searches the state for unknown parts.
+     *
+     * @param removed objects that the running call may have removed from the state
+     * @param wanted objects that count as outside the state if they are not found. Objects first seen in this call are
+     *     exempt, because the call may still add them to the state
+     */
+    final void search(List<Object> removed, List<Object> wanted, Object call) {
+        PartWalk walk = new PartWalk(List.of(this), PartWalk.Depth.ALL, Set.of(), (part, layout, certain) -> {
+            if (!isKnown(part)) {
+                candidate(part).membership = Membership.PART;
+            }
+        });
+        walk.from(root(), /* isPart= */ true);
+        removed.stream().filter(this::isKnown).forEach(each -> walk.from(each, /* isPart= */ true));
+        searchCost = walk.work();
+        for (Object each : wanted) {
+            Candidate candidate = candidate(each);
+            boolean isFromEarlierCall = candidate.firstCall != null && candidate.firstCall != call;
+            if (candidate.membership == Membership.UNKNOWN && isFromEarlierCall) {
+                candidate.membership = Membership.OUTSIDE;
+            }
+        }
+    }
+
+    private Candidate candidate(Object object) {
+        if (candidates == null) {
+            candidates =
+                    Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
+        }
+        return Objects.requireNonNull(candidates.get(object, any -> new Candidate()));
+    }
+
+    // ---- missed changes
+
+    /**
+     * Returns, and resets, whether an object was left uncopied because an earlier search did not find it. It may have
+     * become a part after that search.
+     */
+    public final boolean takeAssumedOutside() {
+        boolean any = assumedOutside;
+        assumedOutside = false;
+        return any;
+    }
+
+    /** Notes that a call has waited for the work of other threads. Returns false if this was already noted. */
+    final boolean markJoined() {
+        boolean first = !joined;
+        joined = true;
+        return first;
+    }
+
+    /**
+     * Returns, and resets, whether a call has waited for other threads. Only a comparison of the whole state finds all
+     * their writes.
+     */
+    public final boolean takeJoined() {
+        boolean any = joined;
+        joined = false;
+        return any;
+    }
+
+    // ---- use without the lock
+
     /** Lets calls on other objects find this state by one of its unmarked parts. */
     @Internal
     public final void own(Object part) {
@@ -138,10 +273,13 @@ public abstract class StateParts {
                 .toList();
     }
 
-    /** Returns whether another call may have made the change that the running one has found in an unlocked part. */
-    @Internal
-    public static boolean isUsedByAnother(Object part, UndoLog log) {
-        return log.scope(log.depth() - 1).touches().isStale(part);
+    /** Returns the parts that running calls use without the lock. Needs no lock. */
+    final synchronized Map<Object, UnlockedUse.Users> unlockedUsers() {
+        if (unlockedUsers == null) {
+            hasUnlockedUses = true;
+            unlockedUsers = new IdentityHashMap<>(2);
+        }
+        return unlockedUsers;
     }
 
     /** Returns whether a running call on another object uses a part, and will report its changes. */
@@ -170,128 +308,9 @@ public abstract class StateParts {
         }
     }
 
-    /** Returns the parts that running calls use without the lock. Needs no lock. */
-    final synchronized Map<Object, UnlockedUse.Users> unlockedUsers() {
-        if (unlockedUsers == null) {
-            hasUnlockedUses = true;
-            unlockedUsers = new IdentityHashMap<>(2);
-        }
-        return unlockedUsers;
-    }
-
-    /**
-     * Returns what is known about an object without a new search. If the answer {@code OUTSIDE} rests on an earlier
-     * search, that is noted for {@link #takeAssumedOutside}.
-     */
-    final Membership membership(Object object) {
-        if (isKnown(object)) {
-            return Membership.PART;
-        }
-        if (!mayHaveUnknown()) {
-            return Membership.OUTSIDE;
-        }
-        Candidate candidate = candidates == null ? null : candidates.getIfPresent(object);
-        assumedOutside |= candidate != null && candidate.membership == Membership.OUTSIDE;
-        return candidate == null ? Membership.UNKNOWN : candidate.membership;
-    }
-
-    /**
-     * Returns, and resets, whether an object was left uncopied because an earlier search did not find it. It may have
-     * become a part after that search.
-     */
-    public final boolean takeAssumedOutside() {
-        boolean any = assumedOutside;
-        assumedOutside = false;
-        return any;
-    }
-
-    /** Notes that a call has waited for the work of other threads. Returns false if this was already noted. */
-    final boolean markJoined() {
-        boolean first = !joined;
-        joined = true;
-        return first;
-    }
-
-    /**
-     * Returns, and resets, whether a call has waited for other threads. Only a comparison of the whole state finds all
-     * their writes.
-     */
-    public final boolean takeJoined() {
-        boolean any = joined;
-        joined = false;
-        return any;
-    }
-
-    /** The estimated cost of a walk over the whole state. */
-    final long cost() {
-        return Math.max(size(), searchCost);
-    }
-
-    /**
-     * Records the cost of copying an object that is not known to be inside or outside the state. Returns whether the
-     * state should now be searched.
-     */
-    final boolean charge(Object object, int size, Object call) {
-        Candidate candidate = candidate(object);
-        if (candidate.firstCall == null) {
-            candidate.firstCall = call;
-        }
-        candidate.copyCost += (long) COST_PER_COPY + size;
-        // The first call may still add the object to the state, so a search during it could not rule the object out.
-        return candidate.firstCall != call && candidate.copyCost > cost();
-    }
-
-    /**
-     * Searches the state for unknown parts.
-     *
-     * @param removed objects that the running call may have removed from the state
-     * @param wanted objects that count as outside the state if they are not found. Objects first seen in this call are
-     *     exempt, because the call may still add them to the state
-     */
-    final void search(List<Object> removed, List<Object> wanted, Object call) {
-        PartWalk walk = new PartWalk(List.of(this), PartWalk.Depth.ALL, Set.of(), (part, layout, certain) -> {
-            if (!isKnown(part)) {
-                candidate(part).membership = Membership.PART;
-            }
-        });
-        walk.from(root(), /* isPart= */ true);
-        removed.stream().filter(this::isKnown).forEach(each -> walk.from(each, /* isPart= */ true));
-        searchCost = walk.work();
-        for (Object each : wanted) {
-            Candidate candidate = candidate(each);
-            if (candidate.membership == Membership.UNKNOWN
-                    && candidate.firstCall != null
-                    && candidate.firstCall != call) {
-                candidate.membership = Membership.OUTSIDE;
-            }
-        }
-    }
-
-    private Candidate candidate(Object object) {
-        if (candidates == null) {
-            candidates =
-                    Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
-        }
-        return Objects.requireNonNull(candidates.get(object, any -> new Candidate()));
-    }
-
-    /** Whether an object is known to be a part of any of several states. */
-    static boolean isKnown(List<StateParts> owners, Object object) {
-        for (int i = 0; i < owners.size(); i++) {
-            if (owners.get(i).isKnown(object)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Returns the most certain membership that an object has in any of several states. */
-    static Membership membership(List<StateParts> owners, Object object) {
-        Membership best = Membership.OUTSIDE;
-        for (int i = 0; i < owners.size() && best != Membership.PART; i++) {
-            Membership each = owners.get(i).membership(object);
-            best = each.compareTo(best) > 0 ? each : best;
-        }
-        return best;
+    /** Returns whether another call may have made the change that the running one has found in an unlocked part. */
+    @Internal
+    public static boolean isUsedByAnother(Object part, UndoLog log) {
+        return log.scope(log.depth() - 1).touches().isStale(part);
     }
 }

@@ -16,11 +16,24 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records whether the scope of a method with a timeout has ended with changes. Every such scope is examined, since the
- * time may run out after it has ended, as during the commit of a shared store. Thread-safe.
+ * Records whether the scope of a method with a timeout has ended with changes, so that the timeout can ask whether a
+ * late attempt has changed state. Every such scope is examined, since the time may run out after it has ended, as
+ * during the commit of a shared store. Thread-safe: each thread has its own {@link Outcome}.
+ *
+ * <p>The undo log also has the writes to temporary objects, such as the list that a query builds. Telling them from
+ * changes of state takes a search, which is made only if the call is late already. It has two steps, because a scope
+ * does not know its arguments:
+ *
+ * <ol>
+ *   <li>When the scope ends, {@link #ending} searches the receivers of the call and of its nested calls for the written
+ *       objects. If it finds none, it notes them as possibly temporary.
+ *   <li>When the timeout asks, {@link #areKeptBy} searches the arguments for those objects.
+ * </ol>
+ *
+ * <p>A search that cannot tell counts as a change.
  */
 final class TimedScopes extends KeptChanges {
-    private static final ThreadLocal<Last> LAST = Unloading.threadLocal(Last::new);
+    private static final ThreadLocal<Outcome> LAST = Unloading.threadLocal(Outcome::new);
 
     static {
         install(new TimedScopes());
@@ -31,62 +44,23 @@ final class TimedScopes extends KeptChanges {
     /** Records the end of a scope. Allocates nothing, unless it has copied objects or is late. Does not throw. */
     static void ending(WeakReference<Method> method, LogScope scope, boolean isRolledBack) {
         try {
-            Last last = LAST.get();
-            List<WeakReference<Object>> before = last.maybeTemporary;
+            Outcome last = LAST.get();
+            List<WeakReference<Object>> earlierTemporary = last.maybeTemporary;
             last.maybeTemporary = null;
             if (!isRolledBack && mayHaveChanges(scope, last)) {
                 last.keptBy = method;
             } else if (last.keptBy != null && Objects.equals(method.get(), last.keptBy.get())) {
-                last.keptBy = null;
+                last.keptBy = null; // The changes of an earlier attempt are not those of this one.
             } else {
-                last.maybeTemporary = before;
+                last.maybeTemporary = earlierTemporary; // Any record is about another method, and stays.
             }
         } catch (VirtualMachineError exhausted) {
             // Ignored, since the scope must end.
         }
     }
 
-    @Override
-    protected boolean areKeptBy(Method method, @Nullable Object[] arguments) {
-        Last last = LAST.get();
-        if (last.keptBy == null || !method.equals(last.keptBy.get())) {
-            return false;
-        }
-        if (last.maybeTemporary == null) {
-            return true;
-        }
-        Set<Object> written = Collections.newSetFromMap(new IdentityHashMap<>());
-        last.maybeTemporary.forEach(each -> written.add(each.get()));
-        Object[] roots = Arrays.stream(arguments).filter(Objects::nonNull).toArray();
-        return !Boolean.FALSE.equals(PathSearch.reaches(roots, each -> written.contains(each) || isOpaque(each)));
-    }
-
-    /** Returns whether an object can change others that a search does not find, as a callback or a view does. */
-    private static boolean isOpaque(Object object) {
-        Class<?> type = object.getClass();
-        Class<?> host = type.getNestHost();
-        boolean isView = host != type && (Map.class.isAssignableFrom(host) || Collection.class.isAssignableFrom(host));
-        return isView || type.isHidden() || PartLayout.of(object).role() == PartLayout.Role.CURSOR;
-    }
-
-    @Override
-    protected void keptBy(Method method) {
-        Last last = LAST.get();
-        last.keptBy = new WeakReference<>(method);
-        last.maybeTemporary = null;
-    }
-
-    @Override
-    protected boolean isInTransaction() {
-        return HeldLocks.current() != null;
-    }
-
-    /**
-     * Returns whether a scope may have changed state. The log also has the writes to temporary objects, such as the
-     * list that a query builds. Distinguishing them takes a search, which is made only if the call is late already. A
-     * scope does not know its arguments, so {@link #areKeptBy} searches those.
-     */
-    private static boolean mayHaveChanges(LogScope scope, Last last) {
+    /** Returns whether a scope has written anything. In a late call, also notes the writes that may be temporary. */
+    private static boolean mayHaveChanges(LogScope scope, Outcome last) {
         Object self = scope.receiver();
         try {
             if (scope.hasChangedTouchedPart()) {
@@ -99,9 +73,7 @@ final class TimedScopes extends KeptChanges {
             if (!new Writes(written).findsAny(scope)) {
                 return false;
             }
-            if (written.stream().noneMatch(Undo.class::isInstance)
-                    && !hasChangedReceiver(scope, self, written)
-                    && !scope.others().mayReach(written)) {
+            if (areOutsideOfReceivers(written, scope, self)) {
                 last.maybeTemporary = written.stream().map(WeakReference::new).toList();
             }
             return true;
@@ -110,7 +82,15 @@ final class TimedScopes extends KeptChanges {
         }
     }
 
-    /** A durable object knows its parts, even if they are too many for a search. */
+    private static boolean areOutsideOfReceivers(Set<Object> written, LogScope scope, Object self) {
+        // An Undo in the set stands for a changed object that its entry cannot identify.
+        boolean areAllIdentified = written.stream().noneMatch(Undo.class::isInstance);
+        return areAllIdentified
+                && !hasChangedReceiver(scope, self, written)
+                && !scope.others().mayReach(written);
+    }
+
+    /** Searches the receiver. If that cannot tell, a durable object still knows its parts, however many they are. */
     private static boolean hasChangedReceiver(LogScope scope, Object self, Set<Object> written) {
         Boolean found = PathSearch.reaches(self, written::contains);
         if (found != null) {
@@ -120,8 +100,44 @@ final class TimedScopes extends KeptChanges {
         return listener == null || listener.keeper() == null || listener.isReplicated() || scope.hasChangedReceiver();
     }
 
-    /** The record of one thread. Its references are weak, so that a pooled thread retains no class loader. */
-    private static final class Last {
+    @Override
+    protected boolean areKeptBy(Method method, @Nullable Object[] arguments) {
+        Outcome last = LAST.get();
+        if (last.keptBy == null || !method.equals(last.keptBy.get())) {
+            return false;
+        }
+        if (last.maybeTemporary == null) {
+            return true;
+        }
+        Set<Object> written = Collections.newSetFromMap(new IdentityHashMap<>());
+        last.maybeTemporary.forEach(each -> written.add(each.get()));
+        Object[] roots = Arrays.stream(arguments).filter(Objects::nonNull).toArray();
+        Boolean found = PathSearch.reaches(roots, each -> written.contains(each) || isOpaque(each));
+        return found == null || found; // Null if the search cannot tell.
+    }
+
+    /** Returns whether an object can change others that a search does not find, as a callback or a view does. */
+    private static boolean isOpaque(Object object) {
+        Class<?> type = object.getClass();
+        Class<?> host = type.getNestHost();
+        boolean isView = host != type && (Map.class.isAssignableFrom(host) || Collection.class.isAssignableFrom(host));
+        return isView || type.isHidden() || PartLayout.of(object).role() == PartLayout.Role.CURSOR;
+    }
+
+    @Override
+    protected void keptBy(Method method) {
+        Outcome last = LAST.get();
+        last.keptBy = new WeakReference<>(method);
+        last.maybeTemporary = null;
+    }
+
+    @Override
+    protected boolean isInTransaction() {
+        return HeldLocks.current() != null;
+    }
+
+    /** The last changes of one thread. Its references are weak, so that a pooled thread retains no class loader. */
+    private static final class Outcome {
         final Writes writes = new Writes(null);
 
         /** The method whose attempt has last ended with writes. */
@@ -135,7 +151,9 @@ final class TimedScopes extends KeptChanges {
 
     /** Finds the writes of a scope. An object that was copied as a precaution counts only if it has changed. */
     private static final class Writes implements ChangedObjects {
+        /** Collects the written objects; null to find out only whether there are any. */
         private final @Nullable Set<Object> objects;
+
         private boolean found;
 
         Writes(@Nullable Set<Object> objects) {

@@ -128,7 +128,10 @@ final class Touch {
         if (object instanceof CharSequence text) {
             return text.length() / PRIMITIVES_PER_REFERENCE;
         }
-        return object instanceof Collection<?> all ? all.size() : object instanceof Map<?, ?> map ? map.size() : 1;
+        if (object instanceof Collection<?> all) {
+            return all.size();
+        }
+        return object instanceof Map<?, ?> map ? map.size() : 1;
     }
 
     /**

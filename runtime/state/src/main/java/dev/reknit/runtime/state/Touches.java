@@ -17,8 +17,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the changes that one thread makes to durable objects through code without barriers: reflection, libraries, and
- * the JDK's mutable classes when they are reached through an index or a view.
+ * Finds the changes that one thread makes to durable objects through code without write barriers: reflection,
+ * libraries, and the JDK's mutable classes when they are reached through an index or a view. A <i>part</i> is an object
+ * in the state of a durable object, and is <i>unlocked</i> if this thread does not hold that object's lock.
  *
  * <p><b>Idea.</b> Before such code receives an object, woven code <i>touches</i> the object ({@link TouchLog}), which
  * copies the parts that the code can reach. A commit compares the parts with their copies, and appends an entry to the
@@ -45,21 +46,20 @@ final class Touches {
 
     private final UndoLog log;
 
-    /**
-     * A ring buffer of the objects that were most recently created or copied in the scope whose id is {@link
-     * #skippedEpoch}.
-     */
-    private final @Nullable Object[] skipped = new @Nullable Object[4];
+    // ---- caches that spare repeated work within one scope
 
-    /**
-     * The unwoven receivers whose retained parts were copied in the epoch {@code skippedEpoch}; null if there are none.
-     */
-    private @Nullable Set<Object> searched;
-
-    /** The epoch for which {@code skipped} and {@code searched} are valid; 0 if they are unused. */
+    /** The epoch (id) of the scope for which these caches are valid; 0 if they are unused. */
     private long skippedEpoch;
 
+    /** A ring buffer of the objects that were most recently created or copied, and so need no further copy. */
+    private final @Nullable Object[] skipped = new @Nullable Object[4];
+
     private int nextSkipped;
+
+    /** The unwoven receivers whose retained parts were copied; null if there are none. */
+    private @Nullable Set<Object> searched;
+
+    // ---- the running call
 
     /** The locked durable objects, as of the last touch. */
     private final List<StateParts> lockedStates = new ArrayList<>(0);
@@ -72,54 +72,14 @@ final class Touches {
     /** Whether the outermost call has handed work to another thread. */
     private boolean forked;
 
-    /** How much the current touch has copied. */
+    /** How much the running {@link #walk} has copied, as measured by {@link Touch#size}. */
     private long copyCost;
 
     Touches(UndoLog log) {
         this.log = log;
     }
 
-    // ---- objects that need no further copy
-
-    /** Notes that an object needs no copy in the innermost scope. */
-    void skip(Object object) {
-        resetIfNewEpoch();
-        skipped[nextSkipped++ & (skipped.length - 1)] = object;
-    }
-
-    private void resetIfNewEpoch() {
-        if (skippedEpoch != log.epoch()) {
-            clearSkipped();
-            skippedEpoch = log.epoch();
-        }
-    }
-
-    /** Forgets which objects need no copy, and which holders were searched. */
-    void clearSkipped() {
-        searched = null;
-        Arrays.fill(skipped, null);
-    }
-
-    private boolean isSkipped(Object object) {
-        for (Object each : skipped) {
-            if (each == object) {
-                return skippedEpoch == log.epoch();
-            }
-        }
-        return false;
-    }
-
-    // ---- touching
-
-    /**
-     * Returns the array behind a buffer, or the collection behind a stored view. Returns any other object unchanged.
-     */
-    static Object storage(Object object) {
-        if (object instanceof Collection || object instanceof Map) {
-            return StoredViews.sourceOf(object);
-        }
-        return object instanceof Buffer buffer && buffer.hasArray() ? buffer.array() : object;
-    }
+    // ---- touching the parts of locked objects
 
     /** Copies the parts that code without barriers could change, to the given depth, if it receives the target. */
     void touch(Object target, Depth depth) {
@@ -128,16 +88,17 @@ final class Touches {
             return;
         }
         Role role = PartLayout.of(object).role();
-        // Containers and cursors matter only if the code can reach their contents, that is, at Depth.ALL.
-        if (role == Role.IGNORED || (depth != Depth.ALL && (role == Role.CONTAINER || role == Role.CURSOR))) {
+        boolean onlyContentsMatter = role == Role.CONTAINER || role == Role.CURSOR;
+        if (role == Role.IGNORED || (onlyContentsMatter && depth != Depth.ALL)) {
             return;
         }
-        LogScope scope = log.scope(log.depth() - 1);
+        LogScope scope = innermostScope();
         touchUnlocked(object, /* unwraps= */ depth == Depth.ALL);
-        // A library object is copied with its internals, once in a scope.
+        // A library object is copied with its internals.
         boolean withInternals =
                 depth != Depth.ALL && role == Role.UNWOVEN && Libraries.hasLibraryState(object.getClass());
-        if ((depth == Depth.OBJECT || withInternals) && (isCopied(scope, object) || scope.hasTouched(object))) {
+        boolean isCopiedOncePerScope = depth == Depth.OBJECT || withInternals;
+        if (isCopiedOncePerScope && (isCopied(scope, object) || scope.hasTouched(object))) {
             skip(object);
         } else if (refreshLockedStates() && mayLeadToPart(object, role, depth)) {
             UndoLog paused = UndoLog.pause();
@@ -150,141 +111,14 @@ final class Touches {
     }
 
     /**
-     * Copies the part of the state that a library's collection may be a view of. A view that is an instance of an inner
-     * class is restored together with that part.
+     * Returns the array behind a buffer, or the collection behind a stored view. Returns any other object unchanged.
      */
-    void touchView(Object view) {
-        Object outer = Libraries.outerOf(view);
-        if (outer != null
-                && (log.scope(log.depth() - 1).hasCopied(outer)
-                        || (refreshLockedStates() && StateParts.isKnown(lockedStates, outer)))) {
-            log.copy(view);
-        } else {
-            touchKept(view);
+    static Object storage(Object object) {
+        if (object instanceof Collection || object instanceof Map) {
+            return StoredViews.sourceOf(object);
         }
+        return object instanceof Buffer buffer && buffer.hasArray() ? buffer.array() : object;
     }
-
-    /**
-     * Copies an unmarked part of a durable object that this atomic or journaled call has not locked, so that the commit
-     * finds its change.
-     *
-     * @param unwraps whether the object may instead be a collection or another {@linkplain Wrappers wrapper} of such
-     *     parts
-     */
-    void touchUnlocked(@Nullable Object object, boolean unwraps) {
-        // Only an untracked object that is no known part of a locked state is looked up. The thread must be in a call
-        // on a durable object or in a transaction, and not in a command.
-        if (!PartOwners.isUsed()
-                || object == null
-                || !Wrappers.mayHoldUntracked(object)
-                || !(refreshLockedStates() || log.unit() != null)
-                || StateParts.isKnown(lockedStates, object)
-                || isInJournaledCall()) {
-            return;
-        }
-        UndoLog paused = UndoLog.pause();
-        try {
-            if (!copyUnlocked(object) && unwraps) {
-                log.scope(log.depth() - 1).touches().wrappers().offer(object, Integer.MAX_VALUE, this::copyUnlocked);
-            }
-        } finally {
-            UndoLog.resume(paused);
-        }
-    }
-
-    /** Copies an object and the unmarked ones behind it, if it has an unlocked owner. Returns whether it has one. */
-    private boolean copyUnlocked(Object object) {
-        List<StateParts> found = PartOwners.unlocked(object);
-        Object root = found.isEmpty() ? null : found.get(0).root();
-        LogScope scope = log.scope(log.depth() - 1);
-        if (root != null && !scope.hasCopied(object) && !scope.touches().contains(object)) {
-            UnlockedUse use = new UnlockedUse(found.get(0), InstanceLock.of(root));
-            log.afterwards(() -> log.afterwards(use::end)); // After the tasks that report the changes.
-            try {
-                PartWalk walk = new PartWalk(
-                        found,
-                        Depth.UNTRACKED,
-                        Set.of(),
-                        (part, layout, certain) -> scope.touches().addUnlocked(part, layout.forWalk(part), use));
-                walk.from(object, /* isPart= */ true);
-                if (walk.work() >= EXPENSIVE) {
-                    use.owner().reportExpensive(callerFrame(), walk.work());
-                }
-            } catch (StateCaptureException changing) {
-                // Another thread is changing the part. A call that only reads it must not fail for that.
-                log.afterwards(() -> use.owner().watch(object));
-            }
-        }
-        return root != null;
-    }
-
-    /** Copies the parts to which an unwoven object or class has retained references. */
-    void touchKept(Object holder) {
-        if (!KeptParts.mayBeIn(holder)
-                || !refreshLockedStates()
-                || StateParts.isKnown(lockedStates, holder)
-                || !markSearched(holder)) {
-            return;
-        }
-        List<Object> parts;
-        UndoLog paused = UndoLog.pause();
-        try {
-            parts = KeptParts.in(holder, lockedStates);
-        } finally {
-            UndoLog.resume(paused);
-        }
-        for (Object each : parts) {
-            touch(each, Depth.OBJECT);
-        }
-        if (parts.size() >= EXPENSIVE) {
-            lockedStates.get(0).reportExpensive(callerFrame(), parts.size());
-        }
-    }
-
-    /**
-     * Discards the search results. Called when code changes an untracked object, because the change may make a part
-     * reachable from a service.
-     */
-    void forgetSearches() {
-        searched = null;
-    }
-
-    /** Notes that a holder is searched in this epoch. Returns false if it has been searched already. */
-    private boolean markSearched(Object holder) {
-        resetIfNewEpoch();
-        if (searched == null) {
-            searched = Collections.newSetFromMap(new IdentityHashMap<>(2));
-        }
-        return searched.add(holder);
-    }
-
-    // ---- work on other threads
-
-    /** Notes that the call hands work to another thread, whose writes this log does not receive. */
-    void forking() {
-        forked = true;
-    }
-
-    /** Called before the call waits for another thread, which may be doing work that the call has forked. */
-    void joining() {
-        if (forked) {
-            compareAllAtCommit();
-        }
-    }
-
-    /** Notes that the call may change any part without a touch. */
-    void compareAllAtCommit() {
-        if (refreshLockedStates()) {
-            for (StateParts each : lockedStates) {
-                // markJoined requests the full comparison, and returns true the first time.
-                if (each.markJoined() && each.size() >= EXPENSIVE) {
-                    each.reportExpensive(callerFrame(), each.size());
-                }
-            }
-        }
-    }
-
-    // ---- walking the state
 
     /** Returns false for objects that cannot lead to a part, so that calls on services and caches need no traversal. */
     private boolean mayLeadToPart(Object object, Role role, Depth depth) {
@@ -329,7 +163,7 @@ final class Touches {
         if (covered.isEmpty()) {
             if (depth == Depth.ALL && hasSeenAllRoots(walk)) {
                 touches.cover(walk.seen(), lockedStates.size());
-            } else if (walk.isOpaque() || (depth == Depth.ALL && exceedsCostOfFullWalk(touches.addWork(work) - work))) {
+            } else if (walk.isOpaque() || (depth == Depth.ALL && isFullWalkCheaper(touches, work))) {
                 PartWalk whole = new PartWalk(lockedStates, Depth.ALL, covered, copy);
                 lockedStates.forEach(each -> whole.from(each.root(), /* isPart= */ true));
                 touches.cover(whole.seen(), lockedStates.size());
@@ -350,9 +184,14 @@ final class Touches {
         return true;
     }
 
-    private boolean exceedsCostOfFullWalk(long work) {
-        return work > EXPENSIVE
-                && work > lockedStates.stream().mapToLong(StateParts::cost).sum();
+    /** Adds a walk's work to the scope's total. Returns whether the earlier walks have cost more than a full one. */
+    private boolean isFullWalkCheaper(ScopeTouches touches, long work) {
+        long earlierWork = touches.addWork(work) - work;
+        return earlierWork > EXPENSIVE && earlierWork > costOfFullWalk();
+    }
+
+    private long costOfFullWalk() {
+        return lockedStates.stream().mapToLong(StateParts::cost).sum();
     }
 
     /** Describes the stack frame of the application code that called the barrier. */
@@ -364,6 +203,136 @@ final class Touches {
                         .findFirst())
                 .map(each -> each.toStackTraceElement().toString().replace("reknit$scoped$", ""))
                 .orElse("an unknown place");
+    }
+
+    // ---- touching the parts behind the views and services of libraries
+
+    /**
+     * Copies the part of the state that a library's collection may be a view of. A view that is an instance of an inner
+     * class is restored together with that part.
+     */
+    void touchView(Object view) {
+        Object outer = Libraries.outerOf(view);
+        if (outer != null && (innermostScope().hasCopied(outer) || isKnownPart(outer))) {
+            log.copy(view);
+        } else {
+            touchKept(view);
+        }
+    }
+
+    private boolean isKnownPart(Object object) {
+        return refreshLockedStates() && StateParts.isKnown(lockedStates, object);
+    }
+
+    /** Copies the parts to which an unwoven object or class has retained references. */
+    void touchKept(Object holder) {
+        if (!KeptParts.mayBeIn(holder)
+                || !refreshLockedStates()
+                || StateParts.isKnown(lockedStates, holder)
+                || !markSearched(holder)) {
+            return;
+        }
+        List<Object> parts;
+        UndoLog paused = UndoLog.pause();
+        try {
+            parts = KeptParts.in(holder, lockedStates);
+        } finally {
+            UndoLog.resume(paused);
+        }
+        for (Object each : parts) {
+            touch(each, Depth.OBJECT);
+        }
+        if (parts.size() >= EXPENSIVE) {
+            lockedStates.get(0).reportExpensive(callerFrame(), parts.size());
+        }
+    }
+
+    // ---- touching the parts of unlocked objects
+
+    /**
+     * Copies an unmarked part of a durable object that this atomic or journaled call has not locked, so that the commit
+     * finds its change.
+     *
+     * @param unwraps whether the object may instead be a collection or another {@linkplain Wrappers wrapper} of such
+     *     parts
+     */
+    void touchUnlocked(@Nullable Object object, boolean unwraps) {
+        if (!PartOwners.isUsed() || object == null || !needsOwnerLookup(object)) {
+            return;
+        }
+        UndoLog paused = UndoLog.pause();
+        try {
+            if (!copyUnlocked(object) && unwraps) {
+                innermostScope().touches().wrappers().offer(object, Integer.MAX_VALUE, this::copyUnlocked);
+            }
+        } finally {
+            UndoLog.resume(paused);
+        }
+    }
+
+    private boolean needsOwnerLookup(Object object) {
+        if (!Wrappers.mayHoldUntracked(object)) {
+            return false;
+        }
+        boolean isInDurableCallOrTransaction = refreshLockedStates() || log.unit() != null;
+        return isInDurableCallOrTransaction && !StateParts.isKnown(lockedStates, object) && !isInJournaledCall();
+    }
+
+    /** Copies an object and the unmarked ones behind it, if it has an unlocked owner. Returns whether it has one. */
+    private boolean copyUnlocked(Object object) {
+        List<StateParts> owners = PartOwners.unlocked(object);
+        Object root = owners.isEmpty() ? null : owners.get(0).root();
+        LogScope scope = innermostScope();
+        if (root == null) {
+            return false;
+        }
+        if (!scope.hasCopied(object) && !scope.touches().contains(object)) {
+            UnlockedUse use = new UnlockedUse(owners.get(0), InstanceLock.of(root));
+            log.afterwards(() -> log.afterwards(use::end)); // After the tasks that report the changes.
+            walkUnlocked(scope, object, owners, use);
+        }
+        return true;
+    }
+
+    private void walkUnlocked(LogScope scope, Object object, List<StateParts> owners, UnlockedUse use) {
+        try {
+            PartWalk.Visitor copy =
+                    (part, layout, certain) -> scope.touches().addUnlocked(part, layout.forWalk(part), use);
+            PartWalk walk = new PartWalk(owners, Depth.UNTRACKED, Set.of(), copy);
+            walk.from(object, /* isPart= */ true);
+            if (walk.work() >= EXPENSIVE) {
+                use.owner().reportExpensive(callerFrame(), walk.work());
+            }
+        } catch (StateCaptureException changing) {
+            // Another thread is changing the part. A call that only reads it must not fail for that.
+            log.afterwards(() -> use.owner().watch(object));
+        }
+    }
+
+    // ---- work on other threads
+
+    /** Notes that the call hands work to another thread, whose writes this log does not receive. */
+    void forking() {
+        forked = true;
+    }
+
+    /** Called before the call waits for another thread, which may be doing work that the call has forked. */
+    void joining() {
+        if (forked) {
+            compareAllAtCommit();
+        }
+    }
+
+    /** Notes that the call may change any part without a touch. */
+    void compareAllAtCommit() {
+        if (refreshLockedStates()) {
+            for (StateParts each : lockedStates) {
+                // markJoined requests the full comparison, and returns true the first time.
+                if (each.markJoined() && each.size() >= EXPENSIVE) {
+                    each.reportExpensive(callerFrame(), each.size());
+                }
+            }
+        }
     }
 
     // ---- deciding whether an object is a part
@@ -398,7 +367,67 @@ final class Touches {
         }
     }
 
-    // ---- the running call
+    // ---- the caches
+
+    /** Notes that an object needs no copy in the innermost scope. */
+    void skip(Object object) {
+        resetIfNewEpoch();
+        skipped[nextSkipped++ & (skipped.length - 1)] = object;
+    }
+
+    private boolean isSkipped(Object object) {
+        for (Object each : skipped) {
+            if (each == object) {
+                return skippedEpoch == log.epoch();
+            }
+        }
+        return false;
+    }
+
+    /** Notes that a holder is searched in this epoch. Returns false if it has been searched already. */
+    private boolean markSearched(Object holder) {
+        resetIfNewEpoch();
+        if (searched == null) {
+            searched = Collections.newSetFromMap(new IdentityHashMap<>(2));
+        }
+        return searched.add(holder);
+    }
+
+    /**
+     * Discards the search results. Called when code changes an untracked object, because the change may make a part
+     * reachable from a service.
+     */
+    void forgetSearches() {
+        searched = null;
+    }
+
+    private void resetIfNewEpoch() {
+        if (skippedEpoch != log.epoch()) {
+            clearSkipped();
+            skippedEpoch = log.epoch();
+        }
+    }
+
+    /** Forgets which objects need no copy, and which holders were searched. */
+    void clearSkipped() {
+        searched = null;
+        Arrays.fill(skipped, null);
+    }
+
+    /** Resets the per-scope caches. Called when a scope has ended. */
+    void closed() {
+        forked &= log.depth() > 0;
+        if (skippedEpoch != 0) {
+            clearSkipped();
+            skippedEpoch = 0;
+        }
+        if (log.depth() == 0 && (callToken != null || !lockedStates.isEmpty())) {
+            lockedStates.clear();
+            callToken = null;
+        }
+    }
+
+    // ---- queries about the running call
 
     /**
      * Returns whether this thread is within a call that is logged as a command. Calls that log effects do not count.
@@ -408,6 +437,10 @@ final class Touches {
                 || (log.depth() > 1
                         && refreshLockedStates()
                         && lockedStates.get(0).isInJournaledCall());
+    }
+
+    private LogScope innermostScope() {
+        return log.scope(log.depth() - 1);
     }
 
     private Object callToken() {
@@ -437,19 +470,6 @@ final class Touches {
         StateParts parts = listener == null ? null : listener.parts();
         if (parts != null) {
             lockedStates.add(parts);
-        }
-    }
-
-    /** Resets the per-scope caches. Called when a scope has ended. */
-    void closed() {
-        forked &= log.depth() > 0;
-        if (skippedEpoch != 0) {
-            clearSkipped();
-            skippedEpoch = 0;
-        }
-        if (log.depth() == 0 && (callToken != null || !lockedStates.isEmpty())) {
-            lockedStates.clear();
-            callToken = null;
         }
     }
 }
