@@ -27,7 +27,12 @@ public final class ArrayLog {
      */
     private static final int ELEMENT_COST = 256;
 
+    /** A range of up to this many elements is always logged element by element. */
+    private static final int MAX_SHORT_RANGE = 4;
+
     private ArrayLog() {}
+
+    // ---- barriers
 
     /** Called before {@code array[index] = ...}, for any element type. */
     public static void write(@Nullable Object array, int index, UndoLog log) {
@@ -51,9 +56,9 @@ public final class ArrayLog {
             return;
         }
         // The choice between a whole copy and element entries affects the hash of a replayable call, which must match
-        // the hash that was stored for that call. So within a replayable call, any range of more than four elements is
-        // saved as a whole copy.
-        if (count > 4 && (count > length / ELEMENT_COST || log.isInRepeatable())) {
+        // the hash that was stored for that call. So within a replayable call, every longer range is saved as a whole
+        // copy.
+        if (count > MAX_SHORT_RANGE && (count > length / ELEMENT_COST || log.isInRepeatable())) {
             all(array, log);
         } else {
             for (int i = from; i < from + count; i++) {
@@ -122,6 +127,8 @@ public final class ArrayLog {
         }
     }
 
+    // ---- writing entries
+
     private static void save(Object array, int index, UndoLog log, ArrayMarks.Save save) {
         switch (save) {
             case NOTHING -> {}
@@ -153,6 +160,8 @@ public final class ArrayLog {
         log.arrays().copied(array);
     }
 
+    // ---- the replay hash
+
     /** Adds an element's value to the hash that checks a replay, or notes that the hash omits this write. */
     static void report(Object array, int index, WrittenValues to) {
         if (to.follows(array)) {
@@ -170,12 +179,17 @@ public final class ArrayLog {
             return;
         }
         for (int i = 0; i < length; i++) {
-            if (array instanceof Object[] references
-                    ? references[i] != ((Object[]) before)[i]
-                    : bitsAt(array, i) != bitsAt(before, i)) {
+            if (differsAt(array, before, i)) {
                 reportElement(array, i, to);
             }
         }
+    }
+
+    private static boolean differsAt(Object array, Object before, int index) {
+        if (array instanceof Object[] references) {
+            return references[index] != ((Object[]) before)[index];
+        }
+        return bitsAt(array, index) != bitsAt(before, index);
     }
 
     private static void reportElement(Object array, int index, WrittenValues to) {
@@ -185,6 +199,8 @@ public final class ArrayLog {
             to.element(index, null, bitsAt(array, index));
         }
     }
+
+    // ---- arrays of any element type
 
     static Object copyOf(Object array) {
         if (array instanceof Object[] references) {
@@ -240,6 +256,8 @@ public final class ArrayLog {
             ((float[]) array)[index] = Float.intBitsToFloat((int) bits);
         }
     }
+
+    // ---- undoing entries
 
     /** An entry whose last reference is the array. */
     private abstract static class ArrayUndo extends Undo {

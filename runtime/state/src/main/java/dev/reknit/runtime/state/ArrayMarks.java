@@ -33,6 +33,9 @@ final class ArrayMarks {
     /** The approximate size of an element's entry, in bytes. */
     private static final int ENTRY_BYTES = 32;
 
+    /** Higher than every epoch. */
+    private static final long NOT_COPIED = Long.MAX_VALUE;
+
     private final UndoLog log;
     private IdentityHashMap<Object, Usage> usages = new IdentityHashMap<>();
 
@@ -55,6 +58,7 @@ final class ArrayMarks {
 
     /** How much of one array one scope has logged. */
     private static final class Usage {
+        /** The scope that this usage belongs to; changes when it passes to the enclosing scope. */
         long epoch;
 
         /** How many elements may be logged one by one. */
@@ -63,8 +67,8 @@ final class ArrayMarks {
         /** How many elements have been logged. */
         int elements;
 
-        /** The epoch in which the array was copied, or {@code Long.MAX_VALUE}. */
-        long copiedIn = Long.MAX_VALUE;
+        /** The epoch in which the array was copied, or {@code NOT_COPIED}. */
+        long copiedIn = NOT_COPIED;
 
         /** The usage of the same array in an enclosing scope, or null. */
         final @Nullable Usage outer;
@@ -79,7 +83,7 @@ final class ArrayMarks {
         }
 
         boolean isCopied() {
-            return copiedIn < Long.MAX_VALUE;
+            return copiedIn < NOT_COPIED;
         }
 
         /** Returns whether logging another element would take more memory than copying the array. */
@@ -95,6 +99,8 @@ final class ArrayMarks {
         WHOLE
     }
 
+    // ---- writes
+
     /** The fast path: returns true if the array is known to have a full copy in this epoch. */
     boolean isSaved(Object array, long epoch) {
         return array == lastCopied && epoch == lastCopiedEpoch;
@@ -102,7 +108,8 @@ final class ArrayMarks {
 
     /** Notes the write of one element. */
     Save beforeElementWrite(Object array, int length, long epoch) {
-        Usage usage = usage(array, epoch, length <= SMALL ? 0 : (int) ((long) length * size(array) / ENTRY_BYTES));
+        int budget = length <= SMALL ? 0 : (int) ((long) length * bytesPerElement(array) / ENTRY_BYTES);
+        Usage usage = usage(array, epoch, budget);
         if (usage.isCopied() || usage.isOverBudget()) {
             return wholeUnlessCopied(usage, array, epoch);
         }
@@ -111,8 +118,7 @@ final class ArrayMarks {
         return Save.ELEMENT;
     }
 
-    /** How many bytes an element takes. */
-    private static int size(Object array) {
+    private static int bytesPerElement(Object array) {
         if (array instanceof long[] || array instanceof double[]) {
             return Long.BYTES;
         }
@@ -124,7 +130,7 @@ final class ArrayMarks {
 
     /** Notes that anything in the array may be written. */
     Save all(Object array, long epoch) {
-        return wholeUnlessCopied(usage(array, epoch, 0), array, epoch);
+        return wholeUnlessCopied(usage(array, epoch, /* budget= */ 0), array, epoch);
     }
 
     private Save wholeUnlessCopied(Usage usage, Object array, long epoch) {
@@ -144,12 +150,37 @@ final class ArrayMarks {
         cacheLastCopied(array, usage.epoch);
     }
 
+    private void cacheLastCopied(Object array, long epoch) {
+        lastCopied = array;
+        lastCopiedEpoch = epoch;
+    }
+
+    /** Disables the fast path for the next write, even if its array is saved. */
+    void forgetLast() {
+        lastCopied = null;
+    }
+
+    /** Returns the array's usage in a scope, creating it if needed. Discards the usages of scopes that have ended. */
+    private Usage usage(Object array, long epoch, int budget) {
+        Usage usage = usages.get(array);
+        while (usage != null && usage.epoch != epoch && !log.isOpen(usage.epoch)) {
+            usage = usage.outer;
+        }
+        if (usage == null || usage.epoch != epoch) {
+            usage = new Usage(epoch, budget, usage);
+        }
+        usages.put(array, usage);
+        return usage;
+    }
+
+    // ---- arrays that are passed to unwoven code
+
     /**
      * Records that the array is passed to unwoven code. Returns whether this is the first time that the array is passed
      * with its current elements.
      */
     boolean expose(Object array, long epoch) {
-        Usage usage = usage(array, epoch, 0);
+        Usage usage = usage(array, epoch, /* budget= */ 0);
         boolean first = usage.exposedIn != epoch;
         usage.exposedIn = epoch;
         return first;
@@ -161,6 +192,8 @@ final class ArrayMarks {
             each.exposedIn = 0;
         }
     }
+
+    // ---- the end of a scope
 
     /** Returns the number of entries that were made for arrays and their elements. */
     int entryCount() {
@@ -190,16 +223,6 @@ final class ArrayMarks {
         return usage != null && usage.epoch == toEpoch && usage.copiedIn < log.scopeEpoch();
     }
 
-    /**
-     * Makes full copies, for the enclosing scope, of the arrays whose element budget nested calls have used up. This
-     * happens between the calls, so that the entries of a call do not depend on its enclosing scopes.
-     */
-    void copyOverBudget() {
-        while (!overBudget.isEmpty()) {
-            ArrayLog.whole(overBudget.remove(overBudget.size() - 1), log);
-        }
-    }
-
     /** Returns the enclosing scope's usage, with this one added; if it has none, this one becomes it. */
     private static Usage mergeIntoEnclosing(Usage usage, long toEpoch) {
         Usage outer = usage.outer;
@@ -214,27 +237,14 @@ final class ArrayMarks {
         return outer;
     }
 
-    private void cacheLastCopied(Object array, long epoch) {
-        lastCopied = array;
-        lastCopiedEpoch = epoch;
-    }
-
-    /** Returns the array's usage in a scope, creating it if needed. Discards the usages of scopes that have ended. */
-    private Usage usage(Object array, long epoch, int budget) {
-        Usage usage = usages.get(array);
-        while (usage != null && usage.epoch != epoch && !log.isOpen(usage.epoch)) {
-            usage = usage.outer;
+    /**
+     * Makes full copies, for the enclosing scope, of the arrays whose element budget nested calls have used up. This
+     * happens between the calls, so that the entries of a call do not depend on its enclosing scopes.
+     */
+    void copyOverBudget() {
+        while (!overBudget.isEmpty()) {
+            ArrayLog.whole(overBudget.remove(overBudget.size() - 1), log);
         }
-        if (usage == null || usage.epoch != epoch) {
-            usage = new Usage(epoch, budget, usage);
-        }
-        usages.put(array, usage);
-        return usage;
-    }
-
-    /** Disables the fast path for the next write, even if its array is saved. */
-    void forgetLast() {
-        lastCopied = null;
     }
 
     void clear() {
