@@ -265,7 +265,7 @@ public abstract class StateParts {
         return PartOwners.isUsed();
     }
 
-    /** Returns the durable objects that may {@linkplain #own own} a part; none if this thread has locked one of them. */
+    /** Returns the durable objects that may {@linkplain #own own} a part; none if this thread has locked one. */
     @Internal
     public static List<Object> unlockedOwners(Object part) {
         return PartOwners.unlocked(part).stream()

@@ -57,6 +57,11 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
         sizedByVersion = TableLength.dependsOnVersion(0, size);
     }
 
+    /** Returns the number of entries. */
+    abstract int count();
+
+    // ---- insertions, and the length of the table
+
     /** Returns the length of the hash table, or {@link TableLength#UNKNOWN}. */
     final int tableLength() {
         return hasDefaultLoad ? length : TableLength.UNKNOWN;
@@ -66,71 +71,6 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
     final void notePutAll(int incoming) {
         sizedByVersion |= TableLength.dependsOnVersion(length, incoming);
         setLength(TableLength.afterPutAll(length, incoming));
-    }
-
-    /** Notes the size after an insertion. */
-    final void noteInsertion(int newSize) {
-        anyAdded = true;
-        setLength(TableLength.afterPut(length, newSize));
-    }
-
-    /** Returns, and resets, whether a key was added. */
-    final boolean takeAdded() {
-        boolean any = anyAdded;
-        if (any) {
-            anyAdded = false;
-        }
-        return any;
-    }
-
-    private void setLength(int newLength) {
-        grown |= TableLength.differs(length, newLength);
-        length = newLength;
-        steady = false;
-    }
-
-    /** Returns whether a process that loads the table from a store iterates in the same order. */
-    @Override
-    final boolean hasSteadyOrder() {
-        if (!steady && count() > 1) {
-            steady = !sizedByVersion
-                    && count() <= BinOrder.MAX_ENTRIES
-                    && IterationOrder.isSteady(Arrays.asList(keys()), Math.abs(tableLength()));
-            return steady;
-        }
-        return true;
-    }
-
-    /** Removes an entry in a rollback. The table does not shrink, so its order may differ from before the call. */
-    @Override
-    final void undoInsertion(@Nullable Object key) {
-        remove(key);
-        // Report a small table that is now longer than its entries need: a replay would not have grown it.
-        if (grown && count() <= BinOrder.MAX_ENTRIES && (count() == 0 || TableLength.hasRoom(length / 2, count()))) {
-            grown = false;
-            Keeper.reordered(collection());
-        }
-    }
-
-    /** Restores an entry in a rollback. A removed entry returns at the end of its bin, which may change the order. */
-    @Override
-    final void restoreEntry(@Nullable K key, @Nullable V value) {
-        int oldSize = count();
-        put(key, value);
-        steady = false;
-        // A restored value moves nothing, a single entry has only one order, and a large table is never steady.
-        if (count() > oldSize && oldSize > 0 && oldSize < BinOrder.MAX_ENTRIES) {
-            anyAdded = true;
-            Keeper.reordered(collection());
-        }
-    }
-
-    /**
-     * Returns whether the table has exceeded its threshold without growing: {@code computeIfAbsent} and similar methods
-     * leave the resize to the next insertion.
-     */
-    final boolean isResizePending(int oldSize, int newSize) {
-        return newSize > oldSize && !TableLength.hasRoom(length, newSize);
     }
 
     /**
@@ -150,13 +90,86 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
         }
     }
 
-    /** Returns whether the size has crossed the threshold of any power-of-two table length. */
-    final boolean mayHaveGrown(int oldSize, int newSize) {
-        // The thresholds are 1, and 3 times a power of two. Compare with the highest one below the new size.
-        return newSize > oldSize
-                && (!hasDefaultLoad || oldSize <= 1 || 3 * Integer.highestOneBit((newSize - 1) / 3) >= oldSize);
+    /** Notes the size after an insertion. */
+    final void noteInsertion(int newSize) {
+        anyAdded = true;
+        setLength(TableLength.afterPut(length, newSize));
     }
 
-    /** Returns the number of entries. */
-    abstract int count();
+    private void setLength(int newLength) {
+        grown |= TableLength.differs(length, newLength);
+        length = newLength;
+        steady = false;
+    }
+
+    /** Returns whether the size has crossed the threshold of any power-of-two table length. */
+    final boolean mayHaveGrown(int oldSize, int newSize) {
+        if (newSize <= oldSize) {
+            return false;
+        }
+        // With the default load factor, the thresholds are 1, and 3 times a power of two.
+        int highestThresholdBelow = 3 * Integer.highestOneBit((newSize - 1) / 3);
+        return !hasDefaultLoad || oldSize <= 1 || oldSize <= highestThresholdBelow;
+    }
+
+    /**
+     * Returns whether the table has exceeded its threshold without growing: {@code computeIfAbsent} and similar methods
+     * leave the resize to the next insertion.
+     */
+    final boolean isResizePending(int oldSize, int newSize) {
+        return newSize > oldSize && !TableLength.hasRoom(length, newSize);
+    }
+
+    /** Returns, and resets, whether a key was added. */
+    final boolean takeAdded() {
+        boolean any = anyAdded;
+        if (any) {
+            anyAdded = false;
+        }
+        return any;
+    }
+
+    // ---- iteration
+
+    /** Returns whether a process that loads the table from a store iterates in the same order. */
+    @Override
+    final boolean hasSteadyOrder() {
+        if (steady || count() <= 1) {
+            return true;
+        }
+        steady = !sizedByVersion
+                && count() <= BinOrder.MAX_ENTRIES
+                && IterationOrder.isSteady(Arrays.asList(keys()), Math.abs(tableLength()));
+        return steady;
+    }
+
+    // ---- rollback
+
+    /** Removes an entry in a rollback. The table does not shrink, so its order may differ from before the call. */
+    @Override
+    final void undoInsertion(@Nullable Object key) {
+        remove(key);
+        if (grown && isSmallAndOversized()) { // A replay would not have grown the table.
+            grown = false;
+            Keeper.reordered(collection());
+        }
+    }
+
+    /** Returns whether this is a small table that is longer than its entries need. */
+    private boolean isSmallAndOversized() {
+        return count() <= BinOrder.MAX_ENTRIES && (count() == 0 || TableLength.hasRoom(length / 2, count()));
+    }
+
+    /** Restores an entry in a rollback. A removed entry returns at the end of its bin, which may change the order. */
+    @Override
+    final void restoreEntry(@Nullable K key, @Nullable V value) {
+        int oldSize = count();
+        put(key, value);
+        steady = false;
+        // A restored value moves nothing, a single entry has only one order, and a large table is never steady.
+        if (count() > oldSize && oldSize > 0 && oldSize < BinOrder.MAX_ENTRIES) {
+            anyAdded = true;
+            Keeper.reordered(collection());
+        }
+    }
 }

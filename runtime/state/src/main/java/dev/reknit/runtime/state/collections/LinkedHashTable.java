@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * false, so that no entry is logged.
  */
 final class LinkedHashTable<K, V> extends OrderedContents<K> {
+    /** As returned by {@link LinkIndex#indexOf} for an entry that it lacks. */
+    private static final int UNKNOWN_INDEX = -1;
+
     private HashMap<K, Link<K, V>> table;
     private @Nullable Link<K, V> head;
     private @Nullable Link<K, V> tail;
@@ -225,7 +228,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
 
     // ---- rollback
 
-    /** Restores an entry's value and position. */
+    /** Restores an entry's value and position. The table may meanwhile have other links for the same keys. */
     void restore(Link<K, V> link, V value, @Nullable Link<K, V> successor) {
         link.value = value;
         Link<K, V> present = table.get(link.key);
@@ -235,8 +238,9 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         }
         present.value = value;
         Link<K, V> next = successor == null ? null : table.get(successor.key);
-        // Relink an entry that is out of place. An unlinked entry has no successor either, so check the tail too.
-        if (present.after != next || (next == null && tail != present)) {
+        // An unlinked entry has no successor either, so check the tail too.
+        boolean isInPlace = present.after == next && (next != null || tail == present);
+        if (!isInPlace) {
             unlink(present);
             link(present, next);
             modCount++;
@@ -319,7 +323,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         if (to == null) {
             return;
         }
-        int at = -1;
+        int at = UNKNOWN_INDEX;
         try {
             if (to.canRecord() && updateIndex(link, added - removed)) {
                 // Use the recorder's size: in the middle of a move, the table still counts the unlinked entry.
@@ -342,18 +346,26 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
      */
     private boolean updateIndex(Link<K, V> link, int growth) {
         LinkIndex known = index;
-        if (known == null || growth == 0 || (growth > 0 ? known.add(link) : known.remove(link))) {
+        if (known == null || growth == 0) {
+            return true;
+        }
+        boolean isUpdated = growth > 0 ? known.add(link) : known.remove(link);
+        if (isUpdated) {
             return true;
         }
         index = null;
         return link == head || link == tail;
     }
 
+    /** Returns the index of an entry in a list of this size; null stands for the end of the list. */
     private int indexOf(@Nullable Link<K, V> link, int size) {
         if (link == null) {
             return size;
         }
-        return link == head ? 0 : link == tail ? size - 1 : index().indexOf(link);
+        if (link == head) {
+            return 0;
+        }
+        return link == tail ? size - 1 : index().indexOf(link);
     }
 
     private LinkIndex index() {
@@ -372,7 +384,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
 
     /** Passes a range of the keys to the recorder, each followed by its value if requested. */
     void read(int from, int count, boolean withValues, Consumer<@Nullable Object> to) {
-        Link<?, ?> next = from == 0 ? head : from + count == size() ? fromTail(count) : index().get(from);
+        Link<?, ?> next = firstOfRange(from, count);
         for (int i = 0; i < count; i++) {
             Link<?, ?> link = Objects.requireNonNull(next);
             to.accept(link.key);
@@ -381,6 +393,14 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
             }
             next = link.after;
         }
+    }
+
+    /** Needs no index for a range at the head or the tail. */
+    private @Nullable Link<?, ?> firstOfRange(int from, int count) {
+        if (from == 0) {
+            return head;
+        }
+        return from + count == size() ? fromTail(count) : index().get(from);
     }
 
     private @Nullable Link<K, V> fromTail(int count) {

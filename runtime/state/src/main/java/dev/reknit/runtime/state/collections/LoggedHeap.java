@@ -78,7 +78,8 @@ final class LoggedHeap<E> extends SpliceSource {
         modCount++;
         int index = size;
         if (index == array.length) {
-            array = Arrays.copyOf(array, index + (index < 64 ? index + 2 : index >> 1));
+            int growth = index < 64 ? index + 2 : index >> 1; // As in PriorityQueue.
+            array = Arrays.copyOf(array, index + growth);
         }
         try {
             siftUp(index, element);
@@ -90,14 +91,9 @@ final class LoggedHeap<E> extends SpliceSource {
     }
 
     void poll() {
-        modCount++;
-        int last = size - 1;
-        E moved = get(last);
-        setSlot(last, null);
-        size = last;
-        reportSplice(last, /* removed= */ 1, /* added= */ 0);
+        E moved = removeLast();
         try {
-            if (last > 0) {
+            if (size > 0) {
                 siftDown(0, moved);
             }
         } finally {
@@ -116,20 +112,27 @@ final class LoggedHeap<E> extends SpliceSource {
     }
 
     private @Nullable E removeAndSift(int index) {
+        E moved = removeLast();
+        if (index == size) {
+            return null; // The removed element was the last one.
+        }
+        siftDown(index, moved);
+        if (array[index] != moved) {
+            return null; // It has moved down.
+        }
+        siftUp(index, moved);
+        return array[index] == moved ? null : moved;
+    }
+
+    /** Shortens the heap, and returns its former last element, with which the caller fills the gap. */
+    private E removeLast() {
         modCount++;
         int last = size - 1;
-        E moved = get(last);
+        E element = get(last);
         setSlot(last, null);
         size = last;
         reportSplice(last, /* removed= */ 1, /* added= */ 0);
-        if (last != index) {
-            siftDown(index, moved);
-            if (array[index] == moved) {
-                siftUp(index, moved);
-                return array[index] == moved ? null : moved;
-            }
-        }
-        return null;
+        return element;
     }
 
     void removeIdentical(E element) {
@@ -176,7 +179,7 @@ final class LoggedHeap<E> extends SpliceSource {
         size = to;
         reportChangeAtUnknownIndex();
         try {
-            for (int i = (to >> 1) - 1; i >= 0; i--) {
+            for (int i = (to >> 1) - 1; i >= 0; i--) { // Restores the heap order, from the last parent up.
                 siftDown(i, get(i));
             }
         } finally {

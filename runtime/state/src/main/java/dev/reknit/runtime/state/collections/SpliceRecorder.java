@@ -245,41 +245,53 @@ public final class SpliceRecorder {
         updating = false;
     }
 
-    /** Merges the ranges that a change touches into one range, and shifts the ranges that follow. */
+    /**
+     * Merges a change with the ranges that it overlaps or adjoins. These lie at the offsets from {@code first} up to
+     * {@code end}, and are replaced by one range that spans them all. The indexes of the span are those from before
+     * this change, but after the earlier ones.
+     */
     private void merge(int index, int removed, int added) {
-        // Going backwards, shift the ranges that begin after the change. "behind" ends as the offset of the first one.
-        int behind = usedLength;
-        while (behind > 0 && ranges[behind - STRIDE + INDEX] > index + removed) {
-            behind -= STRIDE;
-            ranges[behind + INDEX] += added - removed;
-        }
-        // Widen the span from..to over the ranges that overlap or adjoin the change. Its indexes are from before the
-        // change.
-        int first = behind;
-        int from = index;
-        int to = index + removed;
-        int grown = 0;
-        while (first > 0 && ranges[first - STRIDE + INDEX] + ranges[first - STRIDE + ADDED] >= index) {
+        int end = shiftRangesAfter(index + removed, added - removed);
+        int first = end;
+        int spanFrom = index;
+        int spanTo = index + removed;
+        int earlierGrowth = 0;
+        while (first > 0 && endIndex(first - STRIDE) >= index) {
             first -= STRIDE;
-            from = Math.min(from, ranges[first + INDEX]);
-            to = Math.max(to, ranges[first + INDEX] + ranges[first + ADDED]);
-            grown += ranges[first + ADDED] - ranges[first + REMOVED];
+            spanFrom = Math.min(spanFrom, ranges[first + INDEX]);
+            spanTo = Math.max(spanTo, endIndex(first));
+            earlierGrowth += ranges[first + ADDED] - ranges[first + REMOVED];
         }
-        // The span from..to had "grown" fewer elements before the earlier changes that are merged here.
-        replace(first, behind, from, to - from - grown, to - from - removed + added);
+        int span = spanTo - spanFrom;
+        replace(first, end, spanFrom, /* removed= */ span - earlierGrowth, /* added= */ span - removed + added);
     }
 
-    /** Replaces the ranges from offset {@code first} up to {@code behind} by one range, or by none if it is empty. */
-    private void replace(int first, int behind, int index, int removed, int added) {
-        int next = removed == 0 && added == 0 ? first : first + STRIDE;
-        if (next != behind) {
-            if (next > behind && usedLength == ranges.length) {
+    /** Shifts the ranges that begin after an index. Returns the offset of the first one, or else the used length. */
+    private int shiftRangesAfter(int index, int distance) {
+        int offset = usedLength;
+        while (offset > 0 && ranges[offset - STRIDE + INDEX] > index) {
+            offset -= STRIDE;
+            ranges[offset + INDEX] += distance;
+        }
+        return offset;
+    }
+
+    /** Returns the index after the last element that the range at an offset has added. */
+    private int endIndex(int offset) {
+        return ranges[offset + INDEX] + ranges[offset + ADDED];
+    }
+
+    /** Replaces the ranges from offset {@code first} up to {@code end} by one range, or by none if it is empty. */
+    private void replace(int first, int end, int index, int removed, int added) {
+        int newEnd = removed == 0 && added == 0 ? first : first + STRIDE;
+        if (newEnd != end) {
+            if (newEnd > end && usedLength == ranges.length) {
                 ranges = Arrays.copyOf(ranges, 2 * usedLength);
             }
-            System.arraycopy(ranges, behind, ranges, next, usedLength - behind);
-            usedLength += next - behind;
+            System.arraycopy(ranges, end, ranges, newEnd, usedLength - end);
+            usedLength += newEnd - end;
         }
-        if (next > first) {
+        if (newEnd > first) {
             ranges[first + INDEX] = index;
             ranges[first + REMOVED] = removed;
             ranges[first + ADDED] = added;

@@ -43,34 +43,11 @@ public final class TableLength {
 
     private TableLength() {}
 
-    /**
-     * Returns whether the JDK's copy constructor allocates the smallest sufficient table. The probe copies twelve keys,
-     * which fit a table of length 16; only in that table does the last key iterate second.
-     */
-    private static boolean copiesToSmallestTable() {
-        Map<Integer, Integer> map = new HashMap<>();
-        for (int key = 0; key < 11; key++) {
-            map.put(key, key);
-        }
-        map.put(DEFAULT_LENGTH, DEFAULT_LENGTH);
-        return List.copyOf(new HashMap<>(map).keySet()).get(1) == DEFAULT_LENGTH;
-    }
+    // ---- following the resizing of the JDK
 
     /** Returns the length for a new map with an initial capacity. */
     static int requested(int capacity) {
         return -ceilingPowerOfTwo(capacity);
-    }
-
-    private static int ceilingPowerOfTwo(int capacity) {
-        return capacity <= 1 ? 1 : capacity >= MAX_LENGTH ? MAX_LENGTH : Integer.highestOneBit(capacity - 1) << 1;
-    }
-
-    private static int allocated(int length) {
-        return length == 0 ? DEFAULT_LENGTH : Math.abs(length);
-    }
-
-    private static int maxEntries(int length) {
-        return (int) (length * LOAD);
     }
 
     /** Returns the length after an insertion that brings the map to this size. */
@@ -80,11 +57,6 @@ public final class TableLength {
             allocated <<= 1;
         }
         return allocated;
-    }
-
-    /** Returns whether a table holds this many entries without growing. */
-    static boolean hasRoom(int length, int size) {
-        return size <= maxEntries(allocated(length));
     }
 
     /** Returns the length that {@code putAll} chooses before it adds this many entries. */
@@ -115,8 +87,34 @@ public final class TableLength {
     static boolean dependsOnVersion(int length, int incoming) {
         return length <= 0
                 && incoming > 0
-                && initialLength(length, incoming, true) != initialLength(length, incoming, false);
+                && initialLength(length, incoming, /* smallestTable= */ true)
+                        != initialLength(length, incoming, /* smallestTable= */ false);
     }
+
+    /**
+     * Returns whether the JDK's copy constructor allocates the smallest sufficient table. The probe copies twelve keys,
+     * which fit a table of length 16; only in that table does the last key iterate second.
+     */
+    private static boolean copiesToSmallestTable() {
+        Map<Integer, Integer> map = new HashMap<>();
+        for (int key = 0; key < 11; key++) {
+            map.put(key, key);
+        }
+        map.put(DEFAULT_LENGTH, DEFAULT_LENGTH);
+        return List.copyOf(new HashMap<>(map).keySet()).get(1) == DEFAULT_LENGTH;
+    }
+
+    /** Returns whether a table holds this many entries without growing. */
+    static boolean hasRoom(int length, int size) {
+        return size <= maxEntries(allocated(length));
+    }
+
+    /** Returns whether two lengths differ, counting a missing table as the one that the first insertion allocates. */
+    static boolean differs(int before, int now) {
+        return allocated(now) != allocated(before);
+    }
+
+    // ---- saving and loading
 
     /**
      * Returns the <i>expected size</i> to store for a collection: a size from which {@link #capacity} recreates a table
@@ -124,15 +122,24 @@ public final class TableLength {
      */
     public static int expected(Object collection, int size) {
         if (collection instanceof TrackedHashMap<?, ?> map) {
-            return expected(map.table().tableLength(), size);
+            return expectedSize(map.table().tableLength(), size);
         } else if (collection instanceof TrackedHashSet<?> set) {
-            return expected(set.table().tableLength(), size);
+            return expectedSize(set.table().tableLength(), size);
         } else if (collection instanceof ConcurrentHashMap) {
-            return expected(afterPut(0, size + 1), size); // ConcurrentHashMap resizes one entry sooner than HashMap.
+            // ConcurrentHashMap resizes one entry sooner than HashMap.
+            return expectedSize(afterPut(0, size + 1), size);
         }
         return collection.getClass() == HashMap.class || collection.getClass() == HashSet.class
-                ? expected(afterPut(0, size), size)
+                ? expectedSize(afterPut(0, size), size)
                 : size;
+    }
+
+    /** Returns 3/8 of the length, rounded up. Its capacity is just over half the length, which HashMap rounds up. */
+    private static int expectedSize(int length, int size) {
+        if (length == UNKNOWN) {
+            return size;
+        }
+        return length == 0 ? 0 : (int) ((3L * allocated(length) + 7) / 8);
     }
 
     /**
@@ -165,13 +172,21 @@ public final class TableLength {
         return length != UNKNOWN && !hasRoom(length, size);
     }
 
-    /** Returns whether two lengths differ, counting a missing table as the one that the first insertion allocates. */
-    static boolean differs(int before, int now) {
-        return allocated(now) != allocated(before);
+    // ---- arithmetic
+
+    /** Returns the length of the table, or of the one that the first insertion will allocate. */
+    private static int allocated(int length) {
+        return length == 0 ? DEFAULT_LENGTH : Math.abs(length);
     }
 
-    /** Returns 3/8 of the length, rounded up. Its capacity is just over half the length, which HashMap rounds up. */
-    private static int expected(int length, int size) {
-        return length == UNKNOWN ? size : length == 0 ? 0 : (int) ((3L * allocated(length) + 7) / 8);
+    private static int maxEntries(int length) {
+        return (int) (length * LOAD);
+    }
+
+    private static int ceilingPowerOfTwo(int capacity) {
+        if (capacity <= 1) {
+            return 1;
+        }
+        return capacity >= MAX_LENGTH ? MAX_LENGTH : Integer.highestOneBit(capacity - 1) << 1;
     }
 }

@@ -412,20 +412,20 @@ public final class TrackedArrayList<E extends @Nullable Object> extends ArrayLis
      * Undoes a change of the range that begins at {@code from} and held the elements {@code before}. All later changes
      * are already undone, so the range has grown or shrunk by as much as the list has.
      */
-    void restoreEntry(int from, @Nullable Object[] before, int size) {
-        int now = before.length + size() - size; // The range's current length; "size" is the list's old size.
-        if (now != before.length) {
-            super.removeRange(from, from + now);
+    void restoreEntry(int from, @Nullable Object[] before, int oldSize) {
+        int rangeLength = before.length + size() - oldSize;
+        if (rangeLength != before.length) {
+            super.removeRange(from, from + rangeLength);
             super.addAll(from, new HandedArray<E>(before));
         } else {
-            for (int i = 0; i < now; i++) {
+            for (int i = 0; i < rangeLength; i++) {
                 @SuppressWarnings("unchecked")
                 E old = (E) before[i];
                 super.set(from + i, old);
             }
         }
-        if (before.length <= size / 16) { // A small range is simply saved again.
-            elements.reportSplice(from, now, before.length);
+        if (before.length <= oldSize / 16) { // A small range is simply saved again.
+            elements.reportSplice(from, rangeLength, before.length);
         } else {
             // Without an index, the store compares the list with its saved contents, and so does not write the
             // restored elements again.

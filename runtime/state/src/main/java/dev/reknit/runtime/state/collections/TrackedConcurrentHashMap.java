@@ -40,7 +40,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     private static final long serialVersionUID = 1L;
 
     /** The {@linkplain UndoLog#epoch id of the scope} that last saved the key set, so that it does so only once. */
-    private transient long keysAsked;
+    private transient long keySetEpoch;
 
     /**
      * The size that the map would have if only its own methods had changed it. The key set bypasses them, so a
@@ -79,10 +79,10 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         entries.noteEntry(key, value);
         UndoLog log = UndoLog.current();
         if (log != null) {
-            return put(key, value, /* ifAbsent= */ false, log);
+            return putInScope(key, value, /* ifAbsent= */ false, log);
         }
         V old = super.put(key, value);
-        count(old, value);
+        countChange(old, value);
         entries.reportWrite(key, /* log= */ null);
         return old;
     }
@@ -92,29 +92,29 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         entries.noteEntry(key, value);
         UndoLog log = UndoLog.current();
         if (log != null) {
-            return put(key, value, /* ifAbsent= */ true, log);
+            return putInScope(key, value, /* ifAbsent= */ true, log);
         }
         V present = super.putIfAbsent(key, value);
         if (present == null) {
-            count(null, value);
+            countChange(null, value);
             entries.reportWrite(key, /* log= */ null);
             return null;
         }
         return entries.trackReturned(present);
     }
 
-    private @Nullable V put(K key, V value, boolean ifAbsent, UndoLog log) {
+    private @Nullable V putInScope(K key, V value, boolean ifAbsent, UndoLog log) {
         Objects.requireNonNull(value);
-        Held<V> held = new Held<>();
+        OldValue<V> old = new OldValue<>();
         super.compute(key, (same, now) -> {
-            held.value = now;
+            old.value = now;
             if (now != null && ifAbsent) {
                 return now;
             }
-            changing(key, now, value, log);
+            logAndCount(key, now, value, log);
             return value;
         });
-        return held.handedOut(entries);
+        return old.tracked(entries);
     }
 
     @Override
@@ -134,34 +134,34 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         if (log == null) {
             V removed = super.remove(key);
             if (removed != null) {
-                count(removed, null);
+                countChange(removed, null);
                 entries.reportWrite(key, /* log= */ null);
             }
             return removed;
         }
-        return super.containsKey(key) ? replace((K) key, null, log) : null;
+        return super.containsKey(key) ? replaceInScope((K) key, null, log) : null;
     }
 
     @Override
     public boolean remove(Object key, @Nullable Object value) {
-        return exchange(key, value, null);
+        return replaceIfEqual(key, value, null);
     }
 
     @Override
     public boolean replace(K key, V expected, V value) {
         Objects.requireNonNull(value);
         entries.noteValue(key, value);
-        return exchange(key, Objects.requireNonNull(expected), value);
+        return replaceIfEqual(key, Objects.requireNonNull(expected), value);
     }
 
     /** Replaces a value that equals the expected one, or removes the entry if the new value is null. */
     @SuppressWarnings("unchecked") // A key of any type may be looked up.
-    private boolean exchange(Object key, @Nullable Object expected, @Nullable V value) {
+    private boolean replaceIfEqual(Object key, @Nullable Object expected, @Nullable V value) {
         UndoLog log = UndoLog.current();
         if (log == null) {
             boolean done = value == null ? super.remove(key, expected) : super.replace((K) key, (V) expected, value);
             if (done) {
-                count(expected, value);
+                countChange(expected, value);
                 entries.reportWrite(key, /* log= */ null);
             }
             return done;
@@ -169,16 +169,16 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         if (!super.containsKey(key)) {
             return false;
         }
-        Held<V> held = new Held<>();
+        OldValue<V> old = new OldValue<>();
         super.computeIfPresent((K) key, (same, now) -> {
             if (now != expected && !now.equals(expected)) {
                 return now;
             }
-            held.value = now;
-            changing(key, now, value, log);
+            old.value = now;
+            logAndCount(key, now, value, log);
             return value;
         });
-        return held.value != null;
+        return old.value != null;
     }
 
     @Override
@@ -193,18 +193,18 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
             }
             return old;
         }
-        return super.containsKey(key) ? replace(key, value, log) : null;
+        return super.containsKey(key) ? replaceInScope(key, value, log) : null;
     }
 
     /** Replaces an existing value, or removes the entry if the new value is null. */
-    private @Nullable V replace(K key, @Nullable V value, UndoLog log) {
-        Held<V> held = new Held<>();
+    private @Nullable V replaceInScope(K key, @Nullable V value, UndoLog log) {
+        OldValue<V> old = new OldValue<>();
         super.computeIfPresent(key, (same, now) -> {
-            held.value = now;
-            changing(key, now, value, log);
+            old.value = now;
+            logAndCount(key, now, value, log);
             return value;
         });
-        return held.handedOut(entries);
+        return old.tracked(entries);
     }
 
     @Override
@@ -226,7 +226,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
             return entries.trackReturned(known);
         }
         UndoLog log = UndoLog.current();
-        V value = super.computeIfAbsent(key, same -> computed(key, null, mapping.apply(same), log));
+        V value = super.computeIfAbsent(key, same -> beforeStoring(key, null, mapping.apply(same), log));
         if (value == null) {
             return null;
         }
@@ -238,11 +238,12 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     public @Nullable V computeIfPresent(K key, BiFunction<? super K, ? super V, ? extends @Nullable V> remapping) {
         Objects.requireNonNull(remapping);
         UndoLog log = UndoLog.current();
-        return reportWrite(
-                key,
-                super.computeIfPresent(
-                        key, (same, now) -> computed(key, now, remapping.apply(same, entries.trackReturned(now)), log)),
-                log);
+        V value = super.computeIfPresent(key, (same, now) -> {
+            V next = remapping.apply(same, entries.trackReturned(now));
+            return beforeStoring(key, now, next, log);
+        });
+        entries.reportWrite(key, log);
+        return value;
     }
 
     @Override
@@ -250,13 +251,12 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         Objects.requireNonNull(remapping);
         entries.noteKey(key);
         UndoLog log = UndoLog.current();
-        return reportWrite(
-                key,
-                super.compute(
-                        key,
-                        (same, now) -> computed(
-                                key, now, remapping.apply(same, now == null ? null : entries.trackReturned(now)), log)),
-                log);
+        V value = super.compute(key, (same, now) -> {
+            V next = remapping.apply(same, now == null ? null : entries.trackReturned(now));
+            return beforeStoring(key, now, next, log);
+        });
+        entries.reportWrite(key, log);
+        return value;
     }
 
     @Override
@@ -265,56 +265,12 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         Objects.requireNonNull(remapping);
         entries.noteKey(key);
         UndoLog log = UndoLog.current();
-        return reportWrite(
-                key,
-                super.compute(
-                        key,
-                        (same, now) -> computed(
-                                key,
-                                now,
-                                now == null ? value : remapping.apply(entries.trackReturned(now), value),
-                                log)),
-                log);
-    }
-
-    private @Nullable V reportWrite(K key, @Nullable V value, @Nullable UndoLog log) {
+        V merged = super.compute(key, (same, now) -> {
+            V next = now == null ? value : remapping.apply(entries.trackReturned(now), value);
+            return beforeStoring(key, now, next, log);
+        });
         entries.reportWrite(key, log);
-        return value;
-    }
-
-    /** Logs a computed value before it is stored, while the key is locked. */
-    private @Nullable V computed(K key, @Nullable V now, @Nullable V next, @Nullable UndoLog log) {
-        entries.noteValue(key, next);
-        if (log != null && now != next) {
-            changing(key, now, next, log);
-        } else {
-            count(now, next);
-        }
-        return next;
-    }
-
-    /**
-     * Logs and counts a change from {@code now} to {@code next}, where null means absent. Called inside a remapping
-     * function, while the key is locked.
-     */
-    private void changing(Object key, @Nullable V now, @Nullable V next, UndoLog log) {
-        ConcurrentUndo.saveBeforeChange(this, next == null ? stored(key) : key, now, next, log);
-        count(now, next);
-    }
-
-    /** Updates {@link #expectedSize} if a change of a value adds or removes its key. */
-    private void count(@Nullable Object before, @Nullable Object after) {
-        AtomicLong expected = expectedSize;
-        if (expected != null && (before == null) != (after == null)) {
-            expected.addAndGet(before == null ? 1 : -1);
-        }
-    }
-
-    /** Returns the map's own key object that equals the given key, so that a rollback restores that object. */
-    private Object stored(Object key) {
-        StoredKey probe = new StoredKey(key);
-        Object found = super.containsKey(probe) ? probe.found() : null;
-        return found == null ? key : found;
+        return merged;
     }
 
     @Override
@@ -324,6 +280,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         for (Map.Entry<K, V> each : super.entrySet()) {
             K key = each.getKey();
             V value = each.getValue();
+            // Retry if another thread has changed the value meanwhile, unless it has removed the key.
             while (value != null
                     && !replace(key, value, function.apply(entries.trackReturned(key), entries.trackReturned(value)))) {
                 value = super.get(key);
@@ -343,6 +300,43 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         return removed;
     }
 
+    // ---- logging and counting
+
+    /** Logs and counts a computed value before it is stored, while the key is locked. Returns that value. */
+    private @Nullable V beforeStoring(K key, @Nullable V now, @Nullable V next, @Nullable UndoLog log) {
+        entries.noteValue(key, next);
+        if (log != null && now != next) {
+            logAndCount(key, now, next, log);
+        } else {
+            countChange(now, next);
+        }
+        return next;
+    }
+
+    /**
+     * Logs and counts a change from {@code now} to {@code next}, where null means absent. Called inside a remapping
+     * function, while the key is locked.
+     */
+    private void logAndCount(Object key, @Nullable V now, @Nullable V next, UndoLog log) {
+        ConcurrentUndo.saveBeforeChange(this, next == null ? storedKey(key) : key, now, next, log);
+        countChange(now, next);
+    }
+
+    /** Updates {@link #expectedSize} if a change of a value adds or removes its key. */
+    private void countChange(@Nullable Object before, @Nullable Object after) {
+        AtomicLong expected = expectedSize;
+        if (expected != null && (before == null) != (after == null)) {
+            expected.addAndGet(before == null ? 1 : -1);
+        }
+    }
+
+    /** Returns the map's own key object that equals the given key, so that a rollback restores that object. */
+    private Object storedKey(Object key) {
+        StoredKey probe = new StoredKey(key);
+        Object found = super.containsKey(probe) ? probe.found() : null;
+        return found == null ? key : found;
+    }
+
     // ---- views
 
     @Override
@@ -350,9 +344,9 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         UndoLog log = UndoLog.current();
         if (log != null) {
             entries.trackReturnedKeys();
-            if (keysAsked != log.epoch()) {
+            if (keySetEpoch != log.epoch()) {
                 KeySetUndo.saveEntries(this, null, super.entrySet().toArray(), log);
-                keysAsked = log.epoch();
+                keySetEpoch = log.epoch();
             }
         } else {
             handingOutKeys();
@@ -405,11 +399,11 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     }
 
     /** Carries the old value out of a remapping function. */
-    private static final class Held<V> {
+    private static final class OldValue<V> {
         private @Nullable V value;
 
         @Nullable
-        V handedOut(MapContents<?, V> entries) {
+        V tracked(MapContents<?, V> entries) {
             V found = value;
             return found == null ? null : entries.trackReturned(found);
         }

@@ -199,8 +199,9 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
 
     @Override
     public @Nullable E poll() {
-        // The keeper of a durable object learns of the head while that is still in its state. Any other queue tracks
-        // only the result, since another thread may take the head, and a rollback would undo what it does to it.
+        // A queue with a mark may be part of a durable object, whose keeper must be notified of the head while that is
+        // still in the queue; peek() does so. Any other queue tracks only the element that it has polled. Another
+        // thread may take the head first, and a rollback would then undo that thread's changes to the element.
         E tracked = mark == 0 ? null : peek();
         E polled = removeHead();
         return polled == null || polled == tracked ? polled : elements.trackReturned(polled);
@@ -222,15 +223,23 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
     @Override
     public boolean remove(@Nullable Object o) {
         UndoLog log = UndoLog.current();
-        if (o == null || log == null) {
-            return o != null && reportWrite(nodes.change(all -> all.removeFirstOccurrence(o)));
+        if (o == null) {
+            return false;
         }
+        if (log == null) {
+            boolean removed = nodes.change(all -> all.removeFirstOccurrence(o));
+            if (removed) {
+                reportWrite();
+            }
+            return removed;
+        }
+        // take() fails if another thread has taken the element meanwhile. The next element then has the same index.
         int index = 0;
         for (E each : this) {
             if (!o.equals(each)) {
                 index++;
             } else if (Change.logged(this, new Taken(nodes), log).take(each, index)) {
-                return true; // Otherwise another thread has taken that element meanwhile.
+                return true;
             }
         }
         return false;
@@ -278,13 +287,6 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
         if (mark < 0) { // A negative mark means watched.
             Keeper.written(this);
         }
-    }
-
-    private boolean reportWrite(boolean changed) {
-        if (changed) {
-            reportWrite();
-        }
-        return changed;
     }
 
     // ---- the mark

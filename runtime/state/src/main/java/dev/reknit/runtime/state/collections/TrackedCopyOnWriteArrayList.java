@@ -173,7 +173,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         elements.noteAdded(element);
         Splice change = logInsertion(size(), element);
         super.add(element);
-        return done(change);
+        return complete(change);
     }
 
     @Override
@@ -181,14 +181,14 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         elements.noteAdded(element);
         Splice change = logInsertion(index, element);
         super.add(index, element);
-        done(change);
+        complete(change);
     }
 
     @Override
     public boolean addIfAbsent(E element) {
         elements.noteAdded(element);
         Splice change = logInsertion(size(), element);
-        return super.addIfAbsent(element) && done(change);
+        return super.addIfAbsent(element) && complete(change);
     }
 
     /** Logs an insertion that is about to be made; returns null outside a scope. */
@@ -200,7 +200,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     }
 
     /** Completes a logged change, or notifies the keeper if there is none. Always returns true. */
-    private boolean done(@Nullable Change change) {
+    private boolean complete(@Nullable Change change) {
         if (change != null) {
             change.done = true;
         } else {
@@ -229,7 +229,13 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
     @Override
     public boolean remove(@Nullable Object o) {
         boolean[] found = {false};
-        return removeMatching(each -> !found[0] && (found[0] = Objects.equals(o, each))); // Only the first match.
+        return removeMatching(each -> {
+            if (found[0]) {
+                return false; // Only the first match is removed.
+            }
+            found[0] = Objects.equals(o, each);
+            return found[0];
+        });
     }
 
     // ---- changes of several elements
@@ -239,7 +245,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         @Nullable Object[] added = c.toArray();
         elements.noteAdded(added);
         Splice change = logInsertion(size(), added);
-        return super.addAll(new HandedArray<E>(added)) && done(change);
+        return super.addAll(new HandedArray<E>(added)) && complete(change);
     }
 
     @Override
@@ -247,7 +253,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         @Nullable Object[] added = c.toArray();
         elements.noteAdded(added);
         Splice change = logInsertion(index, added);
-        return super.addAll(index, new HandedArray<E>(added)) && done(change);
+        return super.addAll(index, new HandedArray<E>(added)) && complete(change);
     }
 
     @Override
@@ -337,6 +343,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         change.done = true;
     }
 
+    /** Notes an element that an operator has produced, and returns it. */
     E given(E element) {
         elements.noteAdded(element);
         return element;

@@ -162,7 +162,11 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         if (log != null && super.containsKey(key)) {
             entries.saveEntry(key, log);
         }
-        return super.remove(key, value) && reportWrite(key, log);
+        boolean removed = super.remove(key, value);
+        if (removed) {
+            entries.reportWrite(key, log);
+        }
+        return removed;
     }
 
     @Override
@@ -182,7 +186,11 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         if (log != null && super.containsKey(key)) {
             entries.saveValue(key, log);
         }
-        return super.replace(key, expected, value) && reportWrite(key, log);
+        boolean replaced = super.replace(key, expected, value);
+        if (replaced) {
+            entries.reportWrite(key, log);
+        }
+        return replaced;
     }
 
     @Override
@@ -199,11 +207,6 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         return old;
     }
 
-    private boolean reportWrite(@Nullable Object key, @Nullable UndoLog log) {
-        entries.reportWrite(key, log);
-        return true;
-    }
-
     @Override
     public V computeIfAbsent(K key, Function<? super K, ? extends V> mapping) {
         Objects.requireNonNull(mapping);
@@ -218,7 +221,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         }
         int before = size();
         V value = super.computeIfAbsent(key, mapping);
-        growAfter(key, before);
+        resizeIfPending(key, before);
         entries.reportAdded(key, before, size(), log);
         entries.noteValue(key, value);
         return entries.trackReturned(value);
@@ -242,7 +245,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         UndoLog log = UndoLog.current();
         int before = size();
         V value = super.compute(key, log == null ? remapping : saving(remapping, key, log));
-        growAfter(key, before);
+        resizeIfPending(key, before);
         entries.reportAdded(key, before, size(), log);
         entries.noteValue(key, value);
         return value;
@@ -257,7 +260,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
         }
         int before = size();
         V merged = super.merge(key, value, log == null ? remapping : saving(remapping, key, log));
-        growAfter(key, before);
+        resizeIfPending(key, before);
         entries.reportAdded(key, before, size(), log);
         entries.noteValue(key, merged);
         return merged;
@@ -266,7 +269,7 @@ public final class TrackedHashMap<K extends @Nullable Object, V extends @Nullabl
     /**
      * Performs a resize that the JDK would defer to the next change, so that the table matches one loaded from a store.
      */
-    private void growAfter(K key, int before) {
+    private void resizeIfPending(K key, int before) {
         if (entries.isResizePending(before, size())) {
             V unused = super.compute(key, (same, value) -> value); // Keeps the value, but resizes first.
         }

@@ -80,12 +80,11 @@ public final class TrackedHashSet<E extends @Nullable Object> extends HashSet<E>
         if (log != null && super.contains(element)) {
             entries.saveEntry(element, log);
         }
-        return super.remove(element) && reportWrite(element, log);
-    }
-
-    private boolean reportWrite(@Nullable Object element, @Nullable UndoLog log) {
-        entries.reportWrite(element, log);
-        return true;
+        boolean removed = super.remove(element);
+        if (removed) {
+            entries.reportWrite(element, log);
+        }
+        return removed;
     }
 
     @Override

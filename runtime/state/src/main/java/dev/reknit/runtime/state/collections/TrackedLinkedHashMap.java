@@ -115,22 +115,23 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
     @Override
     public @Nullable V get(Object key) {
         Link<K, V> link = chain.find(key);
-        return link == null ? null : accessed(link);
+        return link == null ? null : access(link);
     }
 
     @Override
     public V getOrDefault(Object key, V otherwise) {
         Link<K, V> link = chain.find(key);
-        return link == null ? otherwise : accessed(link);
+        return link == null ? otherwise : access(link);
     }
 
-    private V accessed(Link<K, V> link) {
-        touched(link);
+    /** Returns the value of an entry, which counts as an access. */
+    private V access(Link<K, V> link) {
+        recordAccess(link);
         return chain.trackReturned(link.value);
     }
 
     /** Moves an entry to the end if the map is in access order. Even a read is then a change that is rolled back. */
-    private void touched(Link<K, V> link) {
+    private void recordAccess(Link<K, V> link) {
         if (byAccess) {
             chain.move(link, /* successor= */ null);
         }
@@ -151,14 +152,14 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
             chain.insert(key, value, /* successor= */ null);
             return null;
         }
-        return replaced(link, value);
+        return replaceValue(link, value);
     }
 
     /** Replaces an entry's value, which counts as an access, and returns the old value. */
-    private V replaced(Link<K, V> link, V value) {
+    private V replaceValue(Link<K, V> link, V value) {
         V old = link.value;
         chain.set(link, value);
-        touched(link);
+        recordAccess(link);
         return chain.trackReturned(old);
     }
 
@@ -175,7 +176,7 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
         if (link == null || link.value == null) {
             return put(key, value);
         }
-        return accessed(link);
+        return access(link);
     }
 
     @Override
@@ -201,7 +202,7 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
     @Override
     public @Nullable V replace(K key, V value) {
         Link<K, V> link = chain.find(key);
-        return link == null ? null : replaced(link, value);
+        return link == null ? null : replaceValue(link, value);
     }
 
     @Override
@@ -210,7 +211,7 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
         if (link == null || !Objects.equals(link.value, oldValue)) {
             return false;
         }
-        replaced(link, newValue);
+        replaceValue(link, newValue);
         return true;
     }
 
@@ -230,25 +231,25 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
         Objects.requireNonNull(function);
         Link<K, V> link = chain.find(key);
         if (link != null && link.value != null) {
-            return accessed(link);
+            return access(link);
         }
         int before = chain.modCount();
         V value = function.apply(key);
         chain.checkUnchangedSince(before);
-        return value == null ? null : stored(key, link, value);
+        return value == null ? null : store(key, link, value);
     }
 
     @Override
     public @Nullable V computeIfPresent(K key, BiFunction<? super K, ? super V, ? extends @Nullable V> function) {
         Objects.requireNonNull(function);
         Link<K, V> link = chain.find(key);
-        return link == null || link.value == null ? null : computed(key, link, function);
+        return link == null || link.value == null ? null : remap(key, link, function);
     }
 
     @Override
     public @Nullable V compute(K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
         Objects.requireNonNull(function);
-        return computed(key, chain.find(key), function);
+        return remap(key, chain.find(key), function);
     }
 
     @Override
@@ -257,11 +258,12 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
         Objects.requireNonNull(function);
         Link<K, V> link = chain.find(key);
         return link == null || link.value == null
-                ? stored(key, link, value)
-                : computed(key, link, (same, old) -> function.apply(old, value));
+                ? store(key, link, value)
+                : remap(key, link, (same, old) -> function.apply(old, value));
     }
 
-    private @Nullable V computed(
+    /** Applies a function to an entry, which is null if absent. Stores the result, or removes the entry for null. */
+    private @Nullable V remap(
             K key,
             @Nullable Link<K, V> link,
             BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
@@ -269,7 +271,7 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
         V value = function.apply(key, link == null ? null : link.getValue());
         chain.checkUnchangedSince(before);
         if (value != null) {
-            return stored(key, link, value);
+            return store(key, link, value);
         }
         if (link != null) {
             chain.remove(link);
@@ -278,11 +280,11 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
     }
 
     /** Stores a value in the given entry, or in a new one if that is null, and returns the value. */
-    private V stored(K key, @Nullable Link<K, V> link, V value) {
+    private V store(K key, @Nullable Link<K, V> link, V value) {
         if (link == null) {
             chain.insert(key, value, /* successor= */ null);
         } else {
-            replaced(link, value);
+            replaceValue(link, value);
         }
         return chain.trackReturned(value);
     }
@@ -323,19 +325,19 @@ public class TrackedLinkedHashMap<K, V> extends LinkedHashMap<K, V> implements T
 
     /** Removes the first entry and returns a copy of it; returns null if the map is empty. */
     public Map.@Nullable Entry<K, V> pollFirstEntry() {
-        return polled(chain.first());
+        return poll(chain.first());
     }
 
     /** Removes the last entry and returns a copy of it; returns null if the map is empty. */
     public Map.@Nullable Entry<K, V> pollLastEntry() {
-        return polled(chain.last());
+        return poll(chain.last());
     }
 
     private static <K, V> Map.@Nullable Entry<K, V> copy(@Nullable Link<K, V> link) {
         return link == null ? null : new SimpleImmutableEntry<>(link);
     }
 
-    private Map.@Nullable Entry<K, V> polled(@Nullable Link<K, V> link) {
+    private Map.@Nullable Entry<K, V> poll(@Nullable Link<K, V> link) {
         Map.Entry<K, V> copy = copy(link);
         if (link != null) {
             chain.remove(link);

@@ -230,14 +230,14 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
 
     @Override
     public void clear() {
-        allOut();
+        trackAllElements();
         heap.clear();
     }
 
     @Override
     public boolean removeIf(Predicate<? super E> filter) {
         Objects.requireNonNull(filter);
-        allOut();
+        trackAllElements();
         return heap.removeIf(filter);
     }
 
@@ -254,7 +254,7 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
     }
 
     /** Copies or reports all untracked elements, before application code gets access to them. */
-    private void allOut() {
+    private void trackAllElements() {
         if (elements.mayHoldUntracked()) {
             elements.trackAllReturned(heap.toArray());
         }
@@ -290,9 +290,16 @@ public final class TrackedPriorityQueue<E> extends PriorityQueue<E> implements T
     /** Iterates over the heap array. Elements that a removal has moved before the cursor are returned at the end. */
     private final class Cursor implements Iterator<E> {
         private int next;
+
+        /** The index of the element that was returned last; -1 if it was removed, or did not come from the array. */
         private int last = -1;
+
+        /** The unvisited elements that have moved before the cursor; null until there is one. */
         private @Nullable ArrayDeque<E> moved;
+
+        /** The element that was returned last, if it came from {@code moved} and was not removed. */
         private @Nullable E lastMoved;
+
         private int expectedModCount = heap.modCount();
 
         @Override
