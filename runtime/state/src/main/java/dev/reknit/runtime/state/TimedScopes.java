@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>When the timeout asks, {@link #areKeptBy} searches the arguments for those objects.
  * </ol>
  *
- * <p>A search that cannot tell counts as a change.
+ * <p>A search that cannot tell counts as a change, unless the receiver is durable and can tell from its own parts.
  */
 final class TimedScopes extends KeptChanges {
     private static final ThreadLocal<Outcome> LAST = Unloading.threadLocal(Outcome::new);

@@ -40,7 +40,7 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
     private static final long serialVersionUID = 1L;
 
     /** The {@linkplain UndoLog#epoch id of the scope} that last saved the key set, so that it does so only once. */
-    private transient long keySetEpoch;
+    private transient long keysAsked;
 
     /**
      * The size that the map would have if only its own methods had changed it. The key set bypasses them, so a
@@ -344,9 +344,9 @@ public final class TrackedConcurrentHashMap<K, V> extends ConcurrentReads<K, V> 
         UndoLog log = UndoLog.current();
         if (log != null) {
             entries.trackReturnedKeys();
-            if (keySetEpoch != log.epoch()) {
+            if (keysAsked != log.epoch()) {
                 KeySetUndo.saveEntries(this, null, super.entrySet().toArray(), log);
-                keySetEpoch = log.epoch();
+                keysAsked = log.epoch();
             }
         } else {
             handingOutKeys();
