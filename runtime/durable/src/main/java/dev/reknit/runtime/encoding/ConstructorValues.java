@@ -11,24 +11,18 @@ import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.stored.Tag;
 import dev.reknit.runtime.encoding.types.ComparatorConstants;
 import dev.reknit.runtime.encoding.types.ComparatorSearch;
-import dev.reknit.runtime.encoding.types.EnumSerializer;
 import dev.reknit.runtime.encoding.types.FieldInitializers;
-import dev.reknit.runtime.encoding.types.FieldsSerializer;
-import dev.reknit.runtime.encoding.types.Instances;
 import dev.reknit.runtime.encoding.types.Monitor;
+import dev.reknit.runtime.encoding.types.NamedValueFields;
 import dev.reknit.runtime.encoding.types.NamedValueLookup;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.encoding.types.WholeComparators;
 import dev.reknit.runtime.internal.Internal;
-import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -79,21 +73,6 @@ public final class ConstructorValues {
     static final Serializer WITH_FALLBACK = new Named(Shape.parse(NAME_LAYOUT
             + "\n=secondOwner Ljava/lang/String;\n=secondField Ljava/lang/String;\n=secondIndex Ljava/lang/String;"));
 
-    private static final ClassValue<Field[]> DECLARED_FIELDS = new ClassValue<>() {
-        @Override
-        protected Field[] computeValue(Class<?> type) {
-            return Instances.fieldsOf(type).toArray(Field[]::new);
-        }
-    };
-
-    /** The fields of a class that have received a named value. */
-    private static final ClassValue<Set<String>> NAMED_FIELDS = new ClassValue<>() {
-        @Override
-        protected Set<String> computeValue(Class<?> type) {
-            return ConcurrentHashMap.newKeySet();
-        }
-    };
-
     /** Whether any value has been named, so that programs without such values can skip the cache. */
     private static volatile boolean hasNamedValues;
 
@@ -122,9 +101,10 @@ public final class ConstructorValues {
          */
         public boolean isResolvable(StateWriter to) {
             StateTypes types = to.types();
-            return types == null
-                    || ComparatorConstants.isConstant(name)
-                    || (hasInitializer ? types.named(name.owner) != null : !to.isForCall() && types.isRoot(name.owner));
+            if (types == null || ComparatorConstants.isConstant(name)) {
+                return true;
+            }
+            return hasInitializer ? types.named(name.owner) != null : !to.isForCall() && types.isRoot(name.owner);
         }
     }
 
@@ -139,16 +119,16 @@ public final class ConstructorValues {
 
     private ConstructorValues() {}
 
-    // ---- constructors, and the collections in their fields
-
     /** Returns a lock object that can be saved. */
     public static Object monitor() {
         return new Monitor();
     }
 
+    // ---- step 1: naming the values that constructors assign
+
     /** Names the comparators and clocks in a value that a constructor is about to assign to a saved field. */
     public static void assigned(@Nullable Object value, Class<?> owner, String field) {
-        NAMED_FIELDS.get(owner).add(field);
+        NamedValueFields.add(owner, field);
         List<Object> found = ComparatorSearch.all(value);
         int index = found.stream().anyMatch(ComparatorSearch::isUnwoven) ? NamedValueLookup.AMONG_ALL : 0;
         for (Object each : found) {
@@ -168,86 +148,25 @@ public final class ConstructorValues {
         }
     }
 
-    static Serializer serializerOf(Descriptor stored) {
-        return stored.equals(WHOLE.descriptor())
-                ? WHOLE
-                : stored.equals(WITH_FALLBACK.descriptor()) ? WITH_FALLBACK : SERIALIZER;
+    private static void addOrigin(Object value, Origin origin) {
+        hasNamedValues = true;
+        Origins.BY_VALUE.merge(
+                value,
+                List.of(origin),
+                (known, added) -> known.contains(origin)
+                        ? known
+                        : Stream.concat(known.stream(), added.stream()).toList());
     }
 
-    /**
-     * Notes which of the recovered sorted collections belong to fields with named comparators.
-     *
-     * @return whether another collection has the name of such a field in the store, and has to be saved again
-     */
+    /** Returns whether a value has any {@link Origin}. */
     @Internal
-    public static boolean recovered(StoredGraph stored, StateTypes types) {
-        List<Object> objects =
-                Stream.of(stored.slots().objects).filter(Objects::nonNull).toList();
-        Map<Name, StateWriter> searches = new HashMap<>();
-        objects.forEach(each -> noteCollections(each, searches));
-        List<Descriptor> used =
-                stored.classes().stream().map(each -> each.descriptor).toList();
-        // Check only a store that has whole names, and none as the fallback of a constant.
-        if (!used.contains(WHOLE.descriptor()) || used.contains(WITH_FALLBACK.descriptor())) {
-            return false;
-        }
-        return objects.stream()
-                .anyMatch(each -> WholeComparators.isOutsideItsField(StateReader.comparator(each), each, types));
+    public static boolean isNamed(Object value) {
+        return hasNamedValues && Origins.BY_VALUE.containsKey(value);
     }
 
-    /** Notes the collections that calls have assigned to the fields of an object that is about to be written. */
-    static void saving(Object holder) {
-        noteCollections(holder, null);
+    private static List<Origin> origins(Object value) {
+        return hasNamedValues ? Origins.BY_VALUE.getOrDefault(value, List.of()) : List.of();
     }
-
-    /**
-     * Returns a token, which stands for its identity, for each comparator that recovery can take only from the
-     * constructed durable object.
-     */
-    static Map<Name, Object> tokens(Object root) {
-        Map<Name, Object> tokens = new HashMap<>();
-        for (Class<?> level = root.getClass(); Saveable.class.isAssignableFrom(level); level = level.getSuperclass()) {
-            Set<String> named = NAMED_FIELDS.get(level);
-            if (named.isEmpty()) {
-                continue;
-            }
-            for (Field field : DECLARED_FIELDS.get(level)) {
-                if (named.contains(field.getName()) && !FieldInitializers.hasFinal(level, field.getName())) {
-                    WholeComparators.addTokens(Instances.get(field, root), level.getName(), field.getName(), tokens);
-                }
-            }
-        }
-        return Map.copyOf(tokens);
-    }
-
-    /**
-     * Tells {@link WholeComparators} which collections are now in the named fields of an object. Before a save, final
-     * fields are skipped, since no call can have replaced their collections.
-     *
-     * @param searches the searches of the running recovery, by field; null if the holder is being saved
-     */
-    private static void noteCollections(Object holder, @Nullable Map<Name, StateWriter> searches) {
-        boolean isRecovered = searches != null;
-        for (Class<?> level = holder.getClass();
-                Saveable.class.isAssignableFrom(level);
-                level = level.getSuperclass()) {
-            Set<String> named = NAMED_FIELDS.get(level);
-            if (named.isEmpty()) {
-                continue;
-            }
-            for (Field field : DECLARED_FIELDS.get(level)) {
-                if ((isRecovered || !Modifier.isFinal(field.getModifiers())) && named.contains(field.getName())) {
-                    Object value = Instances.get(field, holder);
-                    if (isRecovered || WholeComparators.isUnassignedCollection(value)) {
-                        WholeComparators.reassigned(
-                                value, level.getName(), field.getName(), searches != null ? searches : new HashMap<>());
-                    }
-                }
-            }
-        }
-    }
-
-    // ---- writing and reading names
 
     /** Returns whether a comparator is, or wraps, one that may be saved by name, and has no mutable data. */
     @Internal
@@ -264,23 +183,43 @@ public final class ConstructorValues {
                 .noneMatch(each -> ComparatorSearch.isUnsaveable(each) || to.isExcluded(each));
     }
 
+    // ---- step 2: writing a whole name
+
     /** Writes a comparator by its {@linkplain WholeComparators whole name}. Returns false if it has none. */
     static boolean putWhole(Object order, StateWriter to) {
         Name name = hasNamedValues ? WholeComparators.name(order, to) : null;
         StateTypes types = to.isForCall() ? null : to.types();
-        Name constant =
-                name == null || types == null ? null : WholeComparators.constantInstead(order, name, to.sorted, types);
+        if (name == null) {
+            return false;
+        }
+        Name constant = types == null ? null : WholeComparators.constantInstead(order, name, to.sorted, types);
         // The comparator is used outside the collection of its field, and a constant holds it too.
-        if (name != null && constant != null) {
+        if (constant != null) {
             writeWithFallback(constant, name, to);
             return true;
         }
         // Unless a constant names it, a reversing wrapper is left to its serializer, which calls putReversed.
-        if (name == null || (ComparatorConstants.isReversing(order) && !ComparatorConstants.isConstant(name))) {
+        if (ComparatorConstants.isReversing(order) && !ComparatorConstants.isConstant(name)) {
             return false;
         }
         writeWholeName(order, name, to);
         return true;
+    }
+
+    /**
+     * Writes the comparator inside a reversing wrapper. If the wrapper has the whole name of a field, writes that name
+     * with the next index, which means its reverse.
+     */
+    @Internal
+    public static void putReversed(Comparator<?> reversing, StateWriter to) {
+        // The subclasses of the writer hash or compare the references, and a search needs to see them too.
+        boolean writesNames = hasNamedValues && to.getClass() == StateWriter.class && !to.collectsUnsaveable();
+        Name name = writesNames ? WholeComparators.name(reversing, to) : null;
+        if (name == null || ComparatorConstants.isConstant(name)) {
+            to.putReference(reversing.reversed());
+        } else {
+            writeWholeName(reversing.reversed(), new Name(name.owner, name.field, name.index + 1), to);
+        }
     }
 
     /** Writes both the name of a constant and the whole name of a field, in the layout {@link #WITH_FALLBACK}. */
@@ -297,23 +236,6 @@ public final class ConstructorValues {
         to.putText(second.field);
         to.putText(Integer.toString(second.index));
         to.references(references);
-    }
-
-    /**
-     * Writes the comparator inside a reversing wrapper. If the wrapper has the whole name of a field, writes that name
-     * with the next index, which means its reverse.
-     */
-    @Internal
-    public static void putReversed(Comparator<?> reversing, StateWriter to) {
-        // The subclasses of the writer hash or compare the references.
-        Name name = hasNamedValues && to.getClass() == StateWriter.class && !to.collectsUnsaveable()
-                ? WholeComparators.name(reversing, to)
-                : null;
-        if (name == null || ComparatorConstants.isConstant(name)) {
-            to.putReference(reversing.reversed());
-        } else {
-            writeWholeName(reversing.reversed(), new Name(name.owner, name.field, name.index + 1), to);
-        }
     }
 
     /**
@@ -338,39 +260,13 @@ public final class ConstructorValues {
         to.references(references);
     }
 
-    /** Reads a name that was stored with a descriptor. */
-    @Internal
-    public static Name read(Descriptor type, ByteInput in, StateTypes types) {
-        Name name = new Name(in.text(), in.text(), in.signedInt());
-        if (type.equals(WITH_FALLBACK.descriptor())) {
-            Name second = new Name(in.text(), in.text(), Integer.parseInt(in.text()));
-            Name constant = ComparatorConstants.isConstant(name) ? name : second;
-            Name field = ComparatorConstants.isConstant(name) ? second : name;
-            return ComparatorConstants.resolve(constant, types) == null ? field : constant;
-        }
-        return type.equals(WHOLE.descriptor()) ? new Name(name.owner, name.field, in.signedInt()) : name;
-    }
-
     private static void write(Name name, StateWriter to) {
         to.putText(name.owner);
         to.putText(name.field);
         to.putInt(name.index);
     }
 
-    private static void addOrigin(Object value, Origin origin) {
-        hasNamedValues = true;
-        Origins.BY_VALUE.merge(
-                value,
-                List.of(origin),
-                (known, added) -> known.contains(origin)
-                        ? known
-                        : Stream.concat(known.stream(), added.stream()).toList());
-    }
-
-    @Internal
-    public static boolean isNamed(Object value) {
-        return hasNamedValues && Origins.BY_VALUE.containsKey(value);
-    }
+    // ---- step 2: writing the name of a single value
 
     /**
      * Writes an otherwise unsaveable value by its name. Returns false if the value has no name that recovery can
@@ -390,10 +286,12 @@ public final class ConstructorValues {
      */
     @Internal
     public static boolean putWrapper(Object wrapper, Object wrapped, StateWriter to) {
-        Name inner = to.collectsUnsaveable() ? null : resolvableName(wrapped, to);
-        return !to.collectsUnsaveable()
-                && (inner == null || ComparatorConstants.isConstant(inner))
-                && putNamed(wrapper, to);
+        if (to.collectsUnsaveable()) {
+            return false;
+        }
+        Name inner = resolvableName(wrapped, to);
+        boolean hasFieldName = inner != null && !ComparatorConstants.isConstant(inner);
+        return !hasFieldName && putNamed(wrapper, to);
     }
 
     /** Writes the name of a value whose class the allowlist excludes. Returns false if it has none, or has state. */
@@ -423,43 +321,54 @@ public final class ConstructorValues {
         return null;
     }
 
-    private static List<Origin> origins(Object value) {
-        return hasNamedValues ? Origins.BY_VALUE.getOrDefault(value, List.of()) : List.of();
-    }
-
-    // ---- finding the values during recovery
+    // ---- steps 3 to 5: recovery
 
     /** Returns the named values in the fields of a durable object, before recovery overwrites those fields. */
     @Internal
     public static Map<Name, Object> of(Object root, StateTypes types) {
-        Map<Name, Object> values = new HashMap<>();
-        for (Class<?> level : FieldsSerializer.levels(root.getClass())) {
-            for (Field field : Saveable.class.isAssignableFrom(level)
-                            && !NAMED_FIELDS.get(level).isEmpty()
-                    ? Instances.fieldsOf(level)
-                    : List.<Field>of()) {
-                if (NAMED_FIELDS.get(level).contains(field.getName())) {
-                    Map<Integer, Object> indexed = NamedValueLookup.indexed(Instances.get(field, root), types);
-                    // The index at the time of the assignment comes first, since the constructor may have added more.
-                    indexed.values()
-                            .forEach(value ->
-                                    origins(value).forEach(each -> putIfOfField(each.name, value, field, values)));
-                    indexed.forEach((index, value) ->
-                            putIfOfField(new Name(level.getName(), field.getName(), index), value, field, values));
-                }
-            }
-        }
-        return values;
+        return NamedValueFields.values(root, types, ConstructorValues::origins);
     }
 
-    /** Enters a value under a name and the former names of its field, provided that the name is of that field. */
-    private static void putIfOfField(Name name, Object value, Field field, Map<Name, Object> values) {
-        if (name.field.equals(field.getName())
-                && name.owner.equals(field.getDeclaringClass().getName())) {
-            values.putIfAbsent(name, value);
-            EnumSerializer.formerNames(field)
-                    .forEach(former -> values.putIfAbsent(new Name(name.owner, former, name.index), value));
+    /** Returns the serializer for one of the three stored layouts of a name. */
+    static Serializer serializerOf(Descriptor stored) {
+        if (stored.equals(WHOLE.descriptor())) {
+            return WHOLE;
         }
+        return stored.equals(WITH_FALLBACK.descriptor()) ? WITH_FALLBACK : SERIALIZER;
+    }
+
+    /** Reads a name that was stored with a descriptor. */
+    @Internal
+    public static Name read(Descriptor type, ByteInput in, StateTypes types) {
+        Name name = new Name(in.text(), in.text(), in.signedInt());
+        if (type.equals(WITH_FALLBACK.descriptor())) {
+            Name second = new Name(in.text(), in.text(), Integer.parseInt(in.text()));
+            Name constant = ComparatorConstants.isConstant(name) ? name : second;
+            Name field = ComparatorConstants.isConstant(name) ? second : name;
+            return ComparatorConstants.resolve(constant, types) == null ? field : constant;
+        }
+        return type.equals(WHOLE.descriptor()) ? new Name(name.owner, name.field, in.signedInt()) : name;
+    }
+
+    /**
+     * Notes which of the recovered sorted collections belong to fields with named comparators.
+     *
+     * @return whether another collection has the name of such a field in the store, and has to be saved again
+     */
+    @Internal
+    public static boolean recovered(StoredGraph stored, StateTypes types) {
+        List<Object> objects =
+                Stream.of(stored.slots().objects).filter(Objects::nonNull).toList();
+        Map<Name, StateWriter> searches = new HashMap<>();
+        objects.forEach(each -> NamedValueFields.noteRecovered(each, searches));
+        List<Descriptor> used =
+                stored.classes().stream().map(each -> each.descriptor).toList();
+        // Check only a store that has whole names, and none as the fallback of a constant.
+        if (!used.contains(WHOLE.descriptor()) || used.contains(WITH_FALLBACK.descriptor())) {
+            return false;
+        }
+        return objects.stream()
+                .anyMatch(each -> WholeComparators.isOutsideItsField(StateReader.comparator(each), each, types));
     }
 
     /** The serializer of the three stored layouts. Reading yields the named comparator or clock, not its name. */
@@ -482,42 +391,56 @@ public final class ConstructorValues {
         public Object make(StateReader from) {
             Name name = read(descriptor(), from, from.graph().types());
             // In a whole name, an odd index means the reverse of the comparator at the index before it.
-            int reversals = this != SERIALIZER && name.index > 0 ? name.index % 2 : 0;
+            boolean isReverse = this != SERIALIZER && name.index > 0 && name.index % 2 == 1;
             Object value = NamedValueLookup.resolve(
-                    new Name(name.owner, name.field, name.index - reversals),
+                    new Name(name.owner, name.field, isReverse ? name.index - 1 : name.index),
                     from.graph().types(),
                     from.graph().constructed());
-            Object substitute = value == null ? from.graph().substitute(name) : null;
-            if (substitute != null) {
+            if (value == null) {
+                Object substitute = from.graph().substitute(name);
+                if (substitute == null) {
+                    throw unresolved(name);
+                }
                 return substitute;
             }
-            if (value == null) {
-                throw new StateReadException(
-                        "The saved state uses the comparator or clock of the field " + name.owner + '.' + name.field
-                                + (ComparatorConstants.isConstant(name)
-                                        ? ", which no longer exists"
-                                        : ", which the constructor no longer sets")
-                                + ". Restore the field, or annotate its replacement with @FormerNames(\""
-                                + (ComparatorConstants.isConstant(name)
-                                        ? name.field
-                                                + "\") if that is in the same class. If it has moved, keep a constant with the old name that refers to it."
-                                        : name.owner + '.' + name.field + "\")."));
-            }
             if (ComparatorConstants.isConstant(name)) {
-                if (!(Serializers.of(value.getClass()) instanceof RefusedSerializer)) {
-                    hasNamedValues = true;
-                    WholeComparators.recovered(value, from.graph().types());
-                }
+                noteConstant(value, from);
             } else if (name.index < WholeComparators.FIRST) {
-                // This is no whole name, so the value may be inside stored wrappers that the code no longer has. The
-                // reader warns if they now combine to another order.
-                from.checkOrders();
-                if (WholeComparators.isNamed(value)
-                        || (name.index < NamedValueLookup.AMONG_ALL && ComparatorSearch.isUnwoven(value))) {
-                    from.graph().outdated(); // The stored index would change its meaning with the comparator.
-                }
+                noteInnerName(name, value, from);
             }
-            return reversals == 0 ? value : from.reverse((Comparator<?>) value);
+            return isReverse ? from.reverse((Comparator<?>) value) : value;
+        }
+
+        /** Lets a comparator that has a serializer keep the name of the constant from which it was read. */
+        private static void noteConstant(Object value, StateReader from) {
+            if (!(Serializers.of(value.getClass()) instanceof RefusedSerializer)) {
+                hasNamedValues = true;
+                WholeComparators.recovered(value, from.graph().types());
+            }
+        }
+
+        /**
+         * Handles a name that is no whole name. Its value may be inside stored wrappers that the code no longer has, so
+         * the reader warns if they now combine to another order.
+         */
+        private static void noteInnerName(Name name, Object value, StateReader from) {
+            from.checkOrders();
+            if (WholeComparators.isNamed(value)
+                    || (name.index < NamedValueLookup.AMONG_ALL && ComparatorSearch.isUnwoven(value))) {
+                from.graph().outdated(); // The stored index would change its meaning with the comparator.
+            }
+        }
+
+        private static StateReadException unresolved(Name name) {
+            String field = name.owner + '.' + name.field;
+            String uses = "The saved state uses the comparator or clock of the field " + field;
+            String restore = ". Restore the field, or annotate its replacement with @FormerNames(\"";
+            if (ComparatorConstants.isConstant(name)) {
+                return new StateReadException(
+                        uses + ", which no longer exists" + restore + name.field
+                                + "\") if that is in the same class. If it has moved, keep a constant with the old name that refers to it.");
+            }
+            return new StateReadException(uses + ", which the constructor no longer sets" + restore + field + "\").");
         }
     }
 }

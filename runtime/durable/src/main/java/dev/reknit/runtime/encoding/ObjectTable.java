@@ -19,11 +19,7 @@ import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.TrackedCollection;
 import dev.reknit.runtime.state.collections.KeyCount;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Deque;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -32,19 +28,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assigns an id, its <i>number</i>, to each object in the state of one durable object, and knows which objects are
- * saved. Stored records refer to objects by these numbers, so a number never changes and is never reused.
+ * The registry of the objects in one <i>graph</i>: a durable object with the objects that it leads to. It gives each
+ * object an id, its <i>number</i>, knows which objects are saved, and arranges that their changes are detected. The
+ * caller holds the graph's lock. Only the {@link #keeper() keeper} may be notified from any thread.
  *
- * <p>An object with write barriers stores its number in a field of its own, its {@linkplain Marked mark}, and from then
- * on reports its writes to this table's {@link TableKeeper}. All others are {@link ComparedObjects}: arrays, most
- * mutable JDK objects, and objects that unwoven code may write. The {@linkplain dev.reknit.runtime.durable terms} owner
- * and sharer apply to objects that several tables have numbered.
+ * <h2>Numbers</h2>
  *
- * <p>The table also detects the changes of compared objects, by a <i>fingerprint</i>: a hash of an object's encoding.
- * The caller holds the lock of the state, which is called the <i>graph</i> here. Only the keeper may be notified from
- * any thread.
- *
- * <p>An object is in one of three states:
+ * <p>Stored records refer to objects by number, so a number never changes and is never reused. An object is in one of
+ * three states:
  *
  * <ol>
  *   <li>It is <i>unknown</i> until it has a number. The number 0 stands for none.
@@ -55,25 +46,64 @@ import org.jspecify.annotations.Nullable;
  *       next encoding that reaches it writes it again, under the same number.
  * </ol>
  *
- * <p>The table keeps no list of changes. Its caller collects them from the undo log, the {@link Listener} and {@link
- * #compare}, and passes them to a {@link GraphEncoding}. That numbers the new objects, and {@linkplain #watch(Object,
- * long) watches} the written ones again, since a marked object reports only its first write. If the bytes are not
- * committed, the caller rolls the encoding back: by {@link GraphEncoding#discard}, or by {@link #forget(List, long)}
- * and {@link #forgetEdits(List)}.
+ * <h2>Changes</h2>
+ *
+ * <p>A change is detected in one of two ways:
+ *
+ * <ul>
+ *   <li>An object with write barriers stores its number in a field of its own, its {@linkplain Marked mark}. While it is
+ *       <i>watched</i>, it reports its next write to the table's {@link TableKeeper}, which calls the {@link Listener}.
+ *   <li>All other objects are <i>compared</i>: arrays, most mutable JDK objects, and objects that unwoven code may
+ *       write. {@link ComparedObjects} holds their numbers, each with a <i>fingerprint</i>: a hash of the object's last
+ *       encoding.
+ * </ul>
+ *
+ * <p>The table keeps no list of changes. Its caller collects them from the undo log, the listener and {@link #compare},
+ * and passes them to a {@link GraphEncoding}. The encoding numbers the new objects, and {@linkplain #watch(Object,
+ * long) watches} the written ones again. If its bytes are not committed, the caller rolls it back: by {@link
+ * GraphEncoding#discard}, or by {@link #forget(List, long)} and {@link #forgetEdits(List)}.
+ *
+ * <p>An object may be in several graphs, but its mark has only one number. The table whose number is in the mark is the
+ * object's <i>owner</i>, and the other tables are its <i>sharers</i>.
  *
  * @hidden Internal; not part of the API.
  */
 public final class ObjectTable extends Numbers {
+    /** Receives the writes of the watched objects, and reads and writes their marks. */
     private final TableKeeper keeper;
+
     private final ComparedObjects compared = new ComparedObjects();
+
+    /** Numbers the classes of the encoded objects. */
     private final ClassTable classes = new ClassTable();
+
     /** Encodes one object into a scratch buffer; {@code trial.print()} is then its fingerprint. */
     private final TrialEncoding trial = new TrialEncoding(this);
-    /** What is stored of each large object, so that only its changes, the <i>edits</i>, need to be written. */
-    private final EditHistories histories = new EditHistories(this);
+
+    /** Whether this table only reads a graph that another table owns, and so must not change the marks. */
+    private boolean isReadOnly;
+
+    // ---- numbers
+
+    /** The lowest number that is neither assigned nor reserved. */
+    private long nextNumber = 1;
 
     /** The numbers of the objects that are saved, or are being saved. */
     private NumberSet saved = new NumberSet();
+
+    /** Whether {@link #compared} may contain a {@link Marked} object, whose mark may then lack its number. */
+    private boolean comparesMarkedObjects;
+
+    /** Caches the last class for which {@link #reportsWrites} returned true. */
+    private @Nullable Class<?> lastReportingClass;
+
+    // ---- stored data that later records build on
+
+    /** What is stored of each large object, so that only its changes, the <i>edits</i>, need to be written. */
+    private final EditHistories histories = new EditHistories(this);
+
+    /** The number of classes that every reader of the next commit already knows. */
+    private int classesInLog;
 
     /**
      * The numbers of the already saved objects that journal records have referred to since a checkpoint file was last
@@ -81,32 +111,19 @@ public final class ObjectTable extends Numbers {
      */
     private NumberSet referred = new NumberSet();
 
-    /** The fingerprints of the saved woven objects, for an {@link Audit}. */
-    private Fingerprints fingerprints = new Fingerprints();
-
     /** Whether a journal record is being encoded, so that lookups add to {@link #referred}. */
     private boolean gathersReferred;
 
-    /** The number of classes that every reader of the next commit already knows. */
-    private int classesInLog;
+    // ---- data of single features, which the numbering does not depend on
 
-    /** Whether {@link #compared} may contain a {@link Marked} object, whose mark may then lack its number. */
-    private boolean comparesMarkedObjects;
+    /** The fingerprints of the saved woven objects, for an {@link Audit}. */
+    private Fingerprints fingerprints = new Fingerprints();
 
-    /** The newly numbered objects that other graphs may still contain. */
+    /** The newly numbered objects that other graphs may still contain, until {@link #takeForeign}. */
     private List<Marked> sharedWithOthers = new ArrayList<>(0);
-
-    /** Caches the last class for which {@link #reportsWrites} returned true. */
-    private @Nullable Class<?> lastReportingClass;
-
-    /** The lowest number that is neither assigned nor reserved. */
-    private long nextNumber = 1;
 
     /** The hash of the values that journaled calls write; null until the first journaled call. */
     private @Nullable WrittenHash writtenHash;
-
-    /** Whether this table only reads a graph that another table owns, and so must not change the marks. */
-    private boolean isReadOnly;
 
     /** Null unless the graph is in a shared store, and has had instances of unwoven classes. */
     private @Nullable ReloadedParts reloaded;
@@ -185,6 +202,27 @@ public final class ObjectTable extends Numbers {
         classes.allow(readable);
     }
 
+    /** Returns the keeper that this table's marks refer to. */
+    public Keeper keeper() {
+        return keeper;
+    }
+
+    /** Returns the listener behind a keeper, or null if the keeper does not belong to an {@code ObjectTable}. */
+    public static @Nullable Listener listener(Keeper keeper) {
+        return keeper instanceof TableKeeper own ? own.listener : null;
+    }
+
+    @Internal
+    public ClassTable classes() {
+        return classes;
+    }
+
+    /** Returns the scratch encoder that compares objects with their saved bytes. */
+    @Internal
+    public TrialEncoding trial() {
+        return trial;
+    }
+
     /** Returns the hash of the values that journaled calls write into the graph. */
     public WrittenHash writtenHash() {
         if (writtenHash == null) {
@@ -193,9 +231,444 @@ public final class ObjectTable extends Numbers {
         return writtenHash;
     }
 
-    /** Returns the listener behind a keeper, or null if the keeper does not belong to an {@code ObjectTable}. */
-    public static @Nullable Listener listener(Keeper keeper) {
-        return keeper instanceof TableKeeper own ? own.listener : null;
+    // ---- numbers
+
+    /** Returns the number of an object, saved or not; 0 if it has none. */
+    @Internal
+    public long number(Object object) {
+        if (!(object instanceof Marked marked)) {
+            return compared.find(object);
+        }
+        long inMark = keeper.number(marked);
+        return inMark == 0 && comparesMarkedObjects ? compared.find(object) : inMark;
+    }
+
+    /** Returns whether an object has been seen in the graph, saved or not. */
+    public boolean isKnown(Object object) {
+        return number(object) != 0;
+    }
+
+    /** Returns whether the number of an object is above {@code last}, an earlier result of {@link #last}. */
+    public boolean isNumberedAfter(Object object, long last) {
+        return number(object) > last;
+    }
+
+    /** Returns the last number that was assigned. */
+    public long last() {
+        return nextNumber - 1;
+    }
+
+    /** Reserves all numbers up to {@code last}, so that new objects get higher ones. */
+    @Internal
+    public void numberBehind(long last) {
+        nextNumber = Math.max(nextNumber, last + 1);
+    }
+
+    // ---- from unknown or unsaved to saved
+
+    /** Returns whether an object is saved, or is being saved. */
+    public boolean isSaved(Object object) {
+        return isSavedNumber(number(object));
+    }
+
+    private boolean isSavedNumber(long number) {
+        return number != 0 && saved.has(number);
+    }
+
+    /** Returns the number of a saved object; 0 for an unsaved one, which the encoding must then write. */
+    @Override
+    @Internal
+    public long find(Object object) {
+        long number = number(object);
+        return isSavedNumber(number) ? noteReferred(number) : 0;
+    }
+
+    /** Marks an object as saved, and returns its number. An unknown object gets the next one. */
+    @Override
+    @Internal
+    public long add(Object object) {
+        return markSaved(object, number(object));
+    }
+
+    /**
+     * Returns the number of a saved object. Any other object counts as saved from now on, and its number is returned
+     * negated, which tells the writer to queue it.
+     */
+    @Override
+    @Internal
+    public long findOrAdd(Object object) {
+        long number = number(object);
+        return isSavedNumber(number) ? noteReferred(number) : -markSaved(object, number);
+    }
+
+    /** Marks an object as saved, and returns its number: {@code known}, or a new one if that is 0. */
+    private long markSaved(Object object, long known) {
+        if (known == 0) {
+            long number = nextNumber;
+            put(object, number);
+            return number;
+        }
+        if (!isReadOnly && object instanceof Marked marked && keeper.number(marked) == 0) {
+            boolean unused = claim(marked, known); // The object had left the graph, and has returned.
+        }
+        watch(object, known);
+        saved.add(known);
+        return known;
+    }
+
+    /** Registers an object as saved under a given number. */
+    @Internal
+    public void put(Object object, long number) {
+        boolean hasNumberInMark = !isReadOnly && object instanceof Marked marked && claim(marked, number);
+        if (!hasNumberInMark || !reportsWrites(object)) {
+            addCompared(object, number);
+        }
+        saved.add(number);
+        nextNumber = Math.max(nextNumber, number + 1);
+    }
+
+    /**
+     * Makes this table the owner of an object, or else one of its sharers. Returns whether the object's mark holds the
+     * number.
+     */
+    private boolean claim(Marked object, long number) {
+        boolean owns = keeper.takeOver(object, number);
+        // Either a former owner remains as a sharer, or this table has to become one.
+        boolean isInOtherGraphs = owns ? Keeper.isShared(object) : keeper.share(object);
+        if (isInOtherGraphs) {
+            sharedWithOthers.add(object);
+        }
+        return owns;
+    }
+
+    /** Registers an object whose mark does not hold its number, or whose writes do not all pass barriers. */
+    private void addCompared(Object object, long number) {
+        compared.put(object, number);
+        if (object instanceof Marked) {
+            comparesMarkedObjects = true;
+            return;
+        }
+        keeper.listener.numbered(object);
+        if (reloaded != null) {
+            reloaded.numbered(object);
+        }
+    }
+
+    // ---- from saved to unsaved
+
+    /** Marks all objects as unsaved, for a full checkpoint. They keep their numbers. */
+    public void beginAnew() {
+        histories.setAside(); // The full encoding takes over those of the objects that it reaches.
+        classesInLog = 0;
+        saved = new NumberSet();
+        fingerprints = new Fingerprints();
+    }
+
+    /** Marks an object as unsaved, as after a merge has dropped it. It is written again if it becomes reachable. */
+    public void forget(long number) {
+        histories.forget(number);
+        saved.remove(number);
+        fingerprints.remove(number);
+    }
+
+    /** Marks the given objects as unsaved if their number is above {@code last}. They are still watched. */
+    public void forget(List<Object> written, long last) {
+        for (Object each : written) {
+            long number = number(each);
+            if (number > last) {
+                saved.remove(number);
+            }
+        }
+    }
+
+    // ---- the saved objects that the journal refers to
+
+    /** Sets whether to record the already saved objects that encodings refer to. */
+    public void gatherReferred(boolean now) {
+        gathersReferred = now;
+    }
+
+    /** Adds the number of a saved object to {@link #referred} if a journal record is being encoded, and returns it. */
+    private long noteReferred(long number) {
+        if (gathersReferred) {
+            referred.add(number);
+        }
+        return number;
+    }
+
+    /** Returns the number of a saved object, and records that the journal refers to it; 0 for an unsaved object. */
+    public long refer(Object object) {
+        long number = number(object);
+        if (!isSavedNumber(number)) {
+            return 0;
+        }
+        referred.add(number);
+        return number;
+    }
+
+    /** Passes the numbers that the journal has referred to, and that a merge must keep, to a consumer. */
+    public void forEachReferred(LongConsumer to) {
+        referred.forEach(to);
+    }
+
+    /** Clears the {@link #referred} numbers, when a checkpoint file takes over the changes of the journal. */
+    public void forgetReferred() {
+        referred = new NumberSet();
+    }
+
+    // ---- the stored revisions and classes that the next encoding builds on
+
+    @Internal
+    public EditHistories histories() {
+        return histories;
+    }
+
+    /** Causes each collection to be written whole at its next change, since a committed checkpoint has become invalid. */
+    public void forgetEdits() {
+        histories.forgetAll();
+        classesInLog = 0;
+    }
+
+    /** Discards the edit histories of an uncommitted encoding's objects, so that no later one repeats its edits. */
+    public void forgetEdits(List<Object> written) {
+        written.forEach(each -> histories.forget(number(each)));
+    }
+
+    /**
+     * Notes that the last encoding {@linkplain GraphEncoding#forFile for a file} is durable.
+     *
+     * @param logBuildsOnIt whether every reader of later checkpoints in the journal has that file
+     */
+    public void fileWritten(boolean logBuildsOnIt) {
+        histories.fileWritten(logBuildsOnIt);
+    }
+
+    int classesInLog() {
+        return classesInLog;
+    }
+
+    void classesInLog(int count) {
+        classesInLog = count;
+    }
+
+    // ---- objects that report their writes
+
+    /** Returns whether every write to an object is reported or recorded in an undo log. */
+    @Internal
+    public boolean reportsWrites(Object object) {
+        if (object.getClass() == lastReportingClass) {
+            return true;
+        }
+        boolean reports = object instanceof Marked && !CopyRules.isCopied(object);
+        if (reports) {
+            lastReportingClass = object.getClass();
+        }
+        return reports;
+    }
+
+    /**
+     * Starts to track writes to an object that may join the graph, if possible. The object is numbered when it is
+     * saved.
+     *
+     * @return whether the object has a mark that identifies it later
+     */
+    public boolean watch(Object object) {
+        if (!(object instanceof Marked marked)) {
+            return false;
+        }
+        return (isWatched(marked) && keeper.keeps(marked)) || keeper.keep(marked, keeper.number(marked));
+    }
+
+    /** Makes a numbered object report its next write. Does nothing for an object without a mark. */
+    @Internal
+    public void watch(Object object, long number) {
+        if (!(object instanceof Marked marked)) {
+            return;
+        }
+        if (!isWatched(marked) && keeper.number(marked) == number) {
+            boolean unused = keeper.keep(marked, number);
+        } else if (!isReadOnly && Keeper.isShared(marked)) {
+            // The mark of a shared object may belong to another table, so only the watch is renewed.
+            boolean unused = keeper.keep(marked, keeper.number(marked));
+        }
+    }
+
+    /** Returns whether an object will report its next write. That is the sign bit of its mark, which keep sets. */
+    private static boolean isWatched(Marked object) {
+        return object.reknit$mark() < 0;
+    }
+
+    // ---- objects that are compared: which ones they are
+
+    /** Returns whether any object must be compared to detect its changes. */
+    public boolean compares() {
+        return compared.places() > 0 || keeper.hasCounted();
+    }
+
+    /** Returns whether the compared objects are few and small enough to compare them on every call. */
+    public boolean comparesLittle() {
+        return compared.isSmall() && keeper.listener.allowsFallbacks();
+    }
+
+    /** Returns whether an object must be compared to detect changes, and has not been seen in the graph yet. */
+    public boolean isNew(Object object) {
+        return number(object) == 0 && needsComparison(object);
+    }
+
+    private boolean needsComparison(Object object) {
+        return !reportsWrites(object) && ComparedObjects.isCompared(object);
+    }
+
+    /** Returns whether an object is savable, and can change without reporting it. */
+    public boolean changesUnnoticed(Object object) {
+        if (object instanceof TrackedCollection) {
+            return true; // A tracked collection is exposed only as a whole, or where it cannot record its changes.
+        }
+        Serializer serializer = Serializers.of(object);
+        Descriptor type = serializer.descriptor();
+        // An inline value never changes. A fixed type changes only if it is a view that shows another object.
+        boolean changes = !type.kind().inline && (!type.isFixed() || serializer.shown(object) != null);
+        return changes && !reportsWrites(object) && !isOtherDurableObject(object);
+    }
+
+    /**
+     * Passes to a consumer the objects in a holder that must be compared to detect a change, or that may lead to such
+     * objects.
+     */
+    public void forEachCompared(Object holder, Consumer<Object> to) {
+        if (!isOtherDurableObject(holder)) {
+            trial.forEachHeld(holder, each -> {
+                if (each instanceof Record || needsComparison(each)) {
+                    to.accept(each);
+                }
+            });
+        }
+    }
+
+    private boolean isOtherDurableObject(Object object) {
+        return SaveableSerializer.isOwner(object) && !isKnown(object);
+    }
+
+    // ---- objects that are compared: detecting their changes, and releasing them
+
+    /**
+     * Detects changes of the objects that cannot report them.
+     *
+     * @param known selects the objects that are already known to have changed
+     * @param changed receives the objects that differ from their last fingerprint
+     */
+    public void compare(Predicate<Object> known, Consumer<Object> changed) {
+        // Concurrent maps can change through their key sets, which only a KeyCount detects.
+        keeper.compareCounted(changed);
+        compared.compare(trial, known, changed);
+    }
+
+    /** Like {@link #compare}, before a call. An object that cannot be saved counts as unchanged. */
+    public void compareBeforeCall(Consumer<Object> changed) {
+        compared.compareBeforeCall(trial, changed);
+    }
+
+    /**
+     * Compares the objects in a range of positions in {@link #compared}, and returns the number of positions below that
+     * range. The position of an object only decreases, so descending ranges miss no object.
+     */
+    @Internal
+    public int compareRange(int from, int to, Predicate<Object> skipped, Consumer<Object> changed) {
+        return compared.compareRange(trial, from, to, skipped, changed);
+    }
+
+    /**
+     * Returns whether an object differs from its last fingerprint. An unknown object counts as unchanged.
+     *
+     * @param otherwise the result if comparing cannot decide, because the object cannot be saved or only an undo log
+     *     records its changes
+     */
+    public boolean isChanged(Object object, boolean otherwise) {
+        if (needsComparison(object)) {
+            return compared.isChanged(trial, object, otherwise);
+        }
+        boolean isChangedThroughKeySet = KeyCount.isKept(object) && KeyCount.takeChanged(object);
+        return isChangedThroughKeySet || otherwise;
+    }
+
+    /** Notes that elements of an array were written, without reading it. Returns false if the array is unknown. */
+    public boolean outdate(Object array) {
+        return compared.outdate(array);
+    }
+
+    /**
+     * Passes the {@linkplain #outdate outdated} arrays to a consumer. Elements of these arrays other than the written
+     * ones may have changed unnoticed.
+     */
+    public void takeOutdated(Consumer<Object> to) {
+        compared.takeOutdated(trial, to);
+    }
+
+    /** Weakens all references to compared objects, so that unused ones can be garbage collected. */
+    public void letGo() {
+        while (letGo(Integer.MAX_VALUE)) {}
+    }
+
+    /**
+     * Replaces up to the given number of strong references with weak ones. That takes time, so call it when no call is
+     * waiting.
+     *
+     * @return whether strong references remain
+     */
+    public boolean letGo(int max) {
+        return compared.weaken(max);
+    }
+
+    // ---- taking fingerprints
+
+    /** Takes the first fingerprint of the objects that have none yet. */
+    public void lookAtNew() {
+        compared.fingerprintNew(trial);
+    }
+
+    /**
+     * Stores the current fingerprint of a woven object, with which an {@link Audit} later compares it. Does nothing for
+     * other objects.
+     */
+    public void expect(Object object) {
+        long number = wovenNumber(object);
+        if (number != 0 && trial.write(object)) {
+            fingerprints.put(number, trial.print());
+        }
+    }
+
+    /** Stores the fingerprint of the object that the {@link #trial} has just encoded, for the next comparison. */
+    void storeFingerprint(Object object) {
+        long number = wovenNumber(object);
+        if (number != 0) {
+            if (saved.has(number)) {
+                fingerprints.put(number, trial.print());
+            }
+            return;
+        }
+        int place = compared.place(object); // Its index among the compared objects; negative if it is not one.
+        if (place >= 0) {
+            compared.fingerprint(place, trial.print());
+        }
+    }
+
+    /** Returns the number of a woven object that reports its writes to this table; 0 for other objects. */
+    private long wovenNumber(Object object) {
+        return object instanceof Saveable && reportsWrites(object) ? keeper.number((Marked) object) : 0;
+    }
+
+    Fingerprints fingerprints() {
+        return fingerprints;
+    }
+
+    /** Returns a fingerprint of an object that does not depend on object numbers; 0 if the object cannot be saved. */
+    public long print(Object object) {
+        return trial.writeByIdentity(object) ? trial.print() : 0;
+    }
+
+    /** Returns the number of bytes that the last fingerprint covered. */
+    public int printedBytes() {
+        return trial.length();
     }
 
     // ---- objects that several graphs share
@@ -270,376 +743,9 @@ public final class ObjectTable extends Numbers {
      * them while the object was elsewhere.
      */
     void shareUnmarkedIn(Object part) {
-        if (!keeper.sharesWithOthers(part) || !keeper.allowsTakeover()) {
-            return;
+        if (keeper.sharesWithOthers(part) && keeper.allowsTakeover()) {
+            keeper.shareUnmarkedWithin(part, this);
         }
-        Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(4));
-        Deque<Object> toVisit = new ArrayDeque<>(List.of(part));
-        while (!toVisit.isEmpty()) {
-            forEachCompared(toVisit.remove(), each -> {
-                // The walk ends at an object that is registered already, or its cost would be quadratic.
-                if (!(each instanceof Marked) && seen.add(each) && keeper.shareUnmarked(each, part)) {
-                    toVisit.add(each);
-                }
-            });
-        }
-    }
-
-    // ---- numbering and watching
-
-    /** Returns the keeper that this table's marks refer to. */
-    public Keeper keeper() {
-        return keeper;
-    }
-
-    @Internal
-    public ClassTable classes() {
-        return classes;
-    }
-
-    /** Returns the number of an object, saved or not; 0 if it has none. */
-    @Internal
-    public long number(Object object) {
-        if (object instanceof Marked marked) {
-            long number = keeper.number(marked);
-            return number != 0 || !comparesMarkedObjects ? number : compared.find(object);
-        }
-        return compared.find(object);
-    }
-
-    /** Returns the number of a saved object; 0 for an unsaved one, which the encoding must then write. */
-    @Override
-    @Internal
-    public long find(Object object) {
-        long number = number(object);
-        if (number == 0 || !saved.has(number)) {
-            return 0;
-        }
-        if (gathersReferred) {
-            referred.add(number);
-        }
-        return number;
-    }
-
-    @Override
-    @Internal
-    public long add(Object object) {
-        return markSaved(object, number(object));
-    }
-
-    /** Marks an object as saved, and returns its number: {@code known}, or a new one if that is 0. */
-    private long markSaved(Object object, long known) {
-        if (known == 0) {
-            long number = nextNumber;
-            put(object, number);
-            return number;
-        }
-        if (!isReadOnly && object instanceof Marked marked && keeper.number(marked) == 0) {
-            boolean unused = claim(marked, known); // The object had left the graph, and has returned.
-        }
-        watch(object, known);
-        saved.add(known);
-        return known;
-    }
-
-    /**
-     * Returns the number of a saved object. Any other object counts as saved from now on, and its number is returned
-     * negated, which tells the writer to queue it.
-     */
-    @Override
-    @Internal
-    public long findOrAdd(Object object) {
-        long number = number(object);
-        if (number == 0 || !saved.has(number)) {
-            return -markSaved(object, number);
-        }
-        if (gathersReferred) {
-            referred.add(number);
-        }
-        return number;
-    }
-
-    /** Returns the last number that was assigned. */
-    public long last() {
-        return nextNumber - 1;
-    }
-
-    /** Marks the given objects as unsaved if their number is above {@code last}. They are still watched. */
-    public void forget(List<Object> written, long last) {
-        for (Object each : written) {
-            long number = number(each);
-            if (number > last) {
-                saved.remove(number);
-            }
-        }
-    }
-
-    /**
-     * Starts to track writes to an object that may join the graph, if possible. The object is numbered when it is
-     * saved.
-     *
-     * @return whether the object has a mark that identifies it later
-     */
-    public boolean watch(Object object) {
-        return object instanceof Marked marked
-                // A negative mark is watched already; otherwise keep sets that flag.
-                && ((marked.reknit$mark() < 0 && keeper.keeps(marked)) || keeper.keep(marked, keeper.number(marked)));
-    }
-
-    /** Registers an object as saved under a given number. */
-    @Internal
-    public void put(Object object, long number) {
-        // claim tries to write the number into the mark. The object needs no entry in compared only if that succeeds,
-        // and all its writes pass barriers.
-        if (isReadOnly || !(object instanceof Marked marked && claim(marked, number) && reportsWrites(object))) {
-            compared.put(object, number);
-            comparesMarkedObjects |= object instanceof Marked;
-            if (!(object instanceof Marked)) {
-                keeper.listener.numbered(object);
-                if (reloaded != null) {
-                    reloaded.numbered(object);
-                }
-            }
-        }
-        saved.add(number);
-        nextNumber = Math.max(nextNumber, number + 1);
-    }
-
-    /**
-     * Makes this table the owner of an object, or else one of its sharers. Returns whether the object's mark holds the
-     * number.
-     */
-    private boolean claim(Marked object, long number) {
-        boolean owns = keeper.takeOver(object, number);
-        // Either a former owner remains as a sharer, or this table has to become one.
-        if (owns ? Keeper.isShared(object) : keeper.share(object)) {
-            sharedWithOthers.add(object);
-        }
-        return owns;
-    }
-
-    /** Returns whether every write to an object is reported or recorded in an undo log. */
-    @Internal
-    public boolean reportsWrites(Object object) {
-        if (object.getClass() == lastReportingClass) {
-            return true;
-        }
-        boolean reports = object instanceof Marked && !CopyRules.isCopied(object);
-        lastReportingClass = reports ? object.getClass() : lastReportingClass;
-        return reports;
-    }
-
-    /** Re-arms write reporting for a numbered object. */
-    @Internal
-    public void watch(Object object, long number) {
-        // The sign bit of a mark is its watched flag, which keep sets. First case: this table owns the object, and it
-        // is not watched. Second case: the object is shared, so its mark may belong to another table.
-        if (object instanceof Marked marked && marked.reknit$mark() >= 0 && keeper.number(marked) == number) {
-            boolean unused = keeper.keep(marked, number);
-        } else if (!isReadOnly && object instanceof Marked marked && Keeper.isShared(marked)) {
-            boolean unused = keeper.keep(marked, keeper.number(marked));
-        }
-    }
-
-    /** Reserves all numbers up to {@code last}, so that new objects get higher ones. */
-    @Internal
-    public void numberBehind(long last) {
-        nextNumber = Math.max(nextNumber, last + 1);
-    }
-
-    // ---- what later encodings may rely on
-
-    /** Marks all objects as unsaved, for a full checkpoint. They keep their numbers. */
-    public void beginAnew() {
-        histories.setAside(); // The full encoding takes over those of the objects that it reaches.
-        classesInLog = 0;
-        saved = new NumberSet();
-        fingerprints = new Fingerprints();
-    }
-
-    /** Marks an object as unsaved, as after a merge has dropped it. It is written again if it becomes reachable. */
-    public void forget(long number) {
-        histories.forget(number);
-        saved.remove(number);
-        fingerprints.remove(number);
-    }
-
-    @Internal
-    public EditHistories histories() {
-        return histories;
-    }
-
-    int classesInLog() {
-        return classesInLog;
-    }
-
-    void classesInLog(int count) {
-        classesInLog = count;
-    }
-
-    /** Returns whether an object got its number after the given one. */
-    public boolean isNumberedAfter(Object object, long last) {
-        return number(object) > last;
-    }
-
-    /** Has each collection written whole at its next change, because a committed checkpoint has become invalid. */
-    public void forgetEdits() {
-        histories.forgetAll();
-        classesInLog = 0;
-    }
-
-    /** Discards the edit histories of an uncommitted encoding's objects, so that no later one repeats its edits. */
-    public void forgetEdits(List<Object> written) {
-        written.forEach(each -> histories.forget(number(each)));
-    }
-
-    /**
-     * Notes that the last encoding {@linkplain GraphEncoding#forFile for a file} is durable.
-     *
-     * @param logBuildsOnIt whether every reader of later checkpoints in the journal has that file
-     */
-    public void fileWritten(boolean logBuildsOnIt) {
-        histories.fileWritten(logBuildsOnIt);
-    }
-
-    /** Sets whether to record the already saved objects that encodings refer to. */
-    public void gatherReferred(boolean now) {
-        gathersReferred = now;
-    }
-
-    /** Passes the numbers that the journal has referred to, and that a merge must keep, to a consumer. */
-    public void forEachReferred(LongConsumer to) {
-        referred.forEach(to);
-    }
-
-    /** Clears those numbers when a checkpoint file takes over the changes of the journal. */
-    public void forgetReferred() {
-        referred = new NumberSet();
-    }
-
-    // ---- finding changes by comparison
-
-    /** Weakens all references to compared objects, so that unused ones can be garbage collected. */
-    public void letGo() {
-        while (letGo(Integer.MAX_VALUE)) {}
-    }
-
-    /**
-     * Replaces up to the given number of strong references with weak ones. That takes time, so call it when no call is
-     * waiting.
-     *
-     * @return whether strong references remain
-     */
-    public boolean letGo(int max) {
-        return compared.weaken(max);
-    }
-
-    /** Returns whether any object must be compared to detect its changes. */
-    public boolean compares() {
-        return compared.places() > 0 || keeper.hasCounted();
-    }
-
-    /**
-     * Detects changes of the objects that cannot report them.
-     *
-     * @param known selects the objects that are already known to have changed
-     * @param changed receives the objects that differ from their last fingerprint
-     */
-    public void compare(Predicate<Object> known, Consumer<Object> changed) {
-        // Concurrent maps can change through their key sets, which only a KeyCount detects.
-        keeper.compareCounted(changed);
-        compared.compare(trial, known, changed);
-    }
-
-    /** Notes that elements of an array were written, without reading it. Returns false if the array is unknown. */
-    public boolean outdate(Object array) {
-        return compared.outdate(array);
-    }
-
-    /**
-     * Passes the {@linkplain #outdate outdated} arrays to a consumer. Elements of these arrays other than the written
-     * ones may have changed unnoticed.
-     */
-    public void takeOutdated(Consumer<Object> to) {
-        compared.takeOutdated(trial, to);
-    }
-
-    /** Takes the first fingerprint of the objects that have none yet. */
-    public void lookAtNew() {
-        compared.fingerprintNew(trial);
-    }
-
-    /**
-     * Returns whether an object differs from its last fingerprint. An unknown object counts as unchanged.
-     *
-     * @param otherwise the result if comparing cannot decide, because the object cannot be saved or only an undo log
-     *     records its changes
-     */
-    public boolean isChanged(Object object, boolean otherwise) {
-        if (reportsWrites(object) || !ComparedObjects.isCompared(object)) {
-            return (KeyCount.isKept(object) && KeyCount.takeChanged(object)) || otherwise;
-        }
-        return compared.isChanged(trial, object, otherwise);
-    }
-
-    /** Returns the number of a saved object, and records that the journal refers to it; 0 for an unsaved object. */
-    public long refer(Object object) {
-        long number = number(object);
-        if (number == 0 || !saved.has(number)) {
-            return 0;
-        }
-        referred.add(number);
-        return number;
-    }
-
-    /**
-     * Passes to a consumer the objects in a holder that must be compared to detect a change, or that may lead to such
-     * objects.
-     */
-    public void forEachCompared(Object holder, Consumer<Object> to) {
-        if (!isOtherDurableObject(holder)) {
-            trial.forEachHeld(holder, each -> {
-                if (each instanceof Record || (!reportsWrites(each) && ComparedObjects.isCompared(each))) {
-                    to.accept(each);
-                }
-            });
-        }
-    }
-
-    private boolean isOtherDurableObject(Object object) {
-        return SaveableSerializer.isOwner(object) && !isKnown(object);
-    }
-
-    /** Returns whether an object is savable, and can change without reporting it. */
-    public boolean changesUnnoticed(Object object) {
-        if (object instanceof TrackedCollection) {
-            return true; // A tracked collection is exposed only as a whole, or where it cannot record its changes.
-        }
-        Serializer serializer = Serializers.of(object);
-        Descriptor type = serializer.descriptor();
-        // An inline value never changes. A fixed type changes only if it is a view that shows another object.
-        boolean changes = !type.kind().inline && (!type.isFixed() || serializer.shown(object) != null);
-        return changes && !reportsWrites(object) && !isOtherDurableObject(object);
-    }
-
-    /** Returns a fingerprint of an object that does not depend on object numbers; 0 if the object cannot be saved. */
-    public long print(Object object) {
-        return trial.writeByIdentity(object) ? trial.print() : 0;
-    }
-
-    /** Returns the number of bytes that the last fingerprint covered. */
-    public int printedBytes() {
-        return trial.length();
-    }
-
-    /** Returns whether an object must be compared to detect changes, and has not been seen in the graph yet. */
-    public boolean isNew(Object object) {
-        return number(object) == 0 && !reportsWrites(object) && ComparedObjects.isCompared(object);
-    }
-
-    /** Returns whether an object has been seen in the graph, saved or not. */
-    public boolean isKnown(Object object) {
-        return number(object) != 0;
     }
 
     // ---- reloads from a shared store
@@ -674,74 +780,6 @@ public final class ObjectTable extends Numbers {
     void inheritReplaced(ObjectTable former) {
         if (former.reloaded != null) {
             reloaded().inheritReplaced(former.reloaded);
-        }
-    }
-
-    // ---- queries, partial comparisons and fingerprints
-
-    /** Returns whether an object is saved, or is being saved. */
-    public boolean isSaved(Object object) {
-        long number = number(object);
-        return number != 0 && saved.has(number);
-    }
-
-    /** Like {@link #compare}, before a call. An object that cannot be saved counts as unchanged. */
-    public void compareBeforeCall(Consumer<Object> changed) {
-        compared.compareBeforeCall(trial, changed);
-    }
-
-    /**
-     * Compares the objects at some positions, and returns the number of positions below them. Positions only decrease,
-     * so descending ranges miss no object.
-     */
-    @Internal
-    public int compareRange(int from, int to, Predicate<Object> skipped, Consumer<Object> changed) {
-        return compared.compareRange(trial, from, to, skipped, changed);
-    }
-
-    /** Returns whether the compared objects are few and small enough to compare them on every call. */
-    public boolean comparesLittle() {
-        return compared.isSmall() && keeper.listener.allowsFallbacks();
-    }
-
-    /** Returns the scratch encoder that compares objects with their saved bytes. */
-    @Internal
-    public TrialEncoding trial() {
-        return trial;
-    }
-
-    Fingerprints fingerprints() {
-        return fingerprints;
-    }
-
-    /**
-     * Stores the current fingerprint of a woven object, with which an {@link Audit} later compares it. Does nothing for
-     * other objects.
-     */
-    public void expect(Object object) {
-        long number = wovenNumber(object);
-        if (number != 0 && trial.write(object)) {
-            fingerprints.put(number, trial.print());
-        }
-    }
-
-    /** Returns the number of a woven object that reports its writes to this table; 0 for other objects. */
-    private long wovenNumber(Object object) {
-        return object instanceof Saveable && reportsWrites(object) ? keeper.number((Marked) object) : 0;
-    }
-
-    /** Stores the fingerprint of the object that the {@link #trial} has just encoded, for the next comparison. */
-    void storeFingerprint(Object object) {
-        long number = wovenNumber(object);
-        if (number != 0) {
-            if (saved.has(number)) {
-                fingerprints.put(number, trial.print());
-            }
-            return;
-        }
-        int place = compared.place(object); // Its index among the compared objects; negative if it is not one.
-        if (place >= 0) {
-            compared.fingerprint(place, trial.print());
         }
     }
 }

@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class StateReader extends ByteInput {
-    /** The maximum nesting of inline values. Valid data stays far below it. */
+    /** The nesting that inline values may add to {@link ReadContext#MAX_DEPTH}. Valid data stays far below it. */
     private static final int MAX_DEPTH = 200;
 
     /** A stored size up to this number is trusted without checking it against the length of the input. */
@@ -123,6 +123,16 @@ public final class StateReader extends ByteInput {
         }
     }
 
+    /** Starts to read the fields of an object. The serializer of its class must already be resolved. */
+    @Internal
+    public void begin(StoredClass type) {
+        stored = type;
+        FieldMapping mapping = ResolvedClass.of(type).mapping();
+        changed = mapping == null
+                ? null
+                : new ChangedFields(type, mapping, this, graph.stored().scan());
+    }
+
     @Internal
     public void goBack(Place place) {
         bytes = place.bytes;
@@ -134,31 +144,27 @@ public final class StateReader extends ByteInput {
         depth--;
     }
 
-    /** Starts to read the fields of an object. The serializer of its class must already be resolved. */
+    /** Forgets the current object, the nesting depth and any deferral. */
     @Internal
-    public void begin(StoredClass type) {
-        stored = type;
-        FieldMapping mapping = ResolvedClass.of(type).mapping();
-        changed = mapping == null
-                ? null
-                : new ChangedFields(type, mapping, this, graph.stored().scan());
+    public void reset() {
+        depth = 0;
+        isDeferred = false;
+        changed = null;
+        slot = -1;
     }
 
-    /** Advances to the non-final fields. */
+    /** Returns the graph that references are taken from. */
     @Internal
-    public void passFinalFields() {
-        if (changed != null) {
-            changed.passFinalFields();
-        }
+    public ReadContext graph() {
+        return graph;
     }
 
-    /** Advances past the fields, to the contents. */
+    // ---- the fields of the current object, whose class may have changed
+
+    /** Returns whether the class of the current object has changed since it was stored. */
     @Internal
-    public void passFields() {
-        if (changed != null) {
-            at = changed.end();
-            changed = null;
-        }
+    public boolean isMapped() {
+        return changed != null;
     }
 
     /** Returns the version of the codec that wrote the current value. */
@@ -179,46 +185,45 @@ public final class StateReader extends ByteInput {
         return changed == null ? new int[0] : changed.addedFinals();
     }
 
-    /** Returns the graph that references are taken from. */
+    /** Continues with the non-final fields, in a visit after the one that has read the final fields. */
     @Internal
-    public ReadContext graph() {
-        return graph;
+    public void passFinalFields() {
+        if (changed != null) {
+            changed.passFinalFields();
+        }
     }
 
-    /** Returns whether the remaining contents {@linkplain Scan#refersToObjects may depend on other objects}. */
+    /** Skips the final fields without reading their values. */
     @Internal
-    public boolean refersToObjects() {
-        return graph.stored().scan().refersToObjects(new ByteInput(bytes, at, end));
+    public void skipFinalFields() {
+        StoredClass type = stored;
+        if (changed != null) {
+            changed.passFinalFields();
+        } else if (type != null) {
+            for (int i = 0; i < type.finals; i++) {
+                graph.stored().scan().skip(type.fields().get(i).letter(), this, /* numbers= */ null);
+            }
+        }
     }
 
-    /** Returns whether the current object must exist before its own contents can be created. */
+    /** Advances past the fields, to the contents. */
     @Internal
-    public boolean isInFinalCycle() {
-        return graph.isInFinalCycle(slot);
+    public void passFields() {
+        if (changed != null) {
+            at = changed.end();
+            changed = null;
+        }
     }
 
-    /** As {@link #mustWait}, for contents that are read all at once. */
+    /** Preserves the stored fields that the current class no longer has. */
     @Internal
-    public boolean mustWaitForAll() {
-        isDeferred |= graph.defersContents() && refersToObjects();
-        return isDeferred;
+    public void keepUnknown(Object owner) {
+        if (changed != null) {
+            changed.keepUnknown(owner, this);
+        }
     }
 
-    /** Returns whether the class of the current object has changed since it was stored. */
-    @Internal
-    public boolean isMapped() {
-        return changed != null;
-    }
-
-    /**
-     * Registers the object under construction, so that others can refer to it. Its constructor calls this before
-     * reading fields.
-     */
-    public void constructing(Object object) {
-        graph.constructing(slot, object);
-    }
-
-    // ---- reading values
+    // ---- reading the next current field
 
     public boolean takeBoolean() {
         return changed == null ? bool() : changed.take(this) instanceof Boolean value && value;
@@ -233,7 +238,10 @@ public final class StateReader extends ByteInput {
     }
 
     public char takeChar() {
-        return changed == null ? (char) two() : changed.take(this) instanceof Character value ? value : 0;
+        if (changed == null) {
+            return (char) two();
+        }
+        return changed.take(this) instanceof Character value ? value : 0;
     }
 
     public int takeInt() {
@@ -261,131 +269,13 @@ public final class StateReader extends ByteInput {
         return changed == null ? reference() : changed.take(this);
     }
 
-    /** Reverses a comparator. Reversing the result returns the same object, which keeps its name. */
+    /** Reads a reference that must be a string. */
     @Internal
-    public Comparator<?> reverse(@Nullable Comparator<?> order) {
-        if (order == null) {
-            return Collections.reverseOrder();
+    public String takeText() {
+        if (takeReference() instanceof String text) {
+            return text;
         }
-        // If the argument is the previous result, return the previous argument instead of a new wrapper.
-        lastReversal = List.of(
-                order,
-                !lastReversal.isEmpty() && lastReversal.get(1) == order
-                        ? lastReversal.get(0)
-                        : Collections.reverseOrder(order));
-        return lastReversal.get(1);
-    }
-
-    /** Makes {@link #takeElement} check the order of sorted collections from now on. */
-    void checkOrders() {
-        if (orders == null) {
-            orders = new SavedOrders();
-        }
-    }
-
-    /** Reads the next element or key of a collection or map that is being filled. */
-    @Internal
-    public @Nullable Object takeElement(Object collection) {
-        Object next = takeReference();
-        if (orders != null) {
-            orders.check(collection, next);
-        }
-        return next;
-    }
-
-    /** Prepares {@link #takeMapValue} for a map whose contents begin at an offset of its record. */
-    @Internal
-    public void beginMap(int slotOfMap, int contents) {
-        if (graph.stored().hasChangesByKey(slotOfMap)) {
-            if (superseded == null) {
-                superseded = new SupersededValues(graph.stored());
-            }
-            superseded.find(slotOfMap, contents);
-        }
-    }
-
-    /**
-     * Reads the value of a map's entry. Returns a placeholder for a {@linkplain SupersededValues superseded} value: its
-     * key is still put, so that the map gets the same table size and iteration order as the saved one.
-     */
-    @Internal
-    public @Nullable Object takeMapValue() {
-        return superseded != null && superseded.skip(this) ? Boolean.FALSE : takeReference();
-    }
-
-    /**
-     * Reads the reference of a final field, and restores the saved contents into the field's existing object.
-     *
-     * @param existing the value of the field
-     */
-    public void refill(@Nullable Object existing) {
-        // A final field that was not stored keeps its value.
-        if (changed != null && !changed.goToNext(this)) {
-            return;
-        }
-        // Only a numbered object can be restored in place. It is skipped if the field holds a container's bean that is
-        // not state (claim), or if the saved object is going to replace the existing one.
-        if (at < end
-                && bytes[at] == Tag.OBJECT
-                && graph.claim(slot, existing)
-                && !graph.isReplaced(new ByteInput(bytes, at + 1, end).number(), existing)) {
-            at++;
-            graph.refill(number(), existing);
-        } else {
-            graph.stored().scan().skip('L', this, /* numbers= */ null);
-        }
-    }
-
-    /**
-     * Reads a reference, and binds it to an empty object from the caller, which is filled later.
-     *
-     * @return that object, or the one that the reference is already bound to
-     */
-    @Internal
-    public Object takeInto(Object empty) {
-        if (one() != Tag.OBJECT) {
-            throw damaged("expected a reference");
-        }
-        return graph.into(number(), empty);
-    }
-
-    /** Preserves the stored fields that the current class no longer has. */
-    @Internal
-    public void keepUnknown(Object owner) {
-        if (changed != null) {
-            changed.keepUnknown(owner, this);
-        }
-    }
-
-    /** Creates the failure for saved state that needs an object of a class that cannot be saved. */
-    @Internal
-    public StateReadException unreadable(RefusedSerializer refused) {
-        return UnwovenParts.unreadable(refused);
-    }
-
-    /** Forgets the current object, the nesting depth and any deferral. */
-    @Internal
-    public void reset() {
-        depth = 0;
-        isDeferred = false;
-        changed = null;
-        slot = -1;
-    }
-
-    /** Reads a reference, or a primitive value in boxed form. */
-    @Internal
-    public @Nullable Object boxed(char letter) {
-        return switch (letter) {
-            case 'Z' -> bool();
-            case 'B' -> one();
-            case 'S' -> two();
-            case 'C' -> (char) two();
-            case 'I' -> signedInt();
-            case 'J' -> signedNumber();
-            case 'F' -> Float.intBitsToFloat(four());
-            case 'D' -> Double.longBitsToDouble(eight());
-            default -> reference();
-        };
+        throw damaged("expected a string");
     }
 
     /** Reads the values of all current fields. A field that was not stored gets its default value. */
@@ -406,6 +296,107 @@ public final class StateReader extends ByteInput {
             };
         }
         return values;
+    }
+
+    /**
+     * Reads the expected number of elements, capped by the length of the input so that corrupt data cannot exhaust the
+     * heap.
+     */
+    @Internal
+    public int takeSize() {
+        int size = takeInt();
+        int limit = Math.max(MAX_TRUSTED_SIZE, graph.stored().size());
+        return Math.max(0, Math.min(size, limit));
+    }
+
+    /** Like {@link #takeSize}, without advancing. Returns 0 if the stored fields do not begin with a size. */
+    @Internal
+    public int peekSize() {
+        StoredClass type = stored;
+        boolean beginsWithSize = changed == null
+                && type != null
+                && type.finals > 0
+                && type.fields().get(0).name().equals("size");
+        if (!beginsWithSize) {
+            return 0;
+        }
+        int before = at;
+        int size = takeSize();
+        at = before;
+        return size;
+    }
+
+    /** Reads the length of an array. */
+    @Internal
+    public int takeLength() {
+        int length = takeInt();
+        if (length < 0 || length > graph.stored().size()) {
+            throw damaged(
+                    "an array of " + length + " elements in " + graph.stored().size() + " bytes");
+        }
+        return length;
+    }
+
+    // ---- reading a reference into an existing object
+
+    /**
+     * Reads the reference of a final field, and restores the saved contents into the field's existing object.
+     *
+     * @param existing the value of the field
+     */
+    public void refill(@Nullable Object existing) {
+        // A final field that was not stored keeps its value.
+        if (changed != null && !changed.goToNext(this)) {
+            return;
+        }
+        if (isRestoredInPlace(existing)) {
+            at++;
+            graph.refill(number(), existing);
+        } else {
+            graph.stored().scan().skip('L', this, /* numbers= */ null);
+        }
+    }
+
+    /**
+     * Returns whether the next value is restored into an existing object. Only a numbered object can be. It is not if
+     * the field holds a container's bean that is not state, or if the saved object is going to replace the existing one.
+     */
+    private boolean isRestoredInPlace(@Nullable Object existing) {
+        boolean isNumbered = at < end && bytes[at] == Tag.OBJECT;
+        return isNumbered
+                && graph.claim(slot, existing)
+                && !graph.isReplaced(new ByteInput(bytes, at + 1, end).number(), existing);
+    }
+
+    /**
+     * Reads a reference, and binds it to an empty object from the caller, which is filled later.
+     *
+     * @return that object, or the one that the reference is already bound to
+     */
+    @Internal
+    public Object takeInto(Object empty) {
+        if (one() != Tag.OBJECT) {
+            throw damaged("expected a reference");
+        }
+        return graph.into(number(), empty);
+    }
+
+    // ---- decoding the stored value at the current position
+
+    /** Reads a reference, or a primitive value in boxed form. {@code letter} is the JVM's letter for the stored type. */
+    @Internal
+    public @Nullable Object boxed(char letter) {
+        return switch (letter) {
+            case 'Z' -> bool();
+            case 'B' -> one();
+            case 'S' -> two();
+            case 'C' -> (char) two();
+            case 'I' -> signedInt();
+            case 'J' -> signedNumber();
+            case 'F' -> Float.intBitsToFloat(four());
+            case 'D' -> Double.longBitsToDouble(eight());
+            default -> reference();
+        };
     }
 
     /** Reads a tag and the value that follows it, regardless of any changed fields. */
@@ -457,13 +448,20 @@ public final class StateReader extends ByteInput {
         return made;
     }
 
-    /** Reads a reference that must be a string. */
+    // ---- the object under construction
+
+    /**
+     * Registers the object under construction, so that others can refer to it. Its constructor calls this before
+     * reading fields.
+     */
+    public void constructing(Object object) {
+        graph.constructing(slot, object);
+    }
+
+    /** Returns whether the current object must exist before its own contents can be created. */
     @Internal
-    public String takeText() {
-        if (takeReference() instanceof String text) {
-            return text;
-        }
-        throw damaged("expected a string");
+    public boolean isInFinalCycle() {
+        return graph.isInFinalCycle(slot);
     }
 
     /** Completes the keys or components of the object under construction, which is about to use them. */
@@ -484,47 +482,43 @@ public final class StateReader extends ByteInput {
         return graph.foundEager(slot);
     }
 
+    // ---- reading contents
+
+    /** Reads the next element or key of a collection or map that is being filled. */
+    @Internal
+    public @Nullable Object takeElement(Object collection) {
+        Object next = takeReference();
+        if (orders != null) {
+            orders.check(collection, next);
+        }
+        return next;
+    }
+
+    /** Makes {@link #takeElement} check the order of sorted collections from now on. */
+    void checkOrders() {
+        if (orders == null) {
+            orders = new SavedOrders();
+        }
+    }
+
+    /** Prepares {@link #takeMapValue} for a map whose contents begin at an offset of its record. */
+    @Internal
+    public void beginMap(int slotOfMap, int contents) {
+        if (graph.stored().hasChangesByKey(slotOfMap)) {
+            if (superseded == null) {
+                superseded = new SupersededValues(graph.stored());
+            }
+            superseded.find(slotOfMap, contents);
+        }
+    }
+
     /**
-     * Reads the expected number of elements, capped by the length of the input so that corrupt data cannot exhaust the
-     * heap.
+     * Reads the value of a map's entry. Returns a placeholder for a {@linkplain SupersededValues superseded} value: its
+     * key is still put, so that the map gets the same table size and iteration order as the saved one.
      */
     @Internal
-    public int takeSize() {
-        return Math.max(
-                0, Math.min(takeInt(), Math.max(MAX_TRUSTED_SIZE, graph.stored().size())));
-    }
-
-    /** Like {@link #takeSize}, without advancing. Returns 0 if the stored fields do not begin with a size. */
-    @Internal
-    public int peekSize() {
-        StoredClass type = stored;
-        if (changed != null
-                || type == null
-                || type.finals == 0
-                || !type.fields().get(0).name().equals("size")) {
-            return 0;
-        }
-        int before = at;
-        int size = takeSize();
-        at = before;
-        return size;
-    }
-
-    /** Returns the class with a saved name, without initializing it. */
-    @Internal
-    public Class<?> classNamed(String name) {
-        return graph.types().loadSaved(name);
-    }
-
-    /** Reads the length of an array. */
-    @Internal
-    public int takeLength() {
-        int length = takeInt();
-        if (length < 0 || length > graph.stored().size()) {
-            throw damaged(
-                    "an array of " + length + " elements in " + graph.stored().size() + " bytes");
-        }
-        return length;
+    public @Nullable Object takeMapValue() {
+        return superseded != null && superseded.skip(this) ? Boolean.FALSE : takeReference();
     }
 
     // ---- deferring contents
@@ -538,6 +532,19 @@ public final class StateReader extends ByteInput {
             isDeferred = true;
         }
         return isDeferred;
+    }
+
+    /** As {@link #mustWait}, for contents that are read all at once. */
+    @Internal
+    public boolean mustWaitForAll() {
+        isDeferred |= graph.defersContents() && refersToObjects();
+        return isDeferred;
+    }
+
+    /** Returns whether the remaining contents {@linkplain Scan#refersToObjects may depend on other objects}. */
+    @Internal
+    public boolean refersToObjects() {
+        return graph.stored().scan().refersToObjects(new ByteInput(bytes, at, end));
     }
 
     /**
@@ -584,15 +591,30 @@ public final class StateReader extends ByteInput {
         return was;
     }
 
+    // ---- services for single serializers
+
+    /** Reverses a comparator. Reversing the result returns the same object, which keeps its name. */
     @Internal
-    public void skipFinalFields() {
-        StoredClass type = stored;
-        if (changed != null) {
-            changed.passFinalFields();
-        } else if (type != null) {
-            for (int i = 0; i < type.finals; i++) {
-                graph.stored().scan().skip(type.fields().get(i).letter(), this, /* numbers= */ null);
-            }
+    public Comparator<?> reverse(@Nullable Comparator<?> order) {
+        if (order == null) {
+            return Collections.reverseOrder();
         }
+        // If the argument is the previous result, return the previous argument instead of a new wrapper.
+        boolean isLastResult = !lastReversal.isEmpty() && lastReversal.get(1) == order;
+        Comparator<?> reversed = isLastResult ? lastReversal.get(0) : Collections.reverseOrder(order);
+        lastReversal = List.of(order, reversed);
+        return reversed;
+    }
+
+    /** Returns the class with a saved name, without initializing it. */
+    @Internal
+    public Class<?> classNamed(String name) {
+        return graph.types().loadSaved(name);
+    }
+
+    /** Creates the failure for saved state that needs an object of a class that cannot be saved. */
+    @Internal
+    public StateReadException unreadable(RefusedSerializer refused) {
+        return UnwovenParts.unreadable(refused);
     }
 }

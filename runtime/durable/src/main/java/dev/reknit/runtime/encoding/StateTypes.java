@@ -20,6 +20,7 @@ import dev.reknit.runtime.encoding.types.FormSerializer;
 import dev.reknit.runtime.encoding.types.LibraryEntrySerializer;
 import dev.reknit.runtime.encoding.types.LibraryTypes;
 import dev.reknit.runtime.encoding.types.Monitor;
+import dev.reknit.runtime.encoding.types.NamedValueFields;
 import dev.reknit.runtime.encoding.types.OwnerSerializer;
 import dev.reknit.runtime.encoding.types.RenamedClasses;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
@@ -151,40 +152,17 @@ public final class StateTypes {
         return new StateTypes(types.loader, types.owners, types.declared, types.byName, root, types.renamed);
     }
 
-    // ---- the durable class, and the comparators of its constructor
-
-    /** Notes the comparators of the one durable object that uses this instance, before its recovery. */
     @Internal
-    public void constructed(Object durable) {
-        comparatorTokens = hasNamedComparators ? ConstructorValues.tokens(durable) : Map.of();
+    public StateOwners owners() {
+        return owners;
     }
 
-    /** Returns whether the constructor has set the comparator with a token under a name; true if unknown. */
+    /** Returns the allowed classes, in the order of their names. */
     @Internal
-    public boolean mayHaveConstructed(ConstructorValues.Name name, Object token) {
-        return comparatorTokens == null || constructedToken(name) == token;
-    }
-
-    /** Returns the token of the comparator to which the durable object's constructor has given a name, if any. */
-    @Internal
-    public @Nullable Object constructedToken(ConstructorValues.Name name) {
-        Map<ConstructorValues.Name, Object> known = comparatorTokens;
-        return known == null ? null : known.get(name);
-    }
-
-    /** Returns whether the durable class sets {@link Checkpointed#initializeAddedFields}. */
-    @Internal
-    public boolean initializesAddedFields() {
-        Checkpointed declared = root == null ? null : root.getAnnotation(Checkpointed.class);
-        return declared != null && declared.initializeAddedFields();
-    }
-
-    /** Returns whether a name is that of the durable class, or of one of its superclasses. */
-    @Internal
-    public boolean isRoot(String name) {
-        return root != null
-                && FieldsSerializer.levels(root).stream()
-                        .anyMatch(each -> each.getName().equals(name));
+    public List<Class<?>> classes() {
+        return byName.values().stream()
+                .sorted(Comparator.comparing(Class::getName))
+                .toList();
     }
 
     /** Returns the woven classes that are allowed so far, with their woven superclasses. */
@@ -197,26 +175,7 @@ public final class StateTypes {
                 .toList();
     }
 
-    // ---- finding and admitting classes
-
-    /** Allows a class under its current, stored and former names. */
-    private void add(Class<?> type) {
-        byName.put(type.getName(), type);
-        if (type.isInterface() || type.isAnnotation()) {
-            return;
-        }
-        if (type.getSuperclass() != null && type.getSuperclass().isEnum()) {
-            add(type.getSuperclass()); // The body of a constant must not take the stored name of its enum.
-            return;
-        }
-        Serializer serializer = Serializers.of(type);
-        if (!(serializer instanceof RefusedSerializer) && !serializer.shapes().isEmpty()) {
-            // The last shape is that of the class itself; those before it are its superclasses.
-            Shape shape = serializer.shapes().get(serializer.shapes().size() - 1);
-            byName.put(shape.name(), type);
-            shape.formerNames().forEach(former -> byName.putIfAbsent(former, type));
-        }
-    }
+    // ---- finding the serializer of a stored class
 
     /**
      * Returns the serializer of a stored class; null if the class no longer exists or is not allowed. Codecs and
@@ -241,17 +200,7 @@ public final class StateTypes {
         if (descriptor.kind() == Kind.NAMED) {
             return ConstantSerializer.isOf(descriptor) ? ConstantSerializer.of(type) : OwnerSerializer.of(type);
         }
-        Serializer current = Serializers.of(type);
-        if (current instanceof CodecSerializer
-                && descriptor.kind() != Kind.CODEC
-                && CapturableTypes.hasLibraryState(type)) {
-            current = LibraryTypes.serializer(type); // The value was saved before its class had a codec.
-        }
-        // A class may have been saved through its serialized form before it was woven.
-        boolean hasLibraryFormat = current instanceof FormSerializer
-                || current instanceof FieldsSerializer
-                || (current instanceof SaveableSerializer && Form.of(descriptor) != null);
-        return requireSameKind(hasLibraryFormat ? LibraryTypes.stored(current, descriptor) : current, descriptor);
+        return requireSameKind(inStoredFormat(type, descriptor), descriptor);
     }
 
     private static @Nullable Serializer builtIn(Descriptor descriptor) {
@@ -262,201 +211,38 @@ public final class StateTypes {
         return name.equals(Object.class.getName()) ? Monitor.SERIALIZER : BuiltIns.named(name);
     }
 
-    /**
-     * Checks that recovery has not encountered a class that should be woven but is not.
-     *
-     * @param failure the reason why the recovery of {@code root} failed; null if it succeeded
-     * @throws StateReadException if there is such a class
-     */
-    public void checkWoven(Object root, @Nullable Throwable failure) {
-        UnwovenParts.check(root, declared, failure);
-    }
-
-    /** Returns the codec that saves a class; null if there is none. */
-    public static @Nullable StateCodec<?> codecOf(Class<?> type) {
-        return Codecs.of(type) instanceof CodecSerializer<?> serializer ? serializer.codec : null;
-    }
-
-    @Internal
-    public StateOwners owners() {
-        return owners;
-    }
-
-    /**
-     * Returns the allowed class with a name or a former name; null if there is none. A name that is not listed yet is
-     * tried as a JDK enum, as a class of the application, as one of a library, as one that the agent has woven later,
-     * and finally as the former name of a renamed class.
-     */
-    @Internal
-    public @Nullable Class<?> named(String name) {
-        Class<?> known = byName.get(name);
-        if (known != null) {
-            return known;
+    private @Nullable Class<?> arrayClass(String name) {
+        String component = name.substring(0, name.length() - 2);
+        if (component.endsWith("[]")) {
+            Class<?> inner = arrayClass(component);
+            return inner == null ? null : inner.arrayType();
         }
-        Class<?> jdkClass = loadJdkClass(name);
-        if (jdkClass != null && jdkClass.isEnum()) {
-            return jdkClass;
-        }
-        Class<?> applicationClass = admitApplicationClass(name);
-        Class<?> found = applicationClass != null ? applicationClass : admitLibraryClass(name);
-        found = found != null ? found : admitLateWovenClass(name);
-        String successor = found == null ? renamed.successor(name) : null;
-        return successor == null ? found : named(successor);
-    }
-
-    /** Searches the jars and folders of the allowed classes for renamed ones. Slow, so it only precedes a failure. */
-    @Internal
-    public void searchRenamed() {
-        if (root != null) {
-            byName.values().forEach(renamed::searchBeside);
-        }
-    }
-
-    /**
-     * Admits the library classes of a store before any of them is needed, since the fields of one class may lead to
-     * another.
-     */
-    @Internal
-    public void admit(List<StoredClass> stored) {
-        // Repeats until a pass admits no further class.
-        for (int before = -1; before != byName.size(); ) {
-            before = byName.size();
-            for (StoredClass each : stored) {
-                Descriptor type = each.descriptor;
-                if ((type.kind() == Kind.OBJECT || Form.of(type) != null) && !byName.containsKey(type.name())) {
-                    Class<?> unused = admitLibraryClass(type.name());
-                }
+        // Each primitive type has a kind of contents, so this loop tries all of them.
+        for (Contents each : Contents.ALL) {
+            Class<?> primitive = Serializers.primitive(each.letter);
+            if (primitive != null && primitive.getName().equals(component)) {
+                return primitive.arrayType();
             }
         }
-    }
-
-    private @Nullable Class<?> admitLibraryClass(String name) {
-        return name.startsWith("java.") ? null : admitIf(name, this::isAllowedLibrary);
-    }
-
-    /**
-     * Returns whether a library class is allowed. Known data types are allowed, as are the subtypes of the library
-     * types that fields declare, and the classes in the packages of those types.
-     */
-    private boolean isAllowedLibrary(Class<?> type) {
-        return CapturableTypes.hasLibraryState(type)
-                && (LibraryTypes.isKnown(type)
-                        || byName.values().stream()
-                                .anyMatch(each -> each.isAssignableFrom(type)
-                                        || (CapturableTypes.isLibrary(each) && sharesPackage(type, each))));
-    }
-
-    /** Returns whether a class, or one of its superclasses, is in the package of another class. */
-    private static boolean sharesPackage(Class<?> type, Class<?> other) {
-        return FieldsSerializer.levels(type).stream()
-                .anyMatch(each -> each.getPackageName().equals(other.getPackageName()));
-    }
-
-    /**
-     * Returns whether the serialized form of a library object may name a class, such as its proxy or a type of keys.
-     */
-    @Internal
-    public boolean isAllowedInForm(Class<?> type, Class<?> host) {
-        if (type.isArray()) {
-            return isAllowedInForm(type.getComponentType(), host);
+        Class<?> known = named(component);
+        if (known == null) {
+            known = loadJdkClass(component);
         }
-        return isPlatform(type) || sharesPackage(host, type) || named(type.getName()) == type || isAllowedLibrary(type);
+        return known == null ? null : known.arrayType();
     }
 
-    /** Loads a class that the serialized form of a library object names, without initializing it. */
-    @Internal
-    public Class<?> load(String name, Class<?> host) throws ClassNotFoundException {
-        Class<?> known = byName.get(name);
-        return known != null
-                ? known
-                : Class.forName(
-                        Objects.requireNonNullElse(renamed.successor(name), name),
-                        false,
-                        loader != null ? loader : host.getClassLoader());
-    }
-
-    /** Loads the class that a saved {@link Class} object names, without initializing it. */
-    Class<?> loadSaved(String name) {
-        try {
-            return load(name, Object.class);
-        } catch (ClassNotFoundException | LinkageError gone) {
-            // Class.forName does not find primitive types.
-            for (Class<?> each : List.of(
-                    boolean.class,
-                    byte.class,
-                    short.class,
-                    char.class,
-                    int.class,
-                    long.class,
-                    float.class,
-                    double.class,
-                    void.class)) {
-                if (each.getName().equals(name)) {
-                    return each;
-                }
-            }
-            throw new StateReadException(
-                    "The saved state refers to the class " + name
-                            + ", which no longer exists. Restore it; if a field declares its replacement, annotate that with @FormerNames(\""
-                            + name + "\").",
-                    gone);
+    /** Returns the serializer of an allowed class. For a library format, returns the one that matches the stored data. */
+    private static Serializer inStoredFormat(Class<?> type, Descriptor stored) {
+        Serializer current = Serializers.of(type);
+        boolean wasSavedWithoutCodec = current instanceof CodecSerializer && stored.kind() != Kind.CODEC;
+        if (wasSavedWithoutCodec && CapturableTypes.hasLibraryState(type)) {
+            current = LibraryTypes.serializer(type);
         }
-    }
-
-    /** Returns the allowed classes, in the order of their names. */
-    @Internal
-    public List<Class<?>> classes() {
-        return byName.values().stream()
-                .sorted(Comparator.comparing(Class::getName))
-                .toList();
-    }
-
-    /**
-     * Loads a record, enum or woven class of the application, if all of those are allowed. A field declared as
-     * {@code Object} or as a JDK interface may hold any of them. Instantiating one runs no application code except
-     * canonical constructors and class initializers.
-     */
-    private @Nullable Class<?> admitApplicationClass(String name) {
-        return owners == StateOwners.NONE ? null : admitIf(name, StateTypes::isRecordEnumOrWoven);
-    }
-
-    private static boolean isRecordEnumOrWoven(Class<?> type) {
-        return !isPlatform(type) && (type.isRecord() || type.isEnum() || Saveable.class.isAssignableFrom(type));
-    }
-
-    /** Loads a class, and admits it with the classes that it declares, if it is allowed and can be saved. */
-    private @Nullable Class<?> admitIf(String name, Predicate<Class<?>> allowed) {
-        try {
-            Class<?> type = loader == null ? null : Class.forName(name, false, loader);
-            if (type == null || !allowed.test(type) || Serializers.of(type) instanceof RefusedSerializer) {
-                return null;
-            }
-            DeclaredTypes.from(List.of(type)).forEach(this::add);
-            return type;
-        } catch (ClassNotFoundException | LinkageError gone) {
-            return null;
-        }
-    }
-
-    @Internal
-    public static boolean isPlatform(Class<?> type) {
-        return type.getClassLoader() == null || type.getClassLoader() == ClassLoader.getPlatformClassLoader();
-    }
-
-    /** Admits a class that the agent has woven after the durable class; null if it is not allowed. */
-    private @Nullable Class<?> admitLateWovenClass(String name) {
-        Set<String> allowed = byName.values().stream().map(Class::getName).collect(Collectors.toSet());
-        Class<?> type = LaterClasses.find(loader, name, allowed);
-        if (type == null || !isSubtypeOfAllowed(type) || Serializers.of(type) instanceof RefusedSerializer) {
-            return null;
-        }
-        DeclaredTypes.from(List.of(type)).forEach(this::add);
-        return byName.get(name);
-    }
-
-    /** Returns whether a loaded class extends or implements an allowed class. */
-    private boolean isSubtypeOfAllowed(Class<?> type) {
-        return byName.values().stream().anyMatch(each -> each.isAssignableFrom(type));
+        // A class may have been saved through its serialized form before it was woven.
+        boolean hasLibraryFormat = current instanceof FormSerializer
+                || current instanceof FieldsSerializer
+                || (current instanceof SaveableSerializer && Form.of(stored) != null);
+        return hasLibraryFormat ? LibraryTypes.stored(current, stored) : current;
     }
 
     /**
@@ -483,6 +269,229 @@ public final class StateTypes {
         return kind == Kind.RECORD || kind == Kind.VALUE;
     }
 
+    // ---- finding a class by name, and admitting it
+
+    /**
+     * Returns the allowed class with a name or a former name; null if there is none. A name that is not listed yet is
+     * tried as a JDK enum, as a class of the application, as one of a library, as one that the agent has woven later,
+     * and finally as the former name of a renamed class.
+     */
+    @Internal
+    public @Nullable Class<?> named(String name) {
+        Class<?> known = byName.get(name);
+        if (known != null) {
+            return known;
+        }
+        Class<?> jdkClass = loadJdkClass(name);
+        if (jdkClass != null && jdkClass.isEnum()) {
+            return jdkClass;
+        }
+        Class<?> admitted = admitByAnyRule(name);
+        if (admitted != null) {
+            return admitted;
+        }
+        String successor = renamed.successor(name);
+        return successor == null ? null : named(successor);
+    }
+
+    private @Nullable Class<?> admitByAnyRule(String name) {
+        Class<?> type = admitApplicationClass(name);
+        if (type == null) {
+            type = admitLibraryClass(name);
+        }
+        return type != null ? type : admitLateWovenClass(name);
+    }
+
+    /**
+     * Loads a record, enum or woven class of the application, if all of those are allowed. A field declared as
+     * {@code Object} or as a JDK interface may hold any of them. Instantiating one runs no application code except
+     * canonical constructors and class initializers.
+     */
+    private @Nullable Class<?> admitApplicationClass(String name) {
+        return owners == StateOwners.NONE ? null : admitIf(name, StateTypes::isRecordEnumOrWoven);
+    }
+
+    private static boolean isRecordEnumOrWoven(Class<?> type) {
+        return !isPlatform(type) && (type.isRecord() || type.isEnum() || Saveable.class.isAssignableFrom(type));
+    }
+
+    /**
+     * Admits the library classes of a store before any of them is needed, since the fields of one class may lead to
+     * another.
+     */
+    @Internal
+    public void admit(List<StoredClass> stored) {
+        int before;
+        do {
+            before = byName.size();
+            for (StoredClass each : stored) {
+                Descriptor type = each.descriptor;
+                boolean mayBeOfLibrary = type.kind() == Kind.OBJECT || Form.of(type) != null;
+                if (mayBeOfLibrary && !byName.containsKey(type.name())) {
+                    Class<?> unused = admitLibraryClass(type.name());
+                }
+            }
+        } while (byName.size() != before);
+    }
+
+    private @Nullable Class<?> admitLibraryClass(String name) {
+        return name.startsWith("java.") ? null : admitIf(name, this::isAllowedLibrary);
+    }
+
+    /**
+     * Returns whether a library class is allowed. Known data types are allowed, as are the subtypes of the library
+     * types that fields declare, and the classes in the packages of those types.
+     */
+    private boolean isAllowedLibrary(Class<?> type) {
+        if (!CapturableTypes.hasLibraryState(type)) {
+            return false;
+        }
+        return LibraryTypes.isKnown(type) || byName.values().stream().anyMatch(each -> isAllowedThrough(type, each));
+    }
+
+    /** Returns whether a class is a subtype of an allowed class, or shares the package of an allowed library class. */
+    private static boolean isAllowedThrough(Class<?> type, Class<?> allowed) {
+        return allowed.isAssignableFrom(type) || (CapturableTypes.isLibrary(allowed) && sharesPackage(type, allowed));
+    }
+
+    /** Returns whether a class, or one of its superclasses, is in the package of another class. */
+    private static boolean sharesPackage(Class<?> type, Class<?> other) {
+        return FieldsSerializer.levels(type).stream()
+                .anyMatch(each -> each.getPackageName().equals(other.getPackageName()));
+    }
+
+    /** Admits a class that the agent has woven after the durable class; null if it is not allowed. */
+    private @Nullable Class<?> admitLateWovenClass(String name) {
+        Set<String> allowed = byName.values().stream().map(Class::getName).collect(Collectors.toSet());
+        Class<?> type = LaterClasses.find(loader, name, allowed);
+        if (type == null || !isSubtypeOfAllowed(type) || Serializers.of(type) instanceof RefusedSerializer) {
+            return null;
+        }
+        DeclaredTypes.from(List.of(type)).forEach(this::add);
+        return byName.get(name);
+    }
+
+    /** Returns whether a loaded class extends or implements an allowed class. */
+    private boolean isSubtypeOfAllowed(Class<?> type) {
+        return byName.values().stream().anyMatch(each -> each.isAssignableFrom(type));
+    }
+
+    /** Loads a class, and admits it with the classes that it declares, if it is allowed and can be saved. */
+    private @Nullable Class<?> admitIf(String name, Predicate<Class<?>> allowed) {
+        try {
+            Class<?> type = loader == null ? null : Class.forName(name, false, loader);
+            if (type == null || !allowed.test(type) || Serializers.of(type) instanceof RefusedSerializer) {
+                return null;
+            }
+            DeclaredTypes.from(List.of(type)).forEach(this::add);
+            return type;
+        } catch (ClassNotFoundException | LinkageError gone) {
+            return null;
+        }
+    }
+
+    /** Allows a class under its current, stored and former names. */
+    private void add(Class<?> type) {
+        byName.put(type.getName(), type);
+        if (type.isInterface() || type.isAnnotation()) {
+            return;
+        }
+        if (type.getSuperclass() != null && type.getSuperclass().isEnum()) {
+            add(type.getSuperclass()); // The body of a constant must not take the stored name of its enum.
+            return;
+        }
+        Serializer serializer = Serializers.of(type);
+        if (!(serializer instanceof RefusedSerializer) && !serializer.shapes().isEmpty()) {
+            // The last shape is that of the class itself; those before it are its superclasses.
+            Shape shape = serializer.shapes().get(serializer.shapes().size() - 1);
+            byName.put(shape.name(), type);
+            shape.formerNames().forEach(former -> byName.putIfAbsent(former, type));
+        }
+    }
+
+    /** Loads a JDK class. It is used only as an enum or as the element type of an array, both of which are harmless. */
+    private static @Nullable Class<?> loadJdkClass(String name) {
+        if (!name.startsWith("java.")) {
+            return null;
+        }
+        try {
+            return Class.forName(name, false, null);
+        } catch (ClassNotFoundException e) {
+            return null;
+        }
+    }
+
+    /** Searches the jars and folders of the allowed classes for renamed ones. Slow, so it only precedes a failure. */
+    @Internal
+    public void searchRenamed() {
+        if (root != null) {
+            byName.values().forEach(renamed::searchBeside);
+        }
+    }
+
+    // ---- classes that stored values name: in serialized forms, or as Class objects
+
+    /**
+     * Returns whether the serialized form of a library object may name a class, such as its proxy or a type of keys.
+     *
+     * @param host the class of that library object
+     */
+    @Internal
+    public boolean isAllowedInForm(Class<?> type, Class<?> host) {
+        if (type.isArray()) {
+            return isAllowedInForm(type.getComponentType(), host);
+        }
+        return isPlatform(type) || sharesPackage(host, type) || named(type.getName()) == type || isAllowedLibrary(type);
+    }
+
+    /** Loads a class that the serialized form of a library object names, without initializing it. */
+    @Internal
+    public Class<?> load(String name, Class<?> host) throws ClassNotFoundException {
+        Class<?> known = byName.get(name);
+        if (known != null) {
+            return known;
+        }
+        String current = Objects.requireNonNullElse(renamed.successor(name), name);
+        return Class.forName(current, false, loader != null ? loader : host.getClassLoader());
+    }
+
+    /** Loads the class that a saved {@link Class} object names, without initializing it. */
+    Class<?> loadSaved(String name) {
+        try {
+            return load(name, Object.class);
+        } catch (ClassNotFoundException | LinkageError gone) {
+            Class<?> primitive = primitiveNamed(name); // Class.forName does not find primitive types.
+            if (primitive != null) {
+                return primitive;
+            }
+            throw new StateReadException(
+                    "The saved state refers to the class " + name
+                            + ", which no longer exists. Restore it; if a field declares its replacement, annotate that with @FormerNames(\""
+                            + name + "\").",
+                    gone);
+        }
+    }
+
+    private static @Nullable Class<?> primitiveNamed(String name) {
+        for (Class<?> each : List.of(
+                boolean.class,
+                byte.class,
+                short.class,
+                char.class,
+                int.class,
+                long.class,
+                float.class,
+                double.class,
+                void.class)) {
+            if (each.getName().equals(name)) {
+                return each;
+            }
+        }
+        return null;
+    }
+
+    // ---- failures
+
     /** Creates the failure for a saved object whose class {@link #find} does not return. */
     @Internal
     public StateReadException unknown(String name) {
@@ -505,35 +514,62 @@ public final class StateTypes {
                 + " dropped it, start with the former version, and move the values to a type of your own.");
     }
 
-    private @Nullable Class<?> arrayClass(String name) {
-        String component = name.substring(0, name.length() - 2);
-        if (component.endsWith("[]")) {
-            Class<?> inner = arrayClass(component);
-            return inner == null ? null : inner.arrayType();
-        }
-        // Each primitive type has a kind of contents, so this loop tries all of them.
-        for (Contents each : Contents.ALL) {
-            Class<?> primitive = Serializers.primitive(each.letter);
-            if (primitive != null && primitive.getName().equals(component)) {
-                return primitive.arrayType();
-            }
-        }
-        Class<?> known = named(component);
-        if (known == null) {
-            known = loadJdkClass(component);
-        }
-        return known == null ? null : known.arrayType();
+    /**
+     * Checks that recovery has not encountered a class that should be woven but is not.
+     *
+     * @param failure the reason why the recovery of {@code root} failed; null if it succeeded
+     * @throws StateReadException if there is such a class
+     */
+    public void checkWoven(Object root, @Nullable Throwable failure) {
+        UnwovenParts.check(root, declared, failure);
     }
 
-    /** Loads a JDK class. It is used only as an enum or as the element type of an array, both of which are harmless. */
-    private static @Nullable Class<?> loadJdkClass(String name) {
-        if (!name.startsWith("java.")) {
-            return null;
-        }
-        try {
-            return Class.forName(name, false, null);
-        } catch (ClassNotFoundException e) {
-            return null;
-        }
+    // ---- the durable class, and the comparators of its constructor
+
+    /** Returns whether a name is that of the durable class, or of one of its superclasses. */
+    @Internal
+    public boolean isRoot(String name) {
+        return root != null
+                && FieldsSerializer.levels(root).stream()
+                        .anyMatch(each -> each.getName().equals(name));
+    }
+
+    /** Returns whether the durable class sets {@link Checkpointed#initializeAddedFields}. */
+    @Internal
+    public boolean initializesAddedFields() {
+        Checkpointed declared = root == null ? null : root.getAnnotation(Checkpointed.class);
+        return declared != null && declared.initializeAddedFields();
+    }
+
+    /** Notes the comparators of the one durable object that uses this instance, before its recovery. */
+    @Internal
+    public void constructed(Object durable) {
+        comparatorTokens = hasNamedComparators ? NamedValueFields.tokens(durable) : Map.of();
+    }
+
+    /** Returns whether the constructor has set the comparator with a token under a name; true if unknown. */
+    @Internal
+    public boolean mayHaveConstructed(ConstructorValues.Name name, Object token) {
+        return comparatorTokens == null || constructedToken(name) == token;
+    }
+
+    /** Returns the token of the comparator to which the durable object's constructor has given a name, if any. */
+    @Internal
+    public @Nullable Object constructedToken(ConstructorValues.Name name) {
+        Map<ConstructorValues.Name, Object> known = comparatorTokens;
+        return known == null ? null : known.get(name);
+    }
+
+    // ---- queries that need no allowlist
+
+    /** Returns whether a class belongs to the JDK. */
+    @Internal
+    public static boolean isPlatform(Class<?> type) {
+        return type.getClassLoader() == null || type.getClassLoader() == ClassLoader.getPlatformClassLoader();
+    }
+
+    /** Returns the codec that saves a class; null if there is none. */
+    public static @Nullable StateCodec<?> codecOf(Class<?> type) {
+        return Codecs.of(type) instanceof CodecSerializer<?> serializer ? serializer.codec : null;
     }
 }

@@ -9,6 +9,7 @@ import dev.reknit.runtime.encoding.stored.Tag;
 import dev.reknit.runtime.encoding.types.CallNumbers;
 import dev.reknit.runtime.encoding.types.ConstantSerializer;
 import dev.reknit.runtime.encoding.types.LibraryTypes;
+import dev.reknit.runtime.encoding.types.NamedValueFields;
 import dev.reknit.runtime.encoding.types.Numbers;
 import dev.reknit.runtime.encoding.types.ObjectQueue;
 import dev.reknit.runtime.encoding.types.ReferencePath;
@@ -62,6 +63,8 @@ public class StateWriter extends ByteOutput {
         this.numbers = numbers;
     }
 
+    // ---- references and classes
+
     /** Writes null, an inline value, or the number of an object. Counts the reference, so errors can name its field. */
     public void putReference(@Nullable Object value) {
         references++;
@@ -76,46 +79,52 @@ public class StateWriter extends ByteOutput {
         } else {
             Serializer ofValue = formOf(value.getClass());
             // A comparator or clock, such as a lambda, may be saved as the name of the field that holds it.
-            if (ofValue.isComparator && unsaveableVisitor == null && ConstructorValues.putWhole(value, this)) {
-                return;
-            }
-            if (!ofValue.isComparatorOrClock || !putByName(value, ofValue)) {
+            boolean isWrittenByName = (ofValue.isComparator && putByWholeName(value))
+                    || (ofValue.isComparatorOrClock && putByName(value, ofValue));
+            if (!isWrittenByName) {
                 ofValue.put(value, this);
             }
         }
     }
 
-    /** Announces the woven object whose fields are written next. */
+    /** Writes a reference to an object that has its own record, and queues that object if it is new. */
     @Internal
-    public void beginFields(Object holder) {
-        if (StateTypes.hasNamedComparators && unsaveableVisitor == null) {
-            ConstructorValues.saving(holder);
+    public void putObject(Object object) {
+        long number = numbers.findOrAdd(object);
+        if (number < 0) { // The object is new.
+            number = -number;
+            queue.add(object, number);
+            if (trace != null) {
+                trace.found(object, references);
+            }
         }
+        putTagged(Tag.OBJECT, number);
     }
 
-    /** Writes the comparator of a sorted collection of the JDK. */
+    /** Returns whether an object has a number in this encoding. */
     @Internal
-    public void putComparator(Object collection, @Nullable Comparator<?> order) {
-        sorted = collection;
-        try {
-            putReference(order);
-        } finally {
-            sorted = null;
-        }
+    public boolean knows(Object object) {
+        return numbers.find(object) != 0;
     }
 
-    /** Writes a comparator or clock by the name of a field, if recovery could not instantiate its class. */
-    private boolean putByName(Object value, Serializer ofValue) {
-        if (unsaveableVisitor != null) {
-            return !(ofValue instanceof RefusedSerializer) && unsaveableVisitor.test(value);
-        }
-        return isExcluded(value) && ConstructorValues.putExcluded(value, this);
+    @Internal
+    public ObjectQueue queue() {
+        return queue;
     }
 
-    /** Returns whether the class of a value is unwoven, and not on the allowlist. */
-    boolean isExcluded(Object value) {
-        Serializer ofValue = formOf(value.getClass());
-        return LibraryTypes.isUnwoven(ofValue) && classes.isExcluded(ofValue);
+    /** Writes the number of a class. */
+    @Internal
+    public void putClass(Serializer serializer) {
+        putCount(classOf(serializer));
+    }
+
+    /** Returns the number of a class. Rejects a class that recovery could not instantiate. */
+    @Internal
+    public int classOf(Serializer serializer) {
+        if (!classes.isReadable(serializer)) {
+            throw refusal(whyUnreadable(serializer));
+        }
+        return classes.number(serializer);
     }
 
     /**
@@ -133,10 +142,30 @@ public class StateWriter extends ByteOutput {
         return last;
     }
 
-    /** Returns whether an object has a number in this encoding. */
+    /** Returns the classes that can be read back; null for any. */
     @Internal
-    public boolean knows(Object object) {
-        return numbers.find(object) != 0;
+    public @Nullable StateTypes types() {
+        return classes.types();
+    }
+
+    @Internal
+    public StateOwners owners() {
+        return classes.owners();
+    }
+
+    /** Returns whether this writer encodes call arguments, which are later read without the durable object. */
+    boolean isForCall() {
+        return numbers instanceof CallNumbers;
+    }
+
+    // ---- the fields of a woven object
+
+    /** Announces the woven object whose fields are written next. */
+    @Internal
+    public void beginFields(Object holder) {
+        if (StateTypes.hasNamedComparators && unsaveableVisitor == null) {
+            NamedValueFields.noteBeforeSave(holder);
+        }
     }
 
     /** Sets whether the next values belong to fields that a constructor will already have set during recovery. */
@@ -145,64 +174,48 @@ public class StateWriter extends ByteOutput {
         setByConstructor = isSet;
     }
 
-    /** Returns the classes that can be read back; null for any. */
-    @Internal
-    public @Nullable StateTypes types() {
-        return classes.types();
-    }
-
-    /** Returns whether this writer encodes call arguments, which are later read without the durable object. */
-    boolean isForCall() {
-        return numbers instanceof CallNumbers;
-    }
-
-    @Internal
-    public StateOwners owners() {
-        return classes.owners();
-    }
-
     /** Returns whether the current fields are ones that a constructor sets; see {@link #given}. */
     @Internal
     public boolean isGiven() {
         return setByConstructor;
     }
 
-    /** Writes a reference to an object that has its own record, and queues that object if it is new. */
+    // ---- comparators and clocks
+
+    /** Writes the comparator of a sorted collection of the JDK. */
     @Internal
-    public void putObject(Object object) {
-        long number = numbers.findOrAdd(object);
-        if (number < 0) { // The object is new.
-            number = -number;
-            queue.add(object, number);
-            if (trace != null) {
-                trace.found(object, references);
-            }
+    public void putComparator(Object collection, @Nullable Comparator<?> order) {
+        sorted = collection;
+        try {
+            putReference(order);
+        } finally {
+            sorted = null;
         }
-        putTagged(Tag.OBJECT, number);
     }
 
-    /** Writes the number of a class. */
-    @Internal
-    public void putClass(Serializer serializer) {
-        putCount(classOf(serializer));
+    /** Writes a comparator by the name of the field or constant that holds it as a whole, if it has such a name. */
+    private boolean putByWholeName(Object comparator) {
+        return unsaveableVisitor == null && ConstructorValues.putWhole(comparator, this);
     }
 
-    /** Returns the number of a class. Rejects a class that recovery could not instantiate. */
-    @Internal
-    public int classOf(Serializer serializer) {
-        if (!classes.isReadable(serializer)) {
-            if (LibraryTypes.isUnwoven(
-                    serializer instanceof ConstantSerializer ? Serializers.of(serializer.type()) : serializer)) {
-                throw refusal(
-                        "a " + serializer.type().getTypeName()
-                                + ", which is not woven, and which no declared type of the state leads to: declare a field as that class or as one of its supertypes outside the JDK, or provide a StateCodec for it");
-            }
-            throw refusal("a " + serializer.type().getTypeName()
-                    + ", whose class is not found by the class loader of the object that is saved: use one class"
-                    + " loader for both");
+    /**
+     * Writes a comparator or clock by the name of a field, if recovery could not instantiate its class. In a search, asks
+     * the visitor instead. Returns false if the value is left to its serializer.
+     */
+    private boolean putByName(Object value, Serializer ofValue) {
+        if (unsaveableVisitor != null) {
+            return !(ofValue instanceof RefusedSerializer) && unsaveableVisitor.test(value);
         }
-        return classes.number(serializer);
+        return isExcluded(value) && ConstructorValues.putExcluded(value, this);
     }
+
+    /** Returns whether the class of a value is unwoven, and not on the allowlist. */
+    boolean isExcluded(Object value) {
+        Serializer ofValue = formOf(value.getClass());
+        return LibraryTypes.isUnwoven(ofValue) && classes.isExcluded(ofValue);
+    }
+
+    // ---- searching a value instead of saving it
 
     /**
      * Passes values without a serializer to a visitor, instead of rejecting them. The visitor also receives the other
@@ -224,6 +237,8 @@ public class StateWriter extends ByteOutput {
         }
         return unsaveableVisitor != null;
     }
+
+    // ---- values that cannot be saved
 
     @Internal
     public void trace(ReferencePath to) {
@@ -260,8 +275,14 @@ public class StateWriter extends ByteOutput {
         return remedy < 0 ? found : found.substring(0, remedy);
     }
 
-    @Internal
-    public ObjectQueue queue() {
-        return queue;
+    private static String whyUnreadable(Serializer serializer) {
+        Serializer ofClass = serializer instanceof ConstantSerializer ? Serializers.of(serializer.type()) : serializer;
+        if (LibraryTypes.isUnwoven(ofClass)) {
+            return "a " + serializer.type().getTypeName()
+                    + ", which is not woven, and which no declared type of the state leads to: declare a field as that class or as one of its supertypes outside the JDK, or provide a StateCodec for it";
+        }
+        return "a " + serializer.type().getTypeName()
+                + ", whose class is not found by the class loader of the object that is saved: use one class"
+                + " loader for both";
     }
 }

@@ -140,7 +140,7 @@ final class ConstructedObjects {
         }
         // Empty the object, pair or assign its final fields, and leave its other data for the loader.
         serializer.clear(existing);
-        StateReader.Place place = loader.enter(slot, slot);
+        StateReader.Place place = loader.enterToConstruct(slot);
         reader.begin(type);
         assignFinals(slot, existing, serializer);
         serializer.refill(existing, reader);
@@ -229,7 +229,7 @@ final class ConstructedObjects {
     @SuppressWarnings("unchecked") // The elements were saved from the list in this field.
     private void replaceElements(int slot, Object existing) {
         List<Object> list = (List<Object>) existing;
-        StateReader.Place place = loader.enter(slot, /* constructing= */ -1);
+        StateReader.Place place = loader.enter(slot);
         reader.begin(StoredClass.NONE);
         List<Object> saved = ImmutableCollectionSerializers.takeAll(reader);
         reader.goBack(place);

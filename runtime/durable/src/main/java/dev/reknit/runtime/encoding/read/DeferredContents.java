@@ -1,11 +1,17 @@
 package dev.reknit.runtime.encoding.read;
 
 import dev.reknit.runtime.encoding.Settling;
+import dev.reknit.runtime.encoding.StateReadException;
+import dev.reknit.runtime.encoding.StateReader;
+import dev.reknit.runtime.encoding.serializer.Serializer;
 import dev.reknit.runtime.encoding.stored.ByteInput;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.DescriptorTable;
+import dev.reknit.runtime.encoding.stored.Slots;
+import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
 import dev.reknit.runtime.encoding.stored.StoredGraph.Piece;
+import dev.reknit.runtime.encoding.types.FormSerializer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,35 +20,43 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 
 /**
- * Defers filling the collections that call {@code hashCode} or a comparator on their keys: maps and sets whose keys are
- * objects, and all collections with a comparator. Changes with such keys are deferred too. The collections are filled
- * after everything else is loaded, starting with the collections that another collection's keys refer to. If the
- * collections refer to each other, some key is inevitably hashed before it is complete. So at the end, the collections
- * that cannot find their keys are refilled.
+ * Adds the <i>contents</i> of stored objects, their elements or entries, and defers that where keys may be incomplete.
+ * This concerns the collections that call {@code hashCode} or a comparator: maps and sets whose keys are objects, all
+ * collections with a comparator, and changes with such keys. Objects are addressed by their <i>slot</i>, their index in
+ * the stored graph.
  *
- * <p>The loader calls {@link #add} where it stops filling a collection. At the end of the load, it calls
- * {@link #fillAll} and then {@link #refillDefective}. An eager object, such as a {@code Set.of}, needs complete keys
- * earlier, so {@link LoadOrder} fills some collections ahead of time, by {@link #fillAllBut} and
- * {@link #fillIfWaiting}. While {@link #filling} is set, serializers add their keys instead of deferring again.
+ * <ol>
+ *   <li>The loader calls {@link #fillFrom} for each object with contents. If the serializer stops before a key, the
+ *       collection is {@link Waiting}.
+ *   <li>After everything else is loaded, {@link #fillAll} resumes the waiting collections, starting with those that
+ *       another collection's keys refer to. An eager object, such as a {@code Set.of}, needs complete keys earlier, so
+ *       {@link LoadOrder} resumes some ahead of time, by {@link #fillAllBut} and {@link #fillIfWaiting}.
+ *   <li>If collections refer to each other, some key is inevitably hashed before it is complete. So at the end,
+ *       {@link #refillDefective} refills the collections that cannot find their keys.
+ * </ol>
  */
 final class DeferredContents {
     private static final int MAX_PASSES = 10;
 
+    /** The index that stands for an object's own record, which precedes its further pieces. */
+    static final int OWN_RECORD = -1;
+
     private final ObjectLoader loader;
     private final StoredGraph stored;
-    /** The deferred collections whose filling has not resumed, by slot: their index in the stored graph. */
+    /** The deferred collections whose filling has not resumed, by slot. */
     private final Map<Integer, Waiting> waiting = new HashMap<>();
     /** The collections in the order of their deferral. One that has left {@link #waiting} meanwhile is skipped. */
     private final Deque<Waiting> order = new ArrayDeque<>();
     /** The collections that {@link #fillAllBut} has taken from {@link #order}, and left for {@link #fillAll}. */
     private final Deque<Waiting> postponed = new ArrayDeque<>();
-    /** The slots that {@link #fill} has visited in its search for the collections that keys refer to. */
+    /** The slots that {@link #resume} has visited in its search for the collections that keys refer to. */
     private final BitSet seen = new BitSet();
 
     /** The collections that were filled late since the last {@link #refillDefective}. */
@@ -51,6 +65,7 @@ final class DeferredContents {
     /** The collections that lack entries, because keys were treated as equal, or hashing or comparing them threw. */
     private final BitSet lacking = new BitSet();
 
+    /** While this is set, serializers add their keys instead of deferring again. */
     private boolean filling;
 
     DeferredContents(ObjectLoader loader, StoredGraph stored) {
@@ -58,15 +73,11 @@ final class DeferredContents {
         this.stored = stored;
     }
 
-    /** Where filling was suspended: the chunk (-1 for the first record), the offset, and the elements added so far. */
+    /** A collection whose filling has stopped, with the arguments for {@link #fillFrom} that resume it. */
     private record Waiting(int slot, int piece, int at, int count) {}
 
-    /** Defers a collection at the position where its filling has stopped; see {@link Waiting}. */
-    void add(int slot, int piece, int at, int count) {
-        Waiting added = new Waiting(slot, piece, at, count);
-        waiting.put(slot, added);
-        order.add(added);
-    }
+    /** A collection whose keys were instantiated, and the reachable objects that are still to be visited. */
+    private record PendingFill(Waiting waiting, List<Integer> toVisit) {}
 
     void clear() {
         waiting.clear();
@@ -90,6 +101,94 @@ final class DeferredContents {
         return before;
     }
 
+    boolean isAnyWaiting() {
+        return !waiting.isEmpty();
+    }
+
+    boolean isWaiting(int slot) {
+        return waiting.containsKey(slot);
+    }
+
+    // ---- step 1: adding contents
+
+    /**
+     * Adds contents until they end, or the serializer has to wait for a key.
+     *
+     * @param first the index of the piece to begin with, or {@link #OWN_RECORD}
+     * @param at the offset in that piece
+     * @param count the number of elements that were already added
+     */
+    void fillFrom(int slot, int first, int at, int count) {
+        Slots slots = stored.slots();
+        StateReader reader = loader.reader;
+        Object made = Objects.requireNonNull(slots.objects[slot]);
+        Serializer serializer = loader.serializerFor(slot, made);
+        List<Piece> pieces = stored.pieces(slot);
+        int added = count;
+        ListOfKeys keys = null;
+        loader.lenient(loader.isLenient(slot));
+        StateReader.Place place = reader.leave();
+        for (int i = first; i < pieces.size(); i++) {
+            Piece piece = i == OWN_RECORD
+                    ? new Piece(DescriptorTable.MORE, slots.parts[slot], at, slots.ends[slot])
+                    : pieces.get(i);
+            reader.enter(stored.part(piece.part()), i == first ? at : piece.from(), piece.to(), /* slotOfObject= */ -1);
+            reader.begin(StoredClass.NONE);
+            if (piece.kind() == DescriptorTable.MORE) {
+                added = addElements(slot, made, serializer, added);
+            } else if (!reader.mustWaitForChanges(stored.typeOf(slot).descriptor)) {
+                if (keys == null && made instanceof List<?> list) {
+                    keys = new ListOfKeys(list);
+                }
+                serializer.change(keys == null ? made : keys.set, reader);
+            }
+            int reached = reader.at;
+            boolean waits = reader.takeWaiting();
+            reader.goBack(place);
+            if (waits) {
+                defer(new Waiting(slot, i, reached, added));
+                break;
+            }
+        }
+        loader.lenient(false);
+        if (keys != null) {
+            keys.copyToList();
+        }
+        if (loader.conversions != null) {
+            loader.conversions.filled(slot);
+        }
+    }
+
+    /** Adds the elements or entries of one piece to the {@code count} earlier ones, and returns the new total. */
+    private int addElements(int slot, Object made, Serializer serializer, int count) {
+        int keysBefore = serializer instanceof FormSerializer ? -1 : keyCount(made);
+        int total = serializer.fill(made, loader.reader, count);
+        if (keysBefore >= 0 && keyCount(made) - keysBefore < total - count) {
+            collapsed(slot); // Keys were equal, perhaps only because they are still incomplete.
+        }
+        return total;
+    }
+
+    /** Returns the size of a map or set; -1 for any other object. */
+    private static int keyCount(Object made) {
+        if (made instanceof Map<?, ?> map) {
+            return map.size();
+        }
+        return made instanceof Set<?> set ? set.size() : -1;
+    }
+
+    private void defer(Waiting collection) {
+        waiting.put(collection.slot, collection);
+        order.add(collection);
+    }
+
+    /** Notes that a map or set has treated two keys as equal. */
+    void collapsed(int slot) {
+        lacking.set(slot);
+    }
+
+    // ---- step 2: resuming the waiting collections
+
     /** Fills all deferred collections. */
     void fillAll() {
         while (!order.isEmpty() || !postponed.isEmpty()) {
@@ -109,30 +208,19 @@ final class DeferredContents {
         }
     }
 
-    boolean isAnyWaiting() {
-        return !waiting.isEmpty();
-    }
-
-    boolean isWaiting(int slot) {
-        return waiting.containsKey(slot);
-    }
-
     /** Fills one deferred collection, after those that its keys refer to, except any that match {@code later}. */
     void fillIfWaiting(int slot, IntPredicate later) {
         Waiting next = waiting.get(slot);
         if (next != null) {
-            fill(loadKeys(next), later);
+            resume(loadKeys(next), later);
         }
     }
-
-    /** A collection whose keys were instantiated, and the reachable objects that are still to be visited. */
-    private record PendingFill(Waiting waiting, List<Integer> toVisit) {}
 
     /**
      * Fills a collection after all deferred collections that its keys refer to. Avoids recursion, since sets of
      * neighbours can chain through a whole graph.
      */
-    private void fill(PendingFill first, IntPredicate later) {
+    private void resume(PendingFill first, IntPredicate later) {
         Deque<PendingFill> stack = new ArrayDeque<>(List.of(first));
         for (PendingFill last = stack.peek(); last != null; last = stack.peek()) {
             if (last.toVisit.isEmpty()) {
@@ -163,21 +251,54 @@ final class DeferredContents {
         return new PendingFill(next, toVisit);
     }
 
+    /** Collects the slots of the keys that a waiting collection has yet to receive. */
+    private void collectRemainingKeys(Waiting next, List<Integer> to) {
+        Descriptor type = stored.typeOf(next.slot).descriptor;
+        List<Piece> pieces = stored.pieces(next.slot);
+        for (int i = next.piece; i < pieces.size(); i++) {
+            ByteInput in = i == OWN_RECORD ? stored.input(next.slot) : stored.input(pieces.get(i));
+            if (i == next.piece) {
+                in.at = next.at;
+            }
+            boolean areChanges = i != OWN_RECORD && pieces.get(i).kind() == DescriptorTable.CHANGES;
+            stored.scan().keys(type, areChanges, in, number -> to.add(stored.slot(number)));
+        }
+    }
+
+    /** Collects the slots of all objects that an object refers to. */
+    private void collectReferences(int slot, List<Integer> to) {
+        stored.scan().object(stored, slot, number -> to.add(stored.slot(number)));
+    }
+
     /** Adds the remaining contents of a collection, and loads the objects that this has created. */
     private void addContents(Waiting next) {
         filled.set(next.slot);
         boolean before = setFilling(true);
-        if (!loader.tryToFill(next.slot, next.piece, next.at, next.count)) {
+        if (!tryToFillFrom(next.slot, next.piece, next.at, next.count)) {
             lacking.set(next.slot);
         }
         filling = before;
         loader.drain();
     }
 
-    /** Notes that a map or set has treated two keys as equal. */
-    void collapsed(int slot) {
-        lacking.set(slot);
+    /** Like {@link #fillFrom}, but returns false if a {@code hashCode} or comparator throws: it may need later objects. */
+    private boolean tryToFillFrom(int slot, int first, int at, int count) {
+        StateReader.Place place = loader.reader.leave();
+        int depth = loader.depth();
+        try {
+            fillFrom(slot, first, at, count);
+            return true;
+        } catch (RuntimeException thrown) {
+            if (thrown instanceof StateReadException || loader.depth() != depth) {
+                throw thrown;
+            }
+            loader.reader.goBack(place);
+            loader.lenient(false);
+            return false;
+        }
     }
+
+    // ---- step 3: refilling the defective collections
 
     /**
      * Refills the collections that were filled too early. Called when all objects are loaded.
@@ -191,16 +312,7 @@ final class DeferredContents {
         }
         filled.or(lacking);
         int[] all = filled.stream().toArray();
-        int[] defective = clearCachedHashes(constructed) ? all : defective(all);
-        // Refilling one collection can change the hashes of another's keys, so repeat while that makes progress.
-        for (int pass = 0, before = Integer.MAX_VALUE;
-                defective.length > 0 && defective.length < before && pass < MAX_PASSES;
-                pass++) {
-            // The first pass need not reduce the count: a second one follows if any collection is still defective.
-            before = pass == 0 ? Integer.MAX_VALUE : defective.length;
-            Arrays.stream(defective).forEach(each -> fillAgain(each, /* isLast= */ false));
-            defective = defective(all);
-        }
+        int[] defective = refillWhileImproving(clearCachedHashes(constructed) ? all : defective(all), all);
         for (int each : all) {
             // A queue's order cannot be tested, so refill it. A comparator that still throws is now reported.
             if (lacking.get(each) || stored.slots().objects[each] instanceof Queue) {
@@ -214,6 +326,24 @@ final class DeferredContents {
                 .forEach(each -> broken.accept(stored.typeOf(each).descriptor.name()));
         filled.clear();
         lacking.clear();
+    }
+
+    /**
+     * Refills some collections, and returns those among {@code all} that remain defective. Refilling one collection can
+     * change the hashes of another's keys, so this repeats while it makes progress.
+     */
+    private int[] refillWhileImproving(int[] suspects, int[] all) {
+        int[] defective = suspects;
+        for (int pass = 0; pass < MAX_PASSES && defective.length > 0; pass++) {
+            int before = defective.length;
+            Arrays.stream(defective).forEach(each -> fillAgain(each, /* isLast= */ false));
+            defective = defective(all);
+            // The first pass need not reduce the count: a second one follows if any collection is still defective.
+            if (pass > 0 && defective.length >= before) {
+                break;
+            }
+        }
+        return defective;
     }
 
     /**
@@ -239,8 +369,8 @@ final class DeferredContents {
     /** Returns whether a map or set finds each key that it iterates over; true for any other object. */
     boolean findsItsKeys(int slot) {
         Object made = stored.slots().objects[slot];
-        return !((made instanceof Map<?, ?> map ? map.keySet() : made) instanceof Set<?> keys)
-                || keys.stream().allMatch(keys::contains);
+        Object keys = made instanceof Map<?, ?> map ? map.keySet() : made;
+        return !(keys instanceof Set<?> set) || set.stream().allMatch(set::contains);
     }
 
     /**
@@ -250,11 +380,11 @@ final class DeferredContents {
      */
     private void fillAgain(int slot, boolean isLast) {
         lacking.clear(slot);
-        int at = loader.empty(slot);
+        int at = empty(slot);
         boolean before = setFilling(true);
         if (isLast) {
-            loader.fill(slot, /* from= */ -1, at, /* count= */ 0);
-        } else if (!loader.tryToFill(slot, /* from= */ -1, at, /* count= */ 0)) {
+            fillFrom(slot, OWN_RECORD, at, /* count= */ 0);
+        } else if (!tryToFillFrom(slot, OWN_RECORD, at, /* count= */ 0)) {
             lacking.set(slot);
         }
         filling = before;
@@ -262,25 +392,12 @@ final class DeferredContents {
         fillAll();
     }
 
-    private void collectRemainingKeys(Waiting next, List<Integer> to) {
-        Descriptor type = stored.typeOf(next.slot).descriptor;
-        List<Piece> pieces = stored.pieces(next.slot);
-        for (int i = next.piece; i < pieces.size(); i++) {
-            ByteInput in = i < 0 ? stored.input(next.slot) : stored.input(pieces.get(i));
-            if (i == next.piece) {
-                in.at = next.at;
-            }
-            stored.scan()
-                    .keys(
-                            type,
-                            i >= 0 && pieces.get(i).kind() == DescriptorTable.CHANGES,
-                            in,
-                            number -> to.add(stored.slot(number)));
-        }
-    }
-
-    /** Collects the slots of all objects that an object refers to. */
-    private void collectReferences(int slot, List<Integer> to) {
-        stored.scan().object(stored, slot, number -> to.add(stored.slot(number)));
+    /** Clears an object, and returns the offset at which its stored contents begin. */
+    private int empty(int slot) {
+        Object made = Objects.requireNonNull(stored.slots().objects[slot]);
+        loader.serializerFor(slot, made).clear(made);
+        ByteInput in = stored.atFields(slot);
+        stored.scan().fields(stored.typeOf(slot).descriptor, in, /* numbers= */ null);
+        return in.at;
     }
 }

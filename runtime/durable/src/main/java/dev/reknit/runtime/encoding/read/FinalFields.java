@@ -139,7 +139,7 @@ final class FinalFields {
     static @Nullable String key(ObjectLoader loader, int slot, StoredClass type, Class<?> declared) {
         Field keyField = SaveableSerializer.keyField(declared);
         Object key = null;
-        StateReader.Place place = loader.enter(slot, /* constructing= */ -1);
+        StateReader.Place place = loader.enter(slot);
         for (Shape.Field each : type.fields()) {
             if (keyField != null && each.name().equals(keyField.getName())) {
                 key = loader.reader.boxed(each.letter());

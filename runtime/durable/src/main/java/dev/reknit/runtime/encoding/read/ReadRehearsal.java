@@ -121,7 +121,7 @@ public final class ReadRehearsal {
         FinalFields.forEach(loader.serializer(type), type, fields, loader, (field, saved, in) -> {
             assign(field, blank, saved, in, isGenerated || AssignedFinals.isGenerated(field));
         });
-        StateReader.Place place = loader.enter(slot, slot);
+        StateReader.Place place = loader.enterToConstruct(slot);
         loader.reader.begin(type);
         loader.reader.skipFinalFields();
         loader.loadLater(slot, place);

@@ -6,7 +6,13 @@ import dev.reknit.runtime.encoding.ObjectTable;
 import dev.reknit.runtime.state.Keeper;
 import dev.reknit.runtime.state.Marked;
 import dev.reknit.runtime.state.collections.KeyCount;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +77,20 @@ public final class TableKeeper extends Keeper {
         Map<Object, Boolean> maps = counted;
         if (maps != null) {
             maps.keySet().stream().filter(KeyCount::takeChanged).forEach(changed);
+        }
+    }
+
+    /** Shares the unmarked objects that a shared holder leads to, such as arrays and dates, with the holder's keepers. */
+    public void shareUnmarkedWithin(Object holder, ObjectTable table) {
+        Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(4));
+        Deque<Object> toVisit = new ArrayDeque<>(List.of(holder));
+        while (!toVisit.isEmpty()) {
+            table.forEachCompared(toVisit.remove(), each -> {
+                // The walk ends at an object that is registered already, or its cost would be quadratic.
+                if (!(each instanceof Marked) && seen.add(each) && shareUnmarked(each, holder)) {
+                    toVisit.add(each);
+                }
+            });
         }
     }
 
