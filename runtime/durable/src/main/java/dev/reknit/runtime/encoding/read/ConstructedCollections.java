@@ -58,9 +58,12 @@ final class ConstructedCollections {
         }
         Object backing = backing(value);
         Serializer serializer = Serializers.of(backing);
-        return isPlain(serializer)
-                || (serializer.shown(backing) != null
-                        && !(backing instanceof KeySetView<?, ?> keys && keys.getMappedValue() == null));
+        if (isPlain(serializer)) {
+            return true;
+        }
+        // A set that is backed by a map accepts contents, unless it is a key set without a value for new keys.
+        return serializer.shown(backing) != null
+                && !(backing instanceof KeySetView<?, ?> keys && keys.getMappedValue() == null);
     }
 
     /** Returns the collection behind all views, or the object itself. A set that is backed by a map is no view. */
@@ -107,8 +110,7 @@ final class ConstructedCollections {
 
     /** Counts the elements of a saved collection, without its changes by key. */
     private int size(int slot) {
-        ByteInput in = stored.input(slot);
-        in.at = stored.slots().starts[slot];
+        ByteInput in = stored.atFields(slot);
         stored.scan().fields(stored.typeOf(slot).descriptor, in, /* numbers= */ null);
         int size = count(in);
         for (StoredGraph.Piece each : stored.pieces(slot)) {
@@ -131,22 +133,32 @@ final class ConstructedCollections {
             return false;
         }
         Object target = backing(constructed);
-        Descriptor saved = Serializers.of(recovered).descriptor();
-        // A version above 0 means a codec or a library's serialized form, which may hold more than the elements.
-        boolean hasOnlyContents = saved.kind() != Kind.OBJECT
-                && !(recovered instanceof Record)
-                && (saved.version() == 0 || saved.isFixed());
-        if (!hasOnlyContents
-                || !(target instanceof Map<?, ?> ? recovered instanceof Map<?, ?> : recovered instanceof Collection<?>)
-                || target instanceof BlockingQueue<?>
-                || filled.contains(target)
-                || filled.contains(Serializers.of(target).shown(target))) {
+        if (!hasOnlyContents(recovered) || !canReceive(target, recovered)) {
             return false;
         }
         loader.outdated(); // No checkpoint has the constructed collection.
         Object earlier = sources.putIfAbsent(target, recovered);
         // Several fields may share the target, but it can take the contents of only one saved collection.
         return earlier == null || backing(earlier) == backing(recovered);
+    }
+
+    /** Returns whether a copy of an object's elements or entries loses none of its data. */
+    private static boolean hasOnlyContents(Object recovered) {
+        Descriptor saved = Serializers.of(recovered).descriptor();
+        // A version above 0 means a codec or a library's serialized form, which may hold more than the elements.
+        return saved.kind() != Kind.OBJECT
+                && !(recovered instanceof Record)
+                && (saved.version() == 0 || saved.isFixed());
+    }
+
+    /** Returns whether a constructed collection accepts such contents, and does not already represent a saved one. */
+    private boolean canReceive(Object target, Object recovered) {
+        boolean isSameFamily =
+                target instanceof Map<?, ?> ? recovered instanceof Map<?, ?> : recovered instanceof Collection<?>;
+        return isSameFamily
+                && !(target instanceof BlockingQueue<?>)
+                && !filled.contains(target)
+                && !filled.contains(Serializers.of(target).shown(target));
     }
 
     /** Performs the copies. The recovered collections must be complete. */

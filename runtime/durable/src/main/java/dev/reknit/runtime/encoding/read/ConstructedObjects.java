@@ -82,12 +82,19 @@ final class ConstructedObjects {
         assigned = new AssignedFinals(loader, afterFinals);
     }
 
+    // ---- the steps of a load
+
     /** Selects the rule for final fields that the class of a durable object declares. */
     void begin(Object root) {
         this.root = root;
         Checkpointed declared = root.getClass().getAnnotation(Checkpointed.class);
         boolean recoverAll = declared != null && declared.recoverFinals();
         recovered = recoverAll ? new RecoveredFinals(loader, fixed, afterFinals) : null;
+    }
+
+    /** Returns whether the object in a final field must not be filled from a slot, usually since it is replaced. */
+    boolean isReplaced(int slot, @Nullable Object existing) {
+        return recovered != null ? recovered.isReplaced(slot, existing) : assigned.isReplaced(slot);
     }
 
     /** Binds a number to the object in a final field, and restores the saved state into that object. */
@@ -103,7 +110,7 @@ final class ConstructedObjects {
         }
         Serializer serializer = loader.serializerFor(slot, existing);
         if (slots.objects[slot] == existing) {
-            return;
+            return; // The two are already paired.
         }
         FinalFields.checkStillWoven(serializer, type.descriptor);
         watchIfStatic(number, existing);
@@ -123,16 +130,7 @@ final class ConstructedObjects {
         if (saved instanceof LegacySerializer) {
             return; // The earlier version stored this type as immutable, so there is nothing to restore.
         }
-        FinalFields.check(
-                existing,
-                slots.objects[slot],
-                type.descriptor,
-                saved instanceof SaveableSerializer ? saved : null,
-                serializer);
-        if (!FinalFields.isSameKind(loader, slot, existing, serializer)) {
-            loader.outdated(); // Later changes must not build on the record of another kind of collection.
-        }
-        loader.bindConstructed(slot, existing);
+        pair(slot, existing, type, saved, serializer);
         // In a reload of a shared object, PartReuse refills a live collection later, and only if it has changed.
         if (loader.reuse != null && loader.reuse.takeConstructed(slot, existing)) {
             assignFinals(slot, existing, serializer);
@@ -151,11 +149,22 @@ final class ConstructedObjects {
         }
     }
 
+    /** Gives a slot to a constructed object, or throws if that object cannot take the saved data. */
+    private void pair(int slot, Object existing, StoredClass type, Serializer saved, Serializer current) {
+        Serializer savedWoven = saved instanceof SaveableSerializer ? saved : null;
+        FinalFields.check(existing, slots.objects[slot], type.descriptor, savedWoven, current);
+        if (!FinalFields.isSameKind(loader, slot, existing, current)) {
+            loader.outdated(); // Later changes must not build on the record of another kind of collection.
+        }
+        loader.bindConstructed(slot, existing);
+    }
+
     /** If a static field holds the object, takes a copy, so that {@link #overwrittenStatics} can detect a change. */
     private void watchIfStatic(long number, Object existing) {
-        Field field = root == null || existing == root || SaveableSerializer.isOwner(existing)
-                ? null
-                : StaticFields.holding(existing, root);
+        if (root == null || existing == root || SaveableSerializer.isOwner(existing)) {
+            return;
+        }
+        Field field = StaticFields.holding(existing, root);
         if (field != null && !statics.containsKey(field) && fixed.reachesMutable(number)) {
             statics.put(field, Verification.watch(existing));
         }
@@ -187,43 +196,68 @@ final class ConstructedObjects {
         }
     }
 
+    /** Runs the actions that had to wait until all final fields were paired with saved objects. */
+    void finish() {
+        if (recovered != null) {
+            recovered.pairIndirectly();
+        }
+        while (!afterFinals.isEmpty()) {
+            afterFinals.remove(afterFinals.size() - 1).run();
+        }
+    }
+
+    /** Runs the actions that had to wait until all saved collections had their contents. */
+    void complete() {
+        if (recovered != null) {
+            recovered.complete();
+        }
+    }
+
+    // ---- constructed objects that cannot be filled
+
     /** Keeps an immutable object as the constructor created it, but restores the mutable objects that it holds. */
     private void refillImmutable(int slot, Object existing, Serializer current) {
         StoredClass type = stored.typeOf(slot);
         String name = type.descriptor.name();
         boolean isOtherClass = !name.equals(current.descriptor().name());
-        // A list of Arrays.asList cannot be cleared and filled, but its elements can be overwritten.
         if (name.equals(Descriptor.AS_LIST)) {
-            if (!isOtherClass && slots.objects[slot] == null) {
-                slots.objects[slot] = existing;
-                if (recovered != null) {
-                    recovered.filled(existing);
-                }
-                afterFinals.add(() -> replaceElements(slot, existing));
-            } else if (isOtherClass) {
+            if (isOtherClass) {
+                skip(name);
+            } else if (slots.objects[slot] == null) {
+                pairFixedSizeList(slot, existing);
+            }
+        } else if (!type.descriptor.isFixed()) {
+            // The saved object is mutable, but the constructed one cannot take its data.
+            if (existing instanceof Record && type.descriptor.kind() == Kind.OBJECT) {
+                throw new StateReadException("A final field leads to a record, and the saved state has a mutable "
+                        + name + " for it. Make the field not final" + FinalFields.OR_RECOVER);
+            }
+            if (isOtherClass) {
                 skip(name);
             }
-        } else if (existing instanceof Record && type.descriptor.kind() == Kind.OBJECT && !type.descriptor.isFixed()) {
-            throw new StateReadException("A final field leads to a record, and the saved state has a mutable " + name
-                    + " for it. Make the field not final" + FinalFields.OR_RECOVER);
-        } else if (type.descriptor.isFixed() && fixed.reachesMutable(slots.number(slot))) {
-            // Immutable collections match if they have the same kind of contents; other objects need the same class.
-            boolean isAlike = current instanceof ImmutableCollectionSerializers
-                    ? current.descriptor().contents() == type.descriptor.contents()
-                    : current == ResolvedClass.of(type).serializer(loader.types());
-            if (isAlike) {
+        } else if (fixed.reachesMutable(slots.number(slot))) {
+            if (isAlike(current, type)) {
                 fixed.refill(slot, existing);
             } else {
                 skip(name);
             }
-        } else if (!type.descriptor.isFixed() && isOtherClass) {
-            skip(name);
         }
     }
 
-    private void skip(String savedClass) {
-        skipped.add(savedClass);
-        loader.outdated(); // The constructed object is in no checkpoint, so later changes cannot build on one.
+    /** Immutable collections match if they have the same kind of contents; other objects need the same class. */
+    private boolean isAlike(Serializer current, StoredClass saved) {
+        return current instanceof ImmutableCollectionSerializers
+                ? current.descriptor().contents() == saved.descriptor.contents()
+                : current == ResolvedClass.of(saved).serializer(loader.types());
+    }
+
+    /** A list of {@code Arrays.asList} cannot be cleared and filled, but its elements can be overwritten later. */
+    private void pairFixedSizeList(int slot, Object existing) {
+        slots.objects[slot] = existing;
+        if (recovered != null) {
+            recovered.filled(existing);
+        }
+        afterFinals.add(() -> replaceElements(slot, existing));
     }
 
     @SuppressWarnings("unchecked") // The elements were saved from the list in this field.
@@ -241,10 +275,12 @@ final class ConstructedObjects {
         }
     }
 
-    /** Returns whether the object in a final field must not be filled from a slot, usually since it is replaced. */
-    boolean isReplaced(int slot, @Nullable Object existing) {
-        return recovered != null ? recovered.isReplaced(slot, existing) : assigned.isReplaced(slot);
+    private void skip(String savedClass) {
+        skipped.add(savedClass);
+        loader.outdated(); // The constructed object is in no checkpoint, so later changes cannot build on one.
     }
+
+    // ---- findings
 
     /** Returns the final fields, as {@code Class.field}, whose constructed value differs from the saved one. */
     List<String> differing() {
@@ -274,22 +310,5 @@ final class ConstructedObjects {
     /** Returns the final fields, as {@code Class.field}, whose constructed mutable object has been discarded. */
     List<String> replaced() {
         return recovered == null ? List.of() : recovered.discarded();
-    }
-
-    /** Runs the actions that had to wait until all saved collections had their contents. */
-    void complete() {
-        if (recovered != null) {
-            recovered.complete();
-        }
-    }
-
-    /** Runs the actions that had to wait until all final fields were paired with saved objects. */
-    void finish() {
-        if (recovered != null) {
-            recovered.pairIndirectly();
-        }
-        while (!afterFinals.isEmpty()) {
-            afterFinals.remove(afterFinals.size() - 1).run();
-        }
     }
 }

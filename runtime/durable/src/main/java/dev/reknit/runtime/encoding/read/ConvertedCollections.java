@@ -71,12 +71,15 @@ final class ConvertedCollections {
             return converted != null ? converted : in.boxed('L');
         }
         Object value = in.boxed('L');
-        return value == Collections.EMPTY_LIST || value == Collections.EMPTY_SET
-                ? (toSet ? Collections.emptySet() : Collections.emptyList())
-                : value;
+        if (value != Collections.EMPTY_LIST && value != Collections.EMPTY_SET) {
+            return value;
+        }
+        return toSet ? Collections.emptySet() : Collections.emptyList();
     }
 
-    /** Returns null if a saved object needs no conversion, or cannot be converted. */
+    /**
+     * Converts a saved list to a set, or else a saved set to a list. Returns null if that is needless or impossible.
+     */
     private @Nullable Collection<?> convert(long number, String field, boolean toSet) {
         int slot = stored.slot(number);
         Converted known = bySlot.get(slot);
@@ -87,7 +90,8 @@ final class ConvertedCollections {
             return null;
         }
         Serializer saved = loader.serializer(stored.typeOf(slot));
-        if (!(toSet ? List.class : Set.class).isAssignableFrom(saved.type())) {
+        Class<?> convertible = toSet ? List.class : Set.class;
+        if (!convertible.isAssignableFrom(saved.type())) {
             return null;
         }
         // These are the numbered elements of an immutable collection, or the collection behind a view. An immutable
@@ -101,13 +105,13 @@ final class ConvertedCollections {
             return null; // Another holder already has the saved collection.
         }
         Collection<?> value;
-        // A collection without contents of its own is a view, whose last reference is the collection behind it.
         if (saved.descriptor().contents() != Contents.NONE) {
             value = toSet ? convertToSet(number, saved) : convertToList(number, slot, field);
+        } else if (!neededToCreate.isEmpty()) {
+            // A collection without contents of its own is a view, whose last reference is the collection behind it.
+            value = convertView(number, neededToCreate.get(neededToCreate.size() - 1), field, toSet);
         } else {
-            value = neededToCreate.isEmpty()
-                    ? null
-                    : convertView(number, neededToCreate.get(neededToCreate.size() - 1), field, toSet);
+            return null;
         }
         if (value != null) {
             bySlot.putIfAbsent(slot, new Converted(field, value, () -> {}));
@@ -126,8 +130,11 @@ final class ConvertedCollections {
 
     /** An immutable collection may have any number of holders, since none of them can change it. */
     private static @Nullable Collection<?> copyOfImmutable(@Nullable Collection<?> saved, String field, boolean toSet) {
-        if (saved == null || !toSet) {
-            return saved == null ? null : saved.stream().toList();
+        if (saved == null) {
+            return null;
+        }
+        if (!toSet) {
+            return saved.stream().toList();
         }
         Set<Object> set = linkedSet();
         set.addAll(saved);
@@ -137,15 +144,21 @@ final class ConvertedCollections {
         return Collections.unmodifiableSet(set);
     }
 
+    /** Creates an empty set that takes the slot of a saved list, so that the loader fills it. */
     private Set<?> convertToSet(long number, Serializer saved) {
         Set<?> set = isConcurrent(saved) ? new TrackedCopyOnWriteArraySet<>() : linkedSet();
         loader.refill(number, set);
-        return isImmutable(saved)
-                ? Collections.unmodifiableSet(set)
-                : Vector.class.isAssignableFrom(saved.type()) ? Collections.synchronizedSet(set) : set;
+        if (isImmutable(saved)) {
+            return Collections.unmodifiableSet(set);
+        }
+        return Vector.class.isAssignableFrom(saved.type()) ? Collections.synchronizedSet(set) : set;
     }
 
-    /** @param contents the slot of the set itself, or of the map that backs it */
+    /**
+     * Creates a list that mirrors a saved set, and is copied again whenever the set receives contents.
+     *
+     * @param contents the slot of the set itself, or of the map that backs it
+     */
     private List<?> convertToList(long number, int contents, String field) {
         Collection<?> saved;
         isCreatingSet = true;

@@ -281,7 +281,9 @@ final class DeferredContents {
         loader.drain();
     }
 
-    /** Like {@link #fillFrom}, but returns false if a {@code hashCode} or comparator throws: it may need later objects. */
+    /**
+     * Like {@link #fillFrom}, but returns false if a {@code hashCode} or comparator throws: it may need later objects.
+     */
     private boolean tryToFillFrom(int slot, int first, int at, int count) {
         StateReader.Place place = loader.reader.leave();
         int depth = loader.depth();

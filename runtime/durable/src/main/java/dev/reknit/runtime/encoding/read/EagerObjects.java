@@ -19,9 +19,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the <i>eager</i> objects of a stored graph, which use their parts during construction, and so cannot be
  * {@linkplain DeferredContents filled later}: a {@code Set.of} or {@code Map.of} whose keys are objects, and a record
- * whose constructor copies or checks its components. Not thread-safe.
+ * whose constructor copies or checks its components. Objects are addressed by <i>slot</i>, their index in the stored
+ * graph. Not thread-safe.
+ *
+ * <p>An object is <i>instantiated</i> from its final fields, and <i>filled</i> with its other fields and contents
+ * later. {@link LoadOrder} asks which of these two steps would create an eager object, in order to postpone them.
  */
 final class EagerObjects {
+    /** The stored names of the collections that hash their keys when they are created. */
     private static final Set<String> HASHING = Set.of(
             "java.util.Set.of",
             "java.util.Map.of",
@@ -41,6 +46,7 @@ final class EagerObjects {
     /** The slots whose objects are eager, or cannot be instantiated without an eager object. */
     private final BitSet needingEager = new BitSet();
 
+    /** Whether {@link #eagerSlots} is up to date. */
     private boolean searched;
 
     EagerObjects(StoredGraph stored) {
@@ -67,23 +73,28 @@ final class EagerObjects {
     boolean isAny() {
         if (!searched) {
             searched = true;
-            Set<StoredClass> types = new HashSet<>(records);
-            for (StoredClass each : stored.classes()) {
-                if (Form.isEager(each.descriptor)
-                        || (each.fields().isEmpty() && HASHING.contains(each.descriptor.name()))) {
-                    types.add(each);
-                }
-            }
-            for (int slot = 0; !types.isEmpty() && slot < stored.slots().count(); slot++) {
-                boolean hasRecord = stored.slots().classes[slot] != 0;
-                if (hasRecord
-                        && types.contains(stored.typeOf(slot))
-                        && !parts(slot).isEmpty()) {
-                    eagerSlots.set(slot);
-                }
-            }
+            findEagerSlots();
         }
         return !eagerSlots.isEmpty();
+    }
+
+    private void findEagerSlots() {
+        Set<StoredClass> types = new HashSet<>(records);
+        for (StoredClass each : stored.classes()) {
+            boolean hashesKeys = each.fields().isEmpty() && HASHING.contains(each.descriptor.name());
+            if (Form.isEager(each.descriptor) || hashesKeys) {
+                types.add(each);
+            }
+        }
+        if (types.isEmpty()) {
+            return;
+        }
+        for (int slot = 0; slot < stored.slots().count(); slot++) {
+            boolean hasRecord = stored.slots().classes[slot] != 0;
+            if (hasRecord && types.contains(stored.typeOf(slot)) && !parts(slot).isEmpty()) {
+                eagerSlots.set(slot);
+            }
+        }
     }
 
     boolean has(int slot) {
@@ -94,8 +105,7 @@ final class EagerObjects {
     List<Integer> parts(int slot) {
         List<Integer> parts = new ArrayList<>();
         Descriptor type = stored.typeOf(slot).descriptor;
-        ByteInput in = stored.input(slot);
-        in.at = stored.slots().starts[slot];
+        ByteInput in = stored.atFields(slot);
         stored.scan().fields(type, in, each -> parts.add(stored.slot(each)));
         stored.scan().keys(type, /* changes= */ false, in, each -> parts.add(stored.slot(each)));
         return parts;
@@ -109,14 +119,15 @@ final class EagerObjects {
     /** Returns whether filling an object requires one of the objects that are currently being instantiated. */
     boolean needsOneOf(int slot, BitSet underWay) {
         Set<Integer> seen = new HashSet<>();
-        return refersTo(slot, start -> {
-            boolean[] found = {false};
-            IntPredicate todo = each -> stored.slots().objects[each] == null && !found[0] && !seen.contains(each);
-            if (needsEagerToCreate(start)) {
-                FinalFields.deepestFirst(stored, start, todo, each -> found[0] |= seen.add(each) && underWay.get(each));
-            }
-            return found[0];
-        });
+        return refersTo(slot, target -> needsEagerToCreate(target) && needsOneToCreate(target, underWay, seen));
+    }
+
+    /** Searches the missing objects that instantiating one requires, except those already {@code seen}. */
+    private boolean needsOneToCreate(int slot, BitSet underWay, Set<Integer> seen) {
+        boolean[] found = {false};
+        IntPredicate isPending = each -> stored.slots().objects[each] == null && !found[0] && !seen.contains(each);
+        FinalFields.deepestFirst(stored, slot, isPending, each -> found[0] |= seen.add(each) && underWay.get(each));
+        return found[0];
     }
 
     private boolean refersTo(int slot, IntPredicate which) {
@@ -137,6 +148,7 @@ final class EagerObjects {
         return needingEager.get(slot);
     }
 
+    /** Computes {@link #needingEager} for a slot, after the slots that its final fields refer to. */
     private void examine(int slot) {
         examined.set(slot);
         if (eagerSlots.get(slot)) {
@@ -156,10 +168,12 @@ final class EagerObjects {
     void forEachBroken(BitSet constructed, Consumer<String> to) {
         @Nullable Object[] objects = stored.slots().objects;
         for (int slot = eagerSlots.nextSetBit(0); slot >= 0; slot = eagerSlots.nextSetBit(slot + 1)) {
-            Object made =
-                    constructed.get(slot) || Form.of(stored.typeOf(slot).descriptor) != null ? null : objects[slot];
-            if ((made instanceof Map<?, ?> map ? map.keySet() : made) instanceof Collection<?> actual
-                    && !(made instanceof Record)) {
+            if (constructed.get(slot) || Form.of(stored.typeOf(slot).descriptor) != null) {
+                continue;
+            }
+            Object made = objects[slot];
+            Object heldKeys = made instanceof Map<?, ?> map ? map.keySet() : made;
+            if (heldKeys instanceof Collection<?> actual && !(made instanceof Record)) {
                 List<Integer> keys = parts(slot);
                 if (actual.size() < keys.size() || !keys.stream().allMatch(each -> actual.contains(objects[each]))) {
                     to.accept(stored.typeOf(slot).descriptor.name());

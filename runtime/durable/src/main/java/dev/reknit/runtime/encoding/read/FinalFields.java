@@ -36,12 +36,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Helper methods for restoring final fields. The value of a final field must exist before the object that holds it is
- * instantiated. In an already constructed object, the value exists and cannot be replaced.
+ * Reads and checks the saved final fields of stored objects, each of which is addressed by its <i>slot</i>. Final
+ * fields constrain a load in two ways:
+ *
+ * <ul>
+ *   <li>For a new object, their values must exist before it is instantiated. That decides the order of creation.
+ *   <li>In an object that the application has <i>constructed</i>, they keep their values. A mutable value must then be
+ *       able to take the saved data, and an immutable one may differ from the saved one.
+ * </ul>
  */
 final class FinalFields {
     /** The remedy for every constructed value that does not match the saved one. */
@@ -69,17 +77,62 @@ final class FinalFields {
 
     private FinalFields() {}
 
+    // ---- reading saved final fields
+
+    /** Receives a final field, with an input that is positioned at its saved value. */
+    interface Visitor {
+        void visit(Field field, Shape.Field saved, StateReader in);
+    }
+
+    /**
+     * Visits the final fields of a class that have a saved value.
+     *
+     * @param saved positioned at the first field of the object; not advanced
+     */
+    static void forEach(
+            Serializer serializer, StoredClass type, ByteInput saved, ObjectLoader loader, Visitor visitor) {
+        StateReader in = new StateReader(loader);
+        in.enter(saved.bytes, saved.at, saved.end, /* slotOfObject= */ -1);
+        int[] offsets = loader.stored().scan().offsets(type.descriptor, in);
+        FieldMapping mapping = ResolvedClass.of(type).mapping();
+        int finals = mapping == null ? type.finals : mapping.finals();
+        for (int index = 0; index < finals; index++) {
+            int source = mapping == null ? index : mapping.sources()[index];
+            if (source >= 0) {
+                in.at = offsets[source];
+                visitor.visit(serializer.field(index), type.fields().get(source), in);
+            }
+        }
+    }
+
+    /** Reads the key in an embedded copy of a durable object; null if its class has none. */
+    static @Nullable String key(ObjectLoader loader, int slot, StoredClass type, Class<?> declared) {
+        Field keyField = SaveableSerializer.keyField(declared);
+        Object key = null;
+        StateReader.Place place = loader.enter(slot);
+        for (Shape.Field each : type.fields()) {
+            if (keyField != null && each.name().equals(keyField.getName())) {
+                key = loader.reader.boxed(each.letter());
+                break;
+            }
+            loader.stored().scan().skip(each.letter(), loader.reader, /* numbers= */ null);
+        }
+        loader.reader.goBack(place);
+        if (key instanceof Enum<?> constant) {
+            return constant.name();
+        }
+        return key == null ? null : key.toString();
+    }
+
+    // ---- the order of creation
+
     /**
      * Instantiates an object and the objects that its final fields lead to, dependencies first, without recursion.
      *
      * @param isPending tests whether an object is still to be instantiated
      * @param make instantiates one
      */
-    static void deepestFirst(
-            StoredGraph stored,
-            int start,
-            java.util.function.IntPredicate isPending,
-            java.util.function.IntConsumer make) {
+    static void deepestFirst(StoredGraph stored, int start, IntPredicate isPending, IntConsumer make) {
         Deque<Integer> stack = new ArrayDeque<>();
         Set<Integer> seen = new HashSet<>();
         stack.push(start);
@@ -135,46 +188,7 @@ final class FinalFields {
         return seen.get(slot);
     }
 
-    /** Reads the key in an embedded copy of a durable object; null if its class has none. */
-    static @Nullable String key(ObjectLoader loader, int slot, StoredClass type, Class<?> declared) {
-        Field keyField = SaveableSerializer.keyField(declared);
-        Object key = null;
-        StateReader.Place place = loader.enter(slot);
-        for (Shape.Field each : type.fields()) {
-            if (keyField != null && each.name().equals(keyField.getName())) {
-                key = loader.reader.boxed(each.letter());
-                break;
-            }
-            loader.stored().scan().skip(each.letter(), loader.reader, /* numbers= */ null);
-        }
-        loader.reader.goBack(place);
-        return key == null ? null : key instanceof Enum<?> constant ? constant.name() : key.toString();
-    }
-
-    /** Receives a final field, with an input that is positioned at its saved value. */
-    interface Visitor {
-        void visit(Field field, Shape.Field saved, StateReader in);
-    }
-
-    /**
-     * Visits the final fields of a class that have a saved value.
-     *
-     * @param saved positioned at the first field of the object; not advanced
-     */
-    static void forEach(
-            Serializer serializer, StoredClass type, ByteInput saved, ObjectLoader loader, Visitor visitor) {
-        StateReader in = new StateReader(loader);
-        in.enter(saved.bytes, saved.at, saved.end, /* slotOfObject= */ -1);
-        int[] offsets = loader.stored().scan().offsets(type.descriptor, in);
-        FieldMapping mapping = ResolvedClass.of(type).mapping();
-        for (int index = 0; index < (mapping == null ? type.finals : mapping.finals()); index++) {
-            int source = mapping == null ? index : mapping.sources()[index];
-            if (source >= 0) {
-                in.at = offsets[source];
-                visitor.visit(serializer.field(index), type.fields().get(source), in);
-            }
-        }
-    }
+    // ---- whether a constructed object can take the saved data
 
     /**
      * Throws if the object in a final field cannot be filled with the saved state.
@@ -200,6 +214,15 @@ final class FinalFields {
         }
     }
 
+    /** As {@link #check}, for the durable object itself. */
+    static void checkRoot(Object existing, Descriptor asSaved, @Nullable Serializer savedWoven) {
+        if (!fits(GeneratedSubclassSerializer.ofThere(existing), asSaved, savedWoven)) {
+            String now = existing.getClass().getName();
+            throw new StateReadException("it was saved as " + asSaved.name() + ", and is constructed as " + now
+                    + " now. Construct the former, or give " + now + " a @Checkpointed(name = \"...\") of its own");
+        }
+    }
+
     /**
      * Throws if a final field refers to an object that cannot be filled, although an object was saved for it.
      * Keeping what the constructor created would discard the saved values.
@@ -210,15 +233,6 @@ final class FinalFields {
         }
         if (current instanceof CodecSerializer && asSaved.kind() == Kind.OBJECT && !asSaved.isFixed()) {
             throw UnwovenParts.failure(current.type());
-        }
-    }
-
-    /** As {@link #check}, for the durable object itself. */
-    static void checkRoot(Object existing, Descriptor asSaved, @Nullable Serializer savedWoven) {
-        if (!fits(GeneratedSubclassSerializer.ofThere(existing), asSaved, savedWoven)) {
-            String now = existing.getClass().getName();
-            throw new StateReadException("it was saved as " + asSaved.name() + ", and is constructed as " + now
-                    + " now. Construct the former, or give " + now + " a @Checkpointed(name = \"...\") of its own");
         }
     }
 
@@ -240,10 +254,12 @@ final class FinalFields {
      */
     static boolean isSameKind(ObjectLoader loader, int slot, Object existing, Serializer current) {
         Descriptor now = current.descriptor();
-        if (now.kind() != Kind.BUILT_IN
-                || now.contents() == Contents.NONE
-                || now.version() > 0
-                || existing.getClass().isArray()) {
+        // A version above 0 means a library's serialized form.
+        boolean isJdkCollection = now.kind() == Kind.BUILT_IN
+                && now.contents() != Contents.NONE
+                && now.version() <= 0
+                && !existing.getClass().isArray();
+        if (!isJdkCollection) {
             return true;
         }
         // The final fields of a JDK collection are its parameters, unless the last of them is only its size.
@@ -252,6 +268,8 @@ final class FinalFields {
         return now.name().equals(loader.stored().typeOf(slot).descriptor.name())
                 && (!hasParameters || ConstructionParameters.areSaved(loader, slot, existing, current));
     }
+
+    // ---- comparing constructed values with saved ones
 
     /**
      * Returns the final fields of a constructed object whose values differ from the saved ones, each as
@@ -268,9 +286,8 @@ final class FinalFields {
             loader.stored().scan().skip(each.letter(), in, /* numbers= */ null);
             int to = in.at;
             // Only primitives and inline values are compared, not references to numbered objects.
-            Field field = each.letter() == 'L' && saved.bytes[from] == Tag.OBJECT
-                    ? null
-                    : BY_NAME.get(existing.getClass()).get(each.name());
+            boolean isNumbered = each.letter() == 'L' && saved.bytes[from] == Tag.OBJECT;
+            Field field = isNumbered ? null : BY_NAME.get(existing.getClass()).get(each.name());
             in.at = from;
             if (field != null && differs(field, existing, in, each.letter())) {
                 names.add(field.getDeclaringClass().getSimpleName() + '.' + field.getName());

@@ -70,8 +70,7 @@ final class FixedParts {
      */
     void refill(int slot, Object existing) {
         StoredClass type = stored.typeOf(slot);
-        ByteInput in = stored.input(slot);
-        in.at = stored.slots().starts[slot];
+        ByteInput in = stored.atFields(slot);
         if (Form.of(type.descriptor) != null) {
             refillForm(type, in, existing);
         } else if (existing instanceof Record record) {
@@ -79,18 +78,29 @@ final class FixedParts {
         } else if (existing instanceof Map<?, ?> map && map.size() > 1) {
             refillMap(in, map);
         } else {
-            List<Long> saved = new ArrayList<>();
-            stored.scan().made(type, in, saved::add); // The objects that the saved one is created from.
-            List<Object> held = referredObjects(to -> Serializers.of(existing).write(existing, to));
-            if (existing instanceof Set && (saved.size() > 1 || held.size() > 1)) {
-                saved.stream()
-                        .filter(this::reachesMutable)
-                        .forEach(each -> pair(List.of(each), matchingElements(each, held), existing));
-            } else {
-                pair(saved, held, existing);
-            }
+            refillElements(type, in, existing);
         }
     }
+
+    /** Returns whether a saved object, or any object reachable from it, is mutable. */
+    boolean reachesMutable(long number) {
+        Deque<Integer> toVisit = new ArrayDeque<>(List.of(stored.slot(number)));
+        List<Integer> visited = new ArrayList<>();
+        for (Integer slot = toVisit.poll(); slot != null; slot = toVisit.poll()) {
+            if (!stored.typeOf(slot).descriptor.isFixed()) {
+                visited.forEach(deeplyImmutable::clear); // They were set only provisionally, to end cycles.
+                return true;
+            }
+            if (!deeplyImmutable.get(slot)) {
+                deeplyImmutable.set(slot);
+                visited.add(slot);
+                stored.scan().object(stored, slot, each -> toVisit.add(stored.slot(each)));
+            }
+        }
+        return false;
+    }
+
+    // ---- the rule for each kind of holder
 
     /**
      * Fills the parts of a serialized form, pairing them by position. That is correct only if the keys and other values
@@ -106,10 +116,7 @@ final class FixedParts {
         for (Object each : contents.subList(Math.min(1, contents.size()), contents.size())) {
             isAligned = isAligned && !in.atEnd() && matches(in, each);
         }
-        pair(
-                saved,
-                isAligned ? referredObjects(to -> Serializers.of(existing).write(existing, to)) : List.of(),
-                existing);
+        pair(saved, isAligned ? partsOf(existing) : List.of(), existing);
     }
 
     /** Reads a saved value, and returns whether it fits a constructed one. Inline values must be equal. */
@@ -119,26 +126,6 @@ final class FixedParts {
             return readReferences('L', in).isEmpty() == Serializers.isInline(value);
         }
         return loader.value(in).equals(value);
-    }
-
-    /**
-     * Returns the elements of a set that match a saved object. A set has no order, so elements are matched by their
-     * classes and the values of their final fields, such as a name.
-     */
-    private List<Object> matchingElements(long saved, List<Object> elements) {
-        if (elements.size() > MAX_OF_SET) {
-            return List.of();
-        }
-        int slot = stored.slot(saved);
-        StoredClass type = stored.typeOf(slot);
-        ByteInput in = stored.input(slot);
-        in.at = stored.slots().starts[slot];
-        String name = type.descriptor.name();
-        return elements.stream()
-                .filter(each -> Serializers.of(each).descriptor().name().equals(name)
-                        || Serializers.of(each).formerDescriptor().name().equals(name))
-                .filter(each -> FinalFields.differing(each, type, in, loader).isEmpty())
-                .toList();
     }
 
     private void refillRecord(StoredClass type, ByteInput in, Record existing) {
@@ -172,11 +159,78 @@ final class FixedParts {
             List<Long> saved = readReferences('L', in);
             pair(ofKey, List.of(), existing); // A mutable key cannot be paired; this throws if it has to be.
             if (saved.stream().anyMatch(this::reachesMutable)) {
-                Object value =
-                        ofKey.isEmpty() && key.bytes[key.at] != Tag.NULL ? existing.get(loader.value(key)) : null;
+                boolean isInlineKey = ofKey.isEmpty() && key.bytes[key.at] != Tag.NULL;
+                Object value = isInlineKey ? existing.get(loader.value(key)) : null;
                 pair(saved, referredObjects(to -> to.putReference(value)), existing);
             }
         }
+    }
+
+    /** Fills the objects that any other holder is created from: by position, or by likeness if it is a set. */
+    private void refillElements(StoredClass type, ByteInput in, Object existing) {
+        List<Long> saved = new ArrayList<>();
+        stored.scan().made(type, in, saved::add);
+        List<Object> held = partsOf(existing);
+        if (existing instanceof Set && (saved.size() > 1 || held.size() > 1)) {
+            saved.stream()
+                    .filter(this::reachesMutable)
+                    .forEach(each -> pair(List.of(each), matchingElements(each, held), existing));
+        } else {
+            pair(saved, held, existing);
+        }
+    }
+
+    /**
+     * Returns the elements of a set that match a saved object. A set has no order, so elements are matched by their
+     * classes and the values of their final fields, such as a name.
+     */
+    private List<Object> matchingElements(long saved, List<Object> elements) {
+        if (elements.size() > MAX_OF_SET) {
+            return List.of();
+        }
+        int slot = stored.slot(saved);
+        StoredClass type = stored.typeOf(slot);
+        ByteInput in = stored.atFields(slot);
+        String name = type.descriptor.name();
+        return elements.stream()
+                .filter(each -> Serializers.of(each).descriptor().name().equals(name)
+                        || Serializers.of(each).formerDescriptor().name().equals(name))
+                .filter(each -> FinalFields.differing(each, type, in, loader).isEmpty())
+                .toList();
+    }
+
+    // ---- pairing saved numbers with constructed objects
+
+    /**
+     * Pairs saved and constructed parts by position, which requires equally many of both. Saved parts that lead to
+     * nothing mutable are skipped.
+     */
+    private void pair(List<Long> saved, List<Object> existing, Object holder) {
+        boolean isOneToOne = saved.size() == existing.size();
+        for (int i = 0; i < saved.size(); i++) {
+            long number = saved.get(i);
+            if (!reachesMutable(number)) {
+                continue;
+            }
+            if (pairing == null) {
+                if (!isOneToOne) {
+                    throw ambiguous(holder, number);
+                }
+                loader.refill(number, existing.get(i));
+            } else if (isOneToOne) {
+                pairing.paired(number, existing.get(i));
+            } else if (!existing.isEmpty()) {
+                pairing.ambiguous();
+            }
+        }
+    }
+
+    private StateReadException ambiguous(Object holder, long saved) {
+        return new StateReadException("A final field leads to a "
+                + Serializers.of(holder).descriptor().name()
+                + ", which cannot be filled, and it is ambiguous which of its elements is the "
+                + stored.typeOf(stored.slot(saved)).descriptor.name()
+                + " of the saved state. Make the field not final" + FinalFields.OR_RECOVER);
     }
 
     /** Reads one saved value, and returns the numbers of the objects that it refers to. 'L' denotes a reference. */
@@ -186,32 +240,8 @@ final class FixedParts {
         return numbers;
     }
 
-    /**
-     * Pairs saved and constructed parts by position, which requires equally many of both. Saved parts that lead to
-     * nothing mutable are skipped.
-     */
-    private void pair(List<Long> saved, List<Object> existing, Object holder) {
-        for (int i = 0; i < saved.size(); i++) {
-            if (!reachesMutable(saved.get(i))) {
-                continue;
-            }
-            if (pairing != null) {
-                if (saved.size() == existing.size()) {
-                    pairing.paired(saved.get(i), existing.get(i));
-                } else if (!existing.isEmpty()) {
-                    pairing.ambiguous();
-                }
-                continue;
-            }
-            if (saved.size() != existing.size()) {
-                throw new StateReadException("A final field leads to a "
-                        + Serializers.of(holder).descriptor().name()
-                        + ", which cannot be filled, and it is ambiguous which of its elements is the "
-                        + stored.typeOf(stored.slot(saved.get(i))).descriptor.name()
-                        + " of the saved state. Make the field not final" + FinalFields.OR_RECOVER);
-            }
-            loader.refill(saved.get(i), existing.get(i));
-        }
+    private static List<Object> partsOf(Object holder) {
+        return referredObjects(to -> Serializers.of(holder).write(holder, to));
     }
 
     /** Returns the objects that a write action refers to, in the order in which they are written. */
@@ -238,23 +268,5 @@ final class FixedParts {
                     : new StateReadException("A final field leads to " + refusal.getMessage());
         }
         return held;
-    }
-
-    /** Returns whether a saved object, or any object reachable from it, is mutable. */
-    boolean reachesMutable(long number) {
-        Deque<Integer> toVisit = new ArrayDeque<>(List.of(stored.slot(number)));
-        List<Integer> visited = new ArrayList<>();
-        for (Integer slot = toVisit.poll(); slot != null; slot = toVisit.poll()) {
-            if (!stored.typeOf(slot).descriptor.isFixed()) {
-                visited.forEach(deeplyImmutable::clear); // They were set only provisionally, to end cycles.
-                return true;
-            }
-            if (!deeplyImmutable.get(slot)) {
-                deeplyImmutable.set(slot);
-                visited.add(slot);
-                stored.scan().object(stored, slot, each -> toVisit.add(stored.slot(each)));
-            }
-        }
-        return false;
     }
 }

@@ -30,7 +30,10 @@ final class LoadOrder {
     private final ObjectLoader loader;
     private final StoredGraph stored;
     private final EagerObjects eager;
+    /** The loader's set of the slots whose objects are created or under construction. */
     private final BitSet underWay;
+
+    /** The slots whose objects are created, and neither loaded nor postponed. */
     private final FillQueue queue = new FillQueue();
 
     /** The postponed slots that are not loaded yet. {@link #postponedInOrder} may still list loaded ones. */
@@ -41,16 +44,12 @@ final class LoadOrder {
     /** The slots that were visited as reachable from an eager object. */
     private final BitSet reached = new BitSet();
 
+    /** The slots that {@link #makeDeepestFirst} has visited. */
     private final BitSet visitedDeepestFirst = new BitSet();
 
     /** The number of eager objects under construction. */
     private int nested;
 
-    /**
-     * Creates an empty schedule.
-     *
-     * @param underWay the slots of the objects that are created or under construction
-     */
     LoadOrder(ObjectLoader loader, StoredGraph stored, EagerObjects eager, BitSet underWay) {
         this.loader = loader;
         this.stored = stored;
@@ -84,7 +83,7 @@ final class LoadOrder {
                     loadOrPostpone(queue.take());
                 }
             }
-        } while (loader.reuse != null && loader.reuse.updateNext());
+        } while (loader.reuse != null && loader.reuse.updateNext()); // Updating a live object may queue more work.
         boolean unused = loader.deferred().setFilling(before);
     }
 
@@ -117,18 +116,19 @@ final class LoadOrder {
         }
         Deque<Integer> toVisit = new ArrayDeque<>(parts);
         for (Integer next = toVisit.poll(); next != null; next = toVisit.poll()) {
-            if (!reached.get(next)
-                    && stored.slots().objects[next] != null
-                    && (nested <= MAX_NESTED || !isWoven(next))) {
-                reached.set(next);
-                // Complete an unfinished part now, unless that needs an object whose creation is waiting for this call.
-                if ((postponed.get(next) || loader.deferred().isWaiting(next)) && !eager.needsOneOf(next, underWay)) {
-                    loadIfPostponed(next);
-                    loader.deferred().fillIfWaiting(next, eager::isNeededBy);
-                    loadAndFill();
-                }
-                stored.scan().object(stored, next, each -> toVisit.add(stored.slot(each)));
+            boolean isCreated = stored.slots().objects[next] != null;
+            if (reached.get(next) || !isCreated || (nested > MAX_NESTED && isWoven(next))) {
+                continue;
             }
+            reached.set(next);
+            // Complete an unfinished part now, unless that needs an object whose creation is waiting for this call.
+            boolean isUnfinished = postponed.get(next) || loader.deferred().isWaiting(next);
+            if (isUnfinished && !eager.needsOneOf(next, underWay)) {
+                loadIfPostponed(next);
+                loader.deferred().fillIfWaiting(next, eager::isNeededBy);
+                loadAndFill();
+            }
+            stored.scan().object(stored, next, each -> toVisit.add(stored.slot(each)));
         }
         nested--;
     }
@@ -138,8 +138,9 @@ final class LoadOrder {
         Deque<Integer> open = new ArrayDeque<>(parts);
         for (Integer next = open.poll(); next != null; next = open.poll()) {
             if (next < 0) { // The complement of a slot, pushed below: all that it refers to has been visited.
-                if (eager.has(~next) && !underWay.get(~next) && !eager.needsOneOf(~next, underWay)) {
-                    Object unused = loader.object(stored.slots().number(~next));
+                int slot = ~next;
+                if (eager.has(slot) && !underWay.get(slot) && !eager.needsOneOf(slot, underWay)) {
+                    Object unused = loader.object(stored.slots().number(slot));
                 }
             } else if (!visitedDeepestFirst.get(next) && !isWoven(next)) {
                 visitedDeepestFirst.set(next);

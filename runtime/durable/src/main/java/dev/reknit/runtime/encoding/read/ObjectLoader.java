@@ -259,7 +259,7 @@ public final class ObjectLoader implements ReadContext {
         forgetPreviousCall();
         return (@Nullable Object[]) ApplicationCode.run(() -> {
             StateReader.Place place = reader.leave();
-            reader.enter(bytes, from, to, NONE);
+            reader.enter(bytes, from, to, /* slotOfObject= */ NONE);
             reader.begin(call);
             @Nullable Object[] arguments = reader.takeAll(current);
             reader.goBack(place);
@@ -294,7 +294,7 @@ public final class ObjectLoader implements ReadContext {
     public Object value(ByteInput in) {
         return ApplicationCode.run(() -> {
             StateReader.Place place = reader.leave();
-            reader.enter(in.bytes, in.at, in.end, NONE);
+            reader.enter(in.bytes, in.at, in.end, /* slotOfObject= */ NONE);
             reader.begin(StoredClass.NONE);
             Object value = Objects.requireNonNull(reader.takeReference());
             in.at = reader.at;
@@ -341,7 +341,7 @@ public final class ObjectLoader implements ReadContext {
         return make(slot);
     }
 
-    /** Creates an object from its final fields, unless a live one takes its slot, and queues the loading of the rest. */
+    /** Creates an object from its final fields, unless a live one takes its slot. Queues the loading of the rest. */
     private Object make(int slot) {
         if (lenient && unknown.contains(slot)) {
             opaque.set(slot);

@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  *       earlier records on which changes build.
  *   <li>{@link #bind} puts the live objects into the loader's slots, so that references lead to them. A number above
  *       {@link #highestOldNumber} denotes a new object, which the loader creates.
- *   <li>The live objects are changed and refilled.
+ *   <li>{@link #changeLiveObjects} refills or changes the existing objects, and loads the new ones.
  *   <li>{@link #register} marks the results as saved, so that this process does not commit them again.
  * </ol>
  *
@@ -119,18 +119,6 @@ final class PatchEntries {
         this.highestOldNumber = table.last();
     }
 
-    static StateReadException declined(String found) {
-        return new StateReadException("A record with " + found + " cannot be applied in place");
-    }
-
-    /** Returns a key of a collection if it is a value; otherwise declines the record. */
-    static @Nullable Object checkedKey(Object collection, @Nullable Object key) {
-        if (!Keys.isFoundByBytes(collection, key)) {
-            throw declined("a key that is not a value");
-        }
-        return key;
-    }
-
     void apply(byte[] entries) {
         loader.record(RecordSink.OBJECTS, takeChanges(new ByteInput(entries, 0, entries.length)));
         int wholeCount = slots.count(); // The first slots are those of the objects that are written whole.
@@ -147,18 +135,7 @@ final class PatchEntries {
         }
 
         Object unused = ApplicationCode.run(() -> {
-            for (int slot = 0; slot < wholeCount; slot++) {
-                if (isRefilled(slot)) {
-                    loader.update(slot);
-                }
-            }
-            changes.forEach(this::applyChange);
-            loader.drain();
-            if (loader.deferred().isAnyWaiting() || loader.eager.isAny()) {
-                // The hash or order of a key may depend on a collection that it holds.
-                patch.publish(returned, changed);
-            }
-            loader.finish();
+            changeLiveObjects(wholeCount);
             return true;
         });
         if (!loader.isAsStored() || absent.stream().anyMatch(slot -> slots.objects[slot] != null)) {
@@ -167,21 +144,11 @@ final class PatchEntries {
         register(wholeCount);
     }
 
-    // ---- before any object changes
-
-    /** Returns the object that receives the changes: the given one, or its copy. */
-    private Object targetOfChanges(Object object) {
-        Object target = patch.toChange(object, returned);
-        copiesCollection |= target != object;
-        changesSharedPart |= object.getClass().isArray() || table.keeper().sharesWithOthers(object);
-        return target;
+    static StateReadException declined(String found) {
+        return new StateReadException("A record with " + found + " cannot be applied in place");
     }
 
-    /** Returns whether a whole object is the new state of an existing mutable one. */
-    private boolean isRefilled(int slot) {
-        return slots.number(slot) <= highestOldNumber
-                && !stored.typeOf(slot).descriptor.isFixed();
-    }
+    // ---- step 1: separating the changes from the whole objects
 
     /** Collects the {@link #changes}, and returns the remaining entries, which have whole objects. */
     private byte[] takeChanges(ByteInput in) {
@@ -191,7 +158,10 @@ final class PatchEntries {
             long number = in.number();
             int type = in.count();
             ByteInput body = new ByteInput(in.bytes, in.skip(in.count()), in.at);
-            if (type != DescriptorTable.CHANGES || (!body.atEnd() && in.bytes[body.at] == EditEntries.REVISION)) {
+            // A revision belongs to the whole collection before it.
+            boolean isChange =
+                    type == DescriptorTable.CHANGES && (body.atEnd() || in.bytes[body.at] != EditEntries.REVISION);
+            if (!isChange) {
                 whole.putBytes(in.bytes, start, in.at - start);
             } else if (!body.atEnd()) {
                 // Plain changes by key have no byte for their kind, and are applied like STORED_KEYS.
@@ -229,6 +199,14 @@ final class PatchEntries {
         }
     }
 
+    /** Returns the object that receives the changes: the given one, or its copy. */
+    private Object targetOfChanges(Object object) {
+        Object target = patch.toChange(object, returned);
+        copiesCollection |= target != object;
+        changesSharedPart |= object.getClass().isArray() || table.keeper().sharesWithOthers(object);
+        return target;
+    }
+
     private Object liveObject(long number) {
         Object object = patch.find(number);
         if (object == null) {
@@ -236,6 +214,8 @@ final class PatchEntries {
         }
         return object;
     }
+
+    // ---- step 2: binding the live objects
 
     /** Binds the slots of the objects that exist already. */
     private void bind(int wholeCount) {
@@ -272,7 +252,28 @@ final class PatchEntries {
         loader.bindLive(slot, type.isFixed() ? object : targetOfChanges(object));
     }
 
-    // ---- direct changes
+    // ---- step 3: changing them
+
+    private void changeLiveObjects(int wholeCount) {
+        for (int slot = 0; slot < wholeCount; slot++) {
+            if (isRefilled(slot)) {
+                loader.update(slot);
+            }
+        }
+        changes.forEach(this::applyChange);
+        loader.drain();
+        if (loader.deferred().isAnyWaiting() || loader.eager.isAny()) {
+            // The hash or order of a key may depend on a collection that it holds.
+            patch.publish(returned, changed);
+        }
+        loader.finish();
+    }
+
+    /** Returns whether a whole object is the new state of an existing mutable one. */
+    private boolean isRefilled(int slot) {
+        return slots.number(slot) <= highestOldNumber
+                && !stored.typeOf(slot).descriptor.isFixed();
+    }
 
     private void applyChange(Change change) {
         StateReader.Place place = reader.leave();
@@ -316,21 +317,39 @@ final class PatchEntries {
     private void changeKeys(Object collection) {
         while (!reader.atEnd()) {
             boolean isPresent = reader.bool();
-            boolean isPart = reader.bytes[reader.at] == Tag.OBJECT;
-            Object key = isPart ? reader.takeReference() : checkedKey(collection, reader.takeReference());
-            if (isPart && !MutableKeys.isFoundByIdentity(collection, Objects.requireNonNull(key))) {
-                throw declined("a key whose hash or order may have changed");
-            }
-            if (collection instanceof Map<?, ?> map && isPresent) {
-                ((Map<@Nullable Object, @Nullable Object>) map).put(key, reader.takeReference());
-            } else if (collection instanceof Map<?, ?> map) {
-                map.remove(key);
+            Object key = takeKey(collection);
+            if (collection instanceof Map<?, ?> map) {
+                if (isPresent) {
+                    ((Map<@Nullable Object, @Nullable Object>) map).put(key, reader.takeReference());
+                } else {
+                    map.remove(key);
+                }
             } else if (isPresent) {
                 ((Collection<@Nullable Object>) collection).add(key);
             } else {
                 ((Collection<?>) collection).remove(key);
             }
         }
+    }
+
+    /** Reads a key that is a value, or an object that the collection finds by identity. Declines any other. */
+    private @Nullable Object takeKey(Object collection) {
+        if (reader.bytes[reader.at] != Tag.OBJECT) {
+            return checkedKey(collection, reader.takeReference());
+        }
+        Object key = reader.takeReference();
+        if (!MutableKeys.isFoundByIdentity(collection, Objects.requireNonNull(key))) {
+            throw declined("a key whose hash or order may have changed");
+        }
+        return key;
+    }
+
+    /** Returns a key of a collection if it is a value; otherwise declines the record. */
+    static @Nullable Object checkedKey(Object collection, @Nullable Object key) {
+        if (!Keys.isFoundByBytes(collection, key)) {
+            throw declined("a key that is not a value");
+        }
+        return key;
     }
 
     /** Applies edits, which {@link ForeignEdits} has already checked against the encoded copy. */
@@ -340,19 +359,22 @@ final class PatchEntries {
         int unused = reader.four(); // The revision.
         while (!reader.atEnd()) {
             // An edit has its length, the collection's fields, its new size, and its splices.
-            int editEnd = reader.count() + reader.at;
+            int editLength = reader.count();
+            int editEnd = reader.at + editLength;
             stored.scan().fields(type, reader, /* numbers= */ null);
             unused = reader.count(); // The size after the edit.
             while (reader.at < editEnd) {
                 int index = reader.count();
                 int removed = reader.count();
-                reader.end = reader.count() + reader.at;
+                int addedBytes = reader.count();
+                reader.end = reader.at + addedBytes; // Limits the reader to the added elements.
                 splice(collection, type, index, removed);
                 reader.end = end;
             }
         }
     }
 
+    /** Replaces elements of a list or array with those that remain in the reader. */
     @SuppressWarnings("unchecked") // The elements are those that the list has in the other process.
     private void splice(Object collection, Descriptor type, int index, int removed) {
         // The bytes of each element of a primitive array; 0 for references.
@@ -389,7 +411,7 @@ final class PatchEntries {
         }
     }
 
-    // ---- after the changes
+    // ---- step 4: registering the results
 
     /** Makes the table treat the new and changed objects as saved. */
     private void register(int wholeCount) {

@@ -28,7 +28,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Reports how the objects that a loader has read differ from the stored ones. Not thread-safe. */
+/**
+ * Reports how the objects that a loader has read differ from the stored ones, each finding as a {@link Difference}. It
+ * serves a {@link ReadRehearsal}, which runs no constructor, and a real recovery. Only the latter can compare the
+ * constructed values of final fields with the stored ones. Not thread-safe.
+ */
 public final class ReadDifferences {
     private final ObjectLoader loader;
     private final StoredGraph stored;
@@ -41,7 +45,11 @@ public final class ReadDifferences {
         this.to = to;
     }
 
-    /** @param isRecovery whether constructors and {@link dev.reknit.AfterRecovery} methods have run */
+    /**
+     * Reports the differences of the stored classes, constants and objects.
+     *
+     * @param isRecovery whether constructors and {@link dev.reknit.AfterRecovery} methods have run
+     */
     void report(boolean isRecovery) {
         stored.classes().forEach(each -> FieldDifferences.ofClass(each, loader.types(), to));
         for (Field each : loader.constants) {
@@ -52,6 +60,10 @@ public final class ReadDifferences {
                         "Only the name of this constant is stored, so old objects get its current value."));
             }
         }
+        reportObjects(isRecovery);
+    }
+
+    private void reportObjects(boolean isRecovery) {
         Map<Class<?>, Consumer<Object>> typeArguments = new HashMap<>();
         Set<StoredClass> examined = new HashSet<>();
         for (int i = 0; i < stored.slots().count(); i++) {
@@ -59,9 +71,8 @@ public final class ReadDifferences {
             if (made == null || !Settling.concerns(made)) {
                 continue;
             }
-            if (!isRecovery
-                    && !typeArguments.containsKey(made.getClass())
-                    && Settling.of(made.getClass()).hasCallbacks()) {
+            boolean isFirstOfClass = !typeArguments.containsKey(made.getClass());
+            if (!isRecovery && isFirstOfClass && Settling.of(made.getClass()).hasCallbacks()) {
                 to.accept(new Difference(
                         Effect.UNCHECKED, made.getClass().getName(), "Its @AfterRecovery methods were not called."));
             }
@@ -95,25 +106,25 @@ public final class ReadDifferences {
         for (int slot : loader.given.stream().toArray()) {
             Object holder = Objects.requireNonNull(stored.slots().objects[slot]);
             if (Settling.concerns(holder) && Form.of(stored.typeOf(slot).descriptor) == null) {
-                FinalFields.forEach(
-                        loader.serializer(stored.typeOf(slot)),
-                        stored.typeOf(slot),
-                        stored.atFields(slot),
-                        loader,
-                        (field, saved, in) -> {
-                            if (recoversFinals) {
-                                reportIfReplaced(field);
-                            } else if (!field.isAnnotationPresent(Key.class)
-                                    && isLost(field, holder, saved.letter(), in)) {
-                                to.accept(new Difference(
-                                        Effect.UNREAD,
-                                        name(field),
-                                        "The constructor gives the final field another value than the stored one. Make it not final"
-                                                + FinalFields.OR_RECOVER));
-                            }
-                        });
+                reportFinalFields(slot, holder, recoversFinals);
             }
         }
+    }
+
+    /** Reports the final fields of a constructed object whose constructed or stored value has no effect. */
+    private void reportFinalFields(int slot, Object holder, boolean recoversFinals) {
+        StoredClass type = stored.typeOf(slot);
+        FinalFields.forEach(loader.serializer(type), type, stored.atFields(slot), loader, (field, saved, in) -> {
+            if (recoversFinals) {
+                reportIfReplaced(field);
+            } else if (!field.isAnnotationPresent(Key.class) && isLost(field, holder, saved.letter(), in)) {
+                to.accept(new Difference(
+                        Effect.UNREAD,
+                        name(field),
+                        "The constructor gives the final field another value than the stored one. Make it not final"
+                                + FinalFields.OR_RECOVER));
+            }
+        });
     }
 
     private void reportIfReplaced(Field field) {

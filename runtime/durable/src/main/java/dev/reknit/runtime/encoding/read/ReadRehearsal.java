@@ -104,10 +104,43 @@ public final class ReadRehearsal {
         });
     }
 
+    /** Returns the object with a number, and creates it if necessary; null if the number is not stored. */
+    public @Nullable Object find(long number) {
+        int slot = stored.slots().find(number);
+        if (slot < 0) {
+            return null;
+        }
+        Object made = stored.slots().objects[slot];
+        return made != null ? made : loader.read(number);
+    }
+
+    /** Reports how the classes that have been read so far differ from the stored ones. */
+    public void reportClasses() {
+        new ReadDifferences(loader, findings).report(/* isRecovery= */ false);
+    }
+
+    // ---- calls from the loader
+
     /** Restores the copy of another durable object that is embedded in this state. */
     void restoreOwner(int slot, Object blank) {
         restoreBlank(slot, blank, /* isGenerated= */ false);
     }
+
+    /** Returns a substitute for a comparator or clock that only the constructor would supply; otherwise null. */
+    @Nullable
+    Object substitute(ConstructorValues.Name name) {
+        Class<?> owner = loader.types().named(name.owner());
+        if (!isInFinals && (owner == null || !loader.types().isRoot(owner.getName()))) {
+            return null;
+        }
+        findings.accept(new Difference(
+                Effect.UNCHECKED,
+                name.owner() + '.' + name.field(),
+                "The constructor is assumed to set the comparator or clock of this field."));
+        return new SubstituteValue();
+    }
+
+    // ---- standing in for the constructor
 
     /**
      * Binds a blank instance to a slot, assigns its final fields, and queues the loading of the rest.
@@ -129,15 +162,19 @@ public final class ReadRehearsal {
 
     /** Assigns one final field. The input is at its saved value. */
     private void assign(Field field, Object holder, Shape.Field saved, StateReader in, boolean isGenerated) {
-        boolean getsSavedValue = (recoversFinals || isGenerated) && !field.isAnnotationPresent(Key.class);
-        boolean isNull = saved.letter() == 'L' && in.bytes[in.at] == Tag.NULL;
-        if (saved.letter() == 'L' && in.one() == Tag.OBJECT) {
-            assignObject(field, holder, saved, in.number(), getsSavedValue, isGenerated);
-            return;
+        boolean isKey = field.isAnnotationPresent(Key.class);
+        boolean getsSavedValue = (recoversFinals || isGenerated) && !isKey;
+        boolean isNull = false;
+        if (saved.letter() == 'L') { // A reference, which begins with a tag.
+            isNull = in.bytes[in.at] == Tag.NULL;
+            if (in.one() == Tag.OBJECT) {
+                assignObject(field, holder, saved, in.number(), getsSavedValue, isGenerated);
+                return;
+            }
+            in.at--; // Steps back over the tag.
         }
-        in.at -= saved.letter() == 'L' ? 1 : 0; // Steps back over the tag.
         // Report a field that keeps the constructor's value, except for a key, or a final field saved as null.
-        if (!getsSavedValue && !field.isAnnotationPresent(Key.class) && !(isNull && saved.isFinal())) {
+        if (!getsSavedValue && !isKey && !(isNull && saved.isFinal())) {
             reportConstructed(field, saved);
         }
         try {
@@ -161,8 +198,9 @@ public final class ReadRehearsal {
         int slot = stored.slot(number);
         Descriptor savedType = stored.typeOf(slot).descriptor;
         boolean isMutable = new FixedParts(loader, /* pairing= */ null).reachesMutable(number);
-        // Recovery would keep the constructed object and find nothing to fill in it, so the saved one is not read.
-        if (!isMutable && !getsSavedValue && savedType.kind() != Kind.OBJECT && Form.of(savedType) != Form.RESOLVED) {
+        boolean keepsConstructed = !getsSavedValue && Form.of(savedType) != Form.RESOLVED;
+        // Recovery would find nothing to fill in the constructed object, so the saved one is not read.
+        if (keepsConstructed && !isMutable && savedType.kind() != Kind.OBJECT) {
             reportConstructed(field, saved);
             return;
         }
@@ -170,13 +208,13 @@ public final class ReadRehearsal {
         substituteCollection(number);
         List<Long> parts = new ArrayList<>();
         // If the class of an immutable holder is gone, the field stays unset, and only the remaining parts are read.
-        if (!getsSavedValue && Form.of(savedType) != Form.RESOLVED && !collectParts(number, parts)) {
+        if (keepsConstructed && !collectParts(number, parts)) {
             parts.forEach(loader::object);
             return;
         }
         // Recovery would fill a constructed woven object, so the same rules apply to the final fields of that object.
-        if (stored.slots().objects[slot] == null
-                && (isMutable || !getsSavedValue)
+        boolean wouldBeFilled = stored.slots().objects[slot] == null && (isMutable || !getsSavedValue);
+        if (wouldBeFilled
                 && loader.serializer(stored.typeOf(slot)) instanceof SaveableSerializer woven
                 && !woven.owns()) {
             restoreBlank(slot, Instances.blank(woven.type()), isGenerated);
@@ -186,42 +224,6 @@ public final class ReadRehearsal {
             afterContents.add(() -> checkContents(field, value));
         } else {
             RecoveredFinals.set(field, holder, value);
-        }
-    }
-
-    /**
-     * Recovery does not need the comparator or the enum type of a collection that the constructor has created. If that
-     * cannot be read, a plain collection takes the contents.
-     */
-    private void substituteCollection(long number) {
-        int slot = stored.slot(number);
-        StoredClass type = stored.typeOf(slot);
-        if (type.descriptor.kind() != Kind.BUILT_IN
-                || type.descriptor.isFixed()
-                || stored.slots().objects[slot] != null
-                || type.descriptor.contents() == Contents.NONE) {
-            return;
-        }
-        StateReader in = new StateReader(loader);
-        ByteInput fields = stored.input(slot);
-        in.enter(fields.bytes, fields.at, fields.end, /* slotOfObject= */ -1);
-        try {
-            // Try to read the values that the collection is created from.
-            for (Shape.Field each : type.fields().subList(0, type.finals)) {
-                if (each.letter() == 'L' && in.bytes[in.at] == Tag.OBJECT) {
-                    in.at++;
-                    Serializer unused = loader.serializer(stored.typeOf(stored.slot(in.number())));
-                } else {
-                    Object unused = in.boxed(each.letter());
-                }
-            }
-        } catch (StateReadException unreadable) {
-            Class<?> saved = loader.serializer(type).type();
-            loader.refill(
-                    number,
-                    Map.class.isAssignableFrom(saved)
-                            ? new HashMap<>()
-                            : Set.class.isAssignableFrom(saved) ? new HashSet<>() : new ArrayList<>());
         }
     }
 
@@ -238,7 +240,8 @@ public final class ReadRehearsal {
                 || type.descriptor.kind() == Kind.OBJECT
                 || stored.slots().objects[slot] != null) {
             substituteCollection(number);
-            return parts.add(number);
+            parts.add(number);
+            return true;
         }
         if (ResolvedClass.of(type).serializer(loader.types()) instanceof UnknownSerializer) {
             String name = type.descriptor.name();
@@ -258,6 +261,48 @@ public final class ReadRehearsal {
             all &= collectParts(each, parts);
         }
         return all;
+    }
+
+    /**
+     * Lets a plain collection take the contents of a saved one whose comparator or enum type cannot be read. Recovery
+     * does not need those for a collection that the constructor has created.
+     */
+    private void substituteCollection(long number) {
+        int slot = stored.slot(number);
+        StoredClass type = stored.typeOf(slot);
+        boolean isMutableCollection = type.descriptor.kind() == Kind.BUILT_IN
+                && !type.descriptor.isFixed()
+                && type.descriptor.contents() != Contents.NONE;
+        if (isMutableCollection && stored.slots().objects[slot] == null && !canReadFinalFields(slot, type)) {
+            loader.refill(number, plainCollection(loader.serializer(type).type()));
+        }
+    }
+
+    /** Returns whether the values that a collection is created from can be read, and the objects have known classes. */
+    private boolean canReadFinalFields(int slot, StoredClass type) {
+        StateReader in = new StateReader(loader);
+        ByteInput fields = stored.input(slot);
+        in.enter(fields.bytes, fields.at, fields.end, /* slotOfObject= */ -1);
+        try {
+            for (Shape.Field each : type.fields().subList(0, type.finals)) {
+                if (each.letter() == 'L' && in.bytes[in.at] == Tag.OBJECT) {
+                    in.at++;
+                    Serializer unused = loader.serializer(stored.typeOf(stored.slot(in.number())));
+                } else {
+                    Object unused = in.boxed(each.letter());
+                }
+            }
+            return true;
+        } catch (StateReadException unreadable) {
+            return false;
+        }
+    }
+
+    private static Object plainCollection(Class<?> saved) {
+        if (Map.class.isAssignableFrom(saved)) {
+            return new HashMap<>();
+        }
+        return Set.class.isAssignableFrom(saved) ? new HashSet<>() : new ArrayList<>();
     }
 
     /** Reports a final field that keeps the value which the constructor gives it. */
@@ -295,32 +340,5 @@ public final class ReadRehearsal {
                 && new HashSet<>(all).size() < all.size()) {
             loader.collapsed.add(field.getType().getName());
         }
-    }
-
-    /** Returns a substitute for a comparator or clock that only the constructor would supply; otherwise null. */
-    @Nullable
-    Object substitute(ConstructorValues.Name name) {
-        Class<?> owner = loader.types().named(name.owner());
-        if (!isInFinals && (owner == null || !loader.types().isRoot(owner.getName()))) {
-            return null;
-        }
-        findings.accept(new Difference(
-                Effect.UNCHECKED,
-                name.owner() + '.' + name.field(),
-                "The constructor is assumed to set the comparator or clock of this field."));
-        return new SubstituteValue();
-    }
-
-    /** Returns the object with a number, and creates it if necessary; null if the number is not stored. */
-    public @Nullable Object find(long number) {
-        int slot = stored.slots().find(number);
-        return slot < 0
-                ? null
-                : stored.slots().objects[slot] != null ? stored.slots().objects[slot] : loader.read(number);
-    }
-
-    /** Reports how the classes that have been read so far differ from the stored ones. */
-    public void reportClasses() {
-        new ReadDifferences(loader, findings).report(/* isRecovery= */ false);
     }
 }

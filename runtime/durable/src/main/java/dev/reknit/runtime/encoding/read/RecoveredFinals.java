@@ -101,6 +101,77 @@ final class RecoveredFinals {
         this.collections = new ConstructedCollections(loader, filled);
     }
 
+    // ---- step 1: offering each final field
+
+    /** Assigns one field, now or once all constructed objects have been paired. The input is at the saved value. */
+    void assign(Field field, Object holder, Shape.Field saved, StateReader in) {
+        Object constructed = Instances.get(field, holder);
+        int start = in.at;
+        // The key has selected the saved state, and a bean is not state.
+        if (field.isAnnotationPresent(Key.class) || SaveableSerializer.isInjected(constructed)) {
+            return;
+        }
+        boolean isReference = saved.letter() == 'L';
+        if (isReference && constructed != null && standsForConstructed(constructed, in)) {
+            return;
+        }
+        in.at = start;
+        // Tag.OBJECT precedes the number of an object; other values are inline.
+        if (isReference && in.one() == Tag.OBJECT) {
+            long number = in.number();
+            assigned.set(stored.slot(number));
+            Assignment assignment = new Assignment(field, holder, number);
+            unpaired.add(assignment);
+            afterFinals.add(assignment);
+        } else {
+            in.at = start;
+            assignValue(field, holder, saved, in);
+        }
+    }
+
+    /**
+     * Returns whether a saved value stands for the constructed object. That is the case for the values whose contents
+     * are not saved: a lock object, a comparator or clock that is saved by name, and another durable object.
+     */
+    private boolean standsForConstructed(Object constructed, StateReader in) {
+        boolean isLock = constructed.getClass() == Object.class || constructed instanceof Monitor;
+        byte tag = in.one();
+        if (tag != Tag.OBJECT && tag != Tag.VALUE) {
+            return tag == Tag.NULL && isLock;
+        }
+        StoredClass type = tag == Tag.OBJECT ? stored.typeOf(stored.slot(in.number())) : stored.stored(in.count());
+        if (type.descriptor.name().equals(Descriptor.CONSTRUCTOR_VALUE)) {
+            return true;
+        }
+        if (isLock) {
+            return type.descriptor.name().equals(Object.class.getName());
+        }
+        if (!constructed.getClass().isAnnotationPresent(Checkpointed.class)
+                || !loader.serializer(type).type().isInstance(constructed)) {
+            return false;
+        }
+        // A durable object has no identity until its constructor returns, and a lookup would construct it again.
+        return !(InstanceLock.listenerOf(constructed) instanceof StateOwner owner)
+                || (tag == Tag.VALUE && Objects.equals(owner.key(), in.boxed('L')));
+    }
+
+    /** Assigns an inline or primitive value: now, unless it refers to objects or meets a constructed collection. */
+    private void assignValue(Field field, Object holder, Shape.Field saved, StateReader in) {
+        int start = in.at;
+        Runnable assignment = () -> {
+            in.at = start;
+            char letter = Conversion.letter(field.getType().descriptorString());
+            replace(field, holder, Conversion.to(letter, in.boxed(saved.letter()), saved));
+        };
+        List<Long> references = new ArrayList<>(0);
+        stored.scan().skip(saved.letter(), in, references::add);
+        if (references.isEmpty() && !ConstructedCollections.isMutable(Instances.get(field, holder))) {
+            assignment.run(); // The hash code of the holder may depend on it.
+        } else {
+            afterFinals.add(assignment);
+        }
+    }
+
     /** The assignment of a saved object to a final field. */
     private final class Assignment implements Runnable, FixedParts.Pairing {
         private final Field field;
@@ -173,235 +244,17 @@ final class RecoveredFinals {
         }
     }
 
-    /** Fills the constructed objects that no final field holds directly. Call it before any field is assigned. */
-    void pairIndirectly() {
-        while (!unpaired.isEmpty()) {
-            unpaired.remove().pair();
-        }
-    }
-
-    /** Fills a collection around which the code has added, removed or exchanged a view. Returns false if it cannot. */
-    private boolean fillBehindViews(int slot, Object existing) {
-        int saved = collections.backing(slot);
-        Object backing = ConstructedCollections.backing(existing);
-        if ((saved == slot && backing == existing) || !canFill(saved, backing)) {
-            return false;
-        }
-        loader.refill(stored.slots().number(saved), backing);
-        loader.outdated(); // No checkpoint has the constructed view.
-        return true;
-    }
-
-    /** Fills the mutable objects within an immutable one, so that its replacement holds the same objects. */
-    private void fillParts(int saved, Object constructed, Assignment assignment) {
-        int slot = collections.backing(saved);
-        Object existing = ConstructedCollections.backing(constructed);
-        StoredClass type = stored.typeOf(slot);
-        // Only for a fixed value, such as a record or immutable collection, that is not created yet and leads to
-        // mutable objects.
-        if (type.descriptor.isFixed()
-                && type.descriptor.kind() != Kind.OBJECT
-                && stored.slots().objects[slot] == null
-                && fixed.reachesMutable(stored.slots().number(slot))) {
-            Serializer current = loader.serializerFor(slot, existing);
-            // The two must be of the same class and no view, or be immutable collections with the same kind of
-            // contents.
-            if ((current == loader.serializer(type) && current.shown(existing) == null)
-                    || (current instanceof ImmutableCollectionSerializers
-                            && current.descriptor().contents() == type.descriptor.contents())) {
-                new FixedParts(loader, assignment).refill(slot, existing);
-            }
-        }
-    }
-
-    /** Returns whether a recovered record holds another object where the constructed one holds a filled object. */
-    private boolean hasCopied(@Nullable Object constructed, @Nullable Object recovered) {
-        if (!(constructed instanceof Record) || recovered == null || recovered.getClass() != constructed.getClass()) {
-            return false;
-        }
-        for (RecordComponent each : constructed.getClass().getRecordComponents()) {
-            Object part = FixedParts.get(each, (Record) constructed);
-            Object now = FixedParts.get(each, (Record) recovered);
-            if (part != now && (filled.contains(part) || hasCopied(part, now))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Performs the steps that need the contents of the recovered objects. */
-    void complete() {
-        collections.copyContents();
-        withCopiedComponent.forEach(Assignment::keepIfEqual);
-        withCopiedComponent.clear();
-    }
-
-    /** Returns the fields, as {@code Class.field}, that have lost a mutable object which the constructor created. */
-    List<String> discarded() {
-        return List.copyOf(discarded);
-    }
-
-    private void noteIfStateIsLost(Field field, Object constructed) {
-        if (isMutable(constructed, Collections.newSetFromMap(new IdentityHashMap<>(1)))) {
-            discarded.add(name(field));
-        }
-    }
-
-    /** Returns whether an object is mutable state, or has final fields that lead to such state which is not filled. */
-    private boolean isMutable(Object constructed, Set<Object> seen) {
-        Object existing = ConstructedCollections.backing(constructed);
-        Serializer serializer = Serializers.of(existing.getClass());
-        Descriptor type = serializer.descriptor();
-        // An object that is created by readResolve is replaced by every recovery, also without recoverFinals.
-        if (type.kind().inline
-                || Form.isEager(type)
-                || serializer instanceof RefusedSerializer
-                || SaveableSerializer.isOwner(existing)
-                || SaveableSerializer.isInjected(existing)
-                || !seen.add(existing)) {
-            return false;
-        }
-        // shown() is the collection behind a view. An empty array has no state to lose.
-        if (!type.isFixed() || serializer.shown(existing) != null) {
-            return !existing.getClass().isArray() || Array.getLength(existing) > 0;
-        }
-        boolean hasFields = serializer instanceof SaveableSerializer || serializer instanceof FieldsSerializer;
-        for (int i = 0; hasFields && type.kind() == Kind.OBJECT && i < type.finals(); i++) {
-            Object part = Instances.get(serializer.field(i), existing);
-            if (part != null && !filled.contains(part) && isMutable(part, seen)) {
-                return ConstantSerializer.ofConstant(existing) == null;
-            }
-        }
-        return false;
-    }
-
-    private static String name(Field field) {
-        return field.getDeclaringClass().getName() + '.' + field.getName();
-    }
-
-    /** Notes that a constructed object has taken the slot of a saved one. */
-    void filled(Object existing) {
-        filled.add(existing);
-    }
-
-    /** Assigns one field, now or once all constructed objects have been paired. The input is at the saved value. */
-    void assign(Field field, Object holder, Shape.Field saved, StateReader in) {
-        Object constructed = Instances.get(field, holder);
-        int start = in.at;
-        // The key has selected the saved state, and a bean is not state.
-        if (field.isAnnotationPresent(Key.class)
-                || SaveableSerializer.isInjected(constructed)
-                || (constructed != null && saved.letter() == 'L' && standsForConstructed(constructed, in))) {
-            return;
-        }
-        in.at = start;
-        // 'L' is the letter of a reference field. Tag.OBJECT precedes the number of an object; other values are inline.
-        if (saved.letter() == 'L' && in.one() == Tag.OBJECT) {
-            long number = in.number();
-            assigned.set(stored.slot(number));
-            Assignment assignment = new Assignment(field, holder, number);
-            unpaired.add(assignment);
-            afterFinals.add(assignment);
-        } else {
-            in.at = start;
-            assignValue(field, holder, saved, in);
-        }
-    }
-
-    /**
-     * Returns whether a saved value stands for the constructed object. That is the case for the values whose contents are
-     * not saved: a lock object, a comparator or clock that is saved by name, and another durable object.
-     */
-    private boolean standsForConstructed(Object constructed, StateReader in) {
-        boolean isLock = constructed.getClass() == Object.class || constructed instanceof Monitor;
-        byte tag = in.one();
-        if (tag != Tag.OBJECT && tag != Tag.VALUE) {
-            return tag == Tag.NULL && isLock;
-        }
-        StoredClass type = tag == Tag.OBJECT ? stored.typeOf(stored.slot(in.number())) : stored.stored(in.count());
-        if (type.descriptor.name().equals(Descriptor.CONSTRUCTOR_VALUE)) {
-            return true;
-        }
-        if (isLock) {
-            return type.descriptor.name().equals(Object.class.getName());
-        }
-        if (!constructed.getClass().isAnnotationPresent(Checkpointed.class)
-                || !loader.serializer(type).type().isInstance(constructed)) {
-            return false;
-        }
-        // A durable object has no identity until its constructor returns, and a lookup would construct it again.
-        return !(InstanceLock.listenerOf(constructed) instanceof StateOwner owner)
-                || (tag == Tag.VALUE && Objects.equals(owner.key(), in.boxed('L')));
-    }
-
-    private void assignValue(Field field, Object holder, Shape.Field saved, StateReader in) {
-        int start = in.at;
-        Runnable assignment = () -> {
-            in.at = start;
-            char letter = Conversion.letter(field.getType().descriptorString());
-            replace(field, holder, Conversion.to(letter, in.boxed(saved.letter()), saved));
-        };
-        List<Long> references = new ArrayList<>(0);
-        stored.scan().skip(saved.letter(), in, references::add);
-        if (references.isEmpty() && !ConstructedCollections.isMutable(Instances.get(field, holder))) {
-            assignment.run(); // The hash code of the holder may depend on it.
-        } else {
-            afterFinals.add(assignment);
-        }
-    }
-
-    /**
-     * Assigns a value, unless the constructed collection can take its contents. An object takes over the services and
-     * locks of the constructed object that it replaces.
-     */
-    private void replace(Field field, Object holder, @Nullable Object recovered) {
-        Object constructed = Instances.get(field, holder);
-        if (constructed == recovered || collections.copyLater(recovered, constructed)) {
-            return;
-        }
-        if (constructed != null && !field.getType().isPrimitive()) {
-            noteIfStateIsLost(field, constructed);
-            if (recovered != null
-                    && constructed.getClass() == recovered.getClass()
-                    && !Serializers.isInline(recovered)
-                    && !(recovered instanceof Record)
-                    && !filled.contains(recovered)) {
-                copyUnsaved(constructed, recovered);
-            }
-        }
-        set(field, holder, recovered);
-    }
-
-    /** Sets a final field, or throws if the value does not fit its current type. */
-    static void set(Field field, Object holder, @Nullable Object value) {
-        Class<?> type = field.getType();
-        if (value == null ? type.isPrimitive() : !type.isPrimitive() && !type.isInstance(value)) {
-            throw new StateReadException("The saved state has "
-                    + (value == null
-                            ? "null"
-                            : "a " + Serializers.of(value).descriptor().name())
-                    + " for the final field " + name(field)
-                    + ", which is of type " + type.getTypeName() + " now. Give the field its former type.");
-        }
-        Instances.set(field, holder, value);
-    }
-
-    /** Copies the fields of woven classes that are left to the application, except non-final transient ones. */
-    private static void copyUnsaved(Object from, Object to) {
-        for (Class<?> level : FieldsSerializer.levels(from.getClass())) {
-            for (Field each : Shape.isWoven(level) ? Instances.fieldsOf(level) : List.<Field>of()) {
-                FieldRole role = DeclaredField.role(each);
-                if (role == FieldRole.TRANSIENT ? Modifier.isFinal(each.getModifiers()) : role.isLeftToApplication()) {
-                    Instances.set(each, to, Instances.get(each, from));
-                }
-            }
-        }
-    }
+    // ---- step 2: deciding whether a constructed object is filled
 
     /** Returns whether a constructed object is not filled: the saved one will take its place, or it is a lock. */
     boolean isReplaced(int slot, @Nullable Object existing) {
         return (existing != null && existing.getClass() == Object.class)
                 || (assigned.get(slot) && !canFill(slot, existing));
+    }
+
+    /** Notes that a constructed object has taken the slot of a saved one. */
+    void filled(Object existing) {
+        filled.add(existing);
     }
 
     /**
@@ -411,8 +264,11 @@ final class RecoveredFinals {
      */
     private boolean canFill(int slot, @Nullable Object existing) {
         Object bound = stored.slots().objects[slot];
-        if (existing == null || bound != null) {
-            return existing != null && bound == existing;
+        if (existing == null) {
+            return false;
+        }
+        if (bound != null) {
+            return bound == existing;
         }
         if (SaveableSerializer.isOwner(existing)) {
             return true; // An earlier version has saved a copy of that durable object.
@@ -432,7 +288,8 @@ final class RecoveredFinals {
         if (existing.getClass().isArray()) {
             return stored.atFields(slot).signedInt() == Array.getLength(existing);
         }
-        if (!saved.isFixed() || (saved.fields().isEmpty() && saved.contents() == Contents.NONE)) {
+        boolean hasNoData = saved.fields().isEmpty() && saved.contents() == Contents.NONE;
+        if (!saved.isFixed() || hasNoData) {
             return true;
         }
         // The object itself cannot change. It is kept only for the mutable objects in its fields, or behind the view.
@@ -460,5 +317,186 @@ final class RecoveredFinals {
         List<Long> saved = new ArrayList<>(1);
         stored.scan().made(stored.typeOf(view), stored.atFields(view), saved::add);
         return saved.size() == 1 && canFill(stored.slot(saved.get(0)), shown);
+    }
+
+    // ---- step 3: pairing the objects behind views and within fixed objects
+
+    /** Fills the constructed objects that no final field holds directly. Call it before any field is assigned. */
+    void pairIndirectly() {
+        while (!unpaired.isEmpty()) {
+            unpaired.remove().pair();
+        }
+    }
+
+    /** Fills a collection around which the code has added, removed or exchanged a view. Returns false if it cannot. */
+    private boolean fillBehindViews(int slot, Object existing) {
+        int saved = collections.backing(slot);
+        Object backing = ConstructedCollections.backing(existing);
+        boolean hasNoViews = saved == slot && backing == existing;
+        if (hasNoViews || !canFill(saved, backing)) {
+            return false;
+        }
+        loader.refill(stored.slots().number(saved), backing);
+        loader.outdated(); // No checkpoint has the constructed view.
+        return true;
+    }
+
+    /**
+     * Fills the mutable objects within a fixed value, such as a record or immutable collection, so that its replacement
+     * holds the same objects. That is possible only while the replacement is not created.
+     */
+    private void fillParts(int saved, Object constructed, Assignment assignment) {
+        int slot = collections.backing(saved);
+        Object existing = ConstructedCollections.backing(constructed);
+        StoredClass type = stored.typeOf(slot);
+        boolean isFixedValue = type.descriptor.isFixed() && type.descriptor.kind() != Kind.OBJECT;
+        if (!isFixedValue
+                || stored.slots().objects[slot] != null
+                || !fixed.reachesMutable(stored.slots().number(slot))) {
+            return;
+        }
+        Serializer current = loader.serializerFor(slot, existing);
+        boolean isSameClassAndNoView = current == loader.serializer(type) && current.shown(existing) == null;
+        boolean isAlikeCollection = current instanceof ImmutableCollectionSerializers
+                && current.descriptor().contents() == type.descriptor.contents();
+        if (isSameClassAndNoView || isAlikeCollection) {
+            new FixedParts(loader, assignment).refill(slot, existing);
+        }
+    }
+
+    // ---- step 4: replacing the value of a field
+
+    /**
+     * Assigns a value, unless the constructed collection can take its contents. An object takes over the services and
+     * locks of the constructed object that it replaces.
+     */
+    private void replace(Field field, Object holder, @Nullable Object recovered) {
+        Object constructed = Instances.get(field, holder);
+        if (constructed == recovered || collections.copyLater(recovered, constructed)) {
+            return;
+        }
+        if (constructed != null && !field.getType().isPrimitive()) {
+            noteIfStateIsLost(field, constructed);
+            if (recovered != null && needsUnsavedFields(recovered, constructed)) {
+                copyUnsaved(constructed, recovered);
+            }
+        }
+        set(field, holder, recovered);
+    }
+
+    /** Returns whether a recovered object is a new instance of the constructed one's class, with assignable fields. */
+    private boolean needsUnsavedFields(Object recovered, Object constructed) {
+        return constructed.getClass() == recovered.getClass()
+                && !Serializers.isInline(recovered)
+                && !(recovered instanceof Record)
+                && !filled.contains(recovered);
+    }
+
+    /** Copies the fields of woven classes that are left to the application, except non-final transient ones. */
+    private static void copyUnsaved(Object from, Object to) {
+        for (Class<?> level : FieldsSerializer.levels(from.getClass())) {
+            if (!Shape.isWoven(level)) {
+                continue;
+            }
+            for (Field each : Instances.fieldsOf(level)) {
+                FieldRole role = DeclaredField.role(each);
+                boolean isCopied = role == FieldRole.TRANSIENT
+                        ? Modifier.isFinal(each.getModifiers())
+                        : role.isLeftToApplication();
+                if (isCopied) {
+                    Instances.set(each, to, Instances.get(each, from));
+                }
+            }
+        }
+    }
+
+    /** Sets a final field, or throws if the value does not fit its current type. */
+    static void set(Field field, Object holder, @Nullable Object value) {
+        Class<?> type = field.getType();
+        boolean fits = type.isPrimitive() ? value != null : value == null || type.isInstance(value);
+        if (!fits) {
+            throw new StateReadException("The saved state has "
+                    + (value == null
+                            ? "null"
+                            : "a " + Serializers.of(value).descriptor().name())
+                    + " for the final field " + name(field)
+                    + ", which is of type " + type.getTypeName() + " now. Give the field its former type.");
+        }
+        Instances.set(field, holder, value);
+    }
+
+    /** Returns whether a recovered record holds another object where the constructed one holds a filled object. */
+    private boolean hasCopied(@Nullable Object constructed, @Nullable Object recovered) {
+        if (!(constructed instanceof Record) || recovered == null || recovered.getClass() != constructed.getClass()) {
+            return false;
+        }
+        for (RecordComponent each : constructed.getClass().getRecordComponents()) {
+            Object part = FixedParts.get(each, (Record) constructed);
+            Object now = FixedParts.get(each, (Record) recovered);
+            if (part != now && (filled.contains(part) || hasCopied(part, now))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    // ---- step 5, and the fields whose constructed state is lost
+
+    /** Performs the steps that need the contents of the recovered objects. */
+    void complete() {
+        collections.copyContents();
+        withCopiedComponent.forEach(Assignment::keepIfEqual);
+        withCopiedComponent.clear();
+    }
+
+    /** Returns the fields, as {@code Class.field}, that have lost a mutable object which the constructor created. */
+    List<String> discarded() {
+        return List.copyOf(discarded);
+    }
+
+    private void noteIfStateIsLost(Field field, Object constructed) {
+        if (isMutable(constructed, Collections.newSetFromMap(new IdentityHashMap<>(1)))) {
+            discarded.add(name(field));
+        }
+    }
+
+    /** Returns whether an object is mutable state, or has final fields that lead to such state which is not filled. */
+    private boolean isMutable(Object constructed, Set<Object> seen) {
+        Object existing = ConstructedCollections.backing(constructed);
+        Serializer serializer = Serializers.of(existing.getClass());
+        Descriptor type = serializer.descriptor();
+        if (hasNoStateToLose(existing, serializer) || !seen.add(existing)) {
+            return false;
+        }
+        // shown() is the collection behind a view. An empty array has no state to lose.
+        if (!type.isFixed() || serializer.shown(existing) != null) {
+            return !existing.getClass().isArray() || Array.getLength(existing) > 0;
+        }
+        boolean hasFields = serializer instanceof SaveableSerializer || serializer instanceof FieldsSerializer;
+        if (!hasFields || type.kind() != Kind.OBJECT) {
+            return false;
+        }
+        for (int i = 0; i < type.finals(); i++) {
+            Object part = Instances.get(serializer.field(i), existing);
+            if (part != null && !filled.contains(part) && isMutable(part, seen)) {
+                return ConstantSerializer.ofConstant(existing) == null;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether an object is a value, is not saved with this state, or is replaced by every recovery. */
+    private static boolean hasNoStateToLose(Object existing, Serializer serializer) {
+        Descriptor type = serializer.descriptor();
+        // An object that is created by readResolve is replaced by every recovery, also without recoverFinals.
+        return type.kind().inline
+                || Form.isEager(type)
+                || serializer instanceof RefusedSerializer
+                || SaveableSerializer.isOwner(existing)
+                || SaveableSerializer.isInjected(existing);
+    }
+
+    private static String name(Field field) {
+        return field.getDeclaringClass().getName() + '.' + field.getName();
     }
 }

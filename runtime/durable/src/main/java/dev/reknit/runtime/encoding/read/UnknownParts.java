@@ -29,12 +29,18 @@ import java.util.function.BiPredicate;
  * Finds the stored objects that cannot be created because they refer, directly or indirectly, to a class or an enum
  * constant that this version of the application lacks. If such objects are reached through a removed field, they are
  * kept as {@link UnknownObject}s. Not thread-safe.
+ *
+ * <p>The answer is computed on demand, for an object and all that it leads to, and is remembered by <i>slot</i>, the
+ * object's index in the stored graph. The {@code isUnknown} methods examine only one object with its inline values, and
+ * collect the slots that it refers to in {@code targets}.
  */
 final class UnknownParts {
     private final StoredGraph stored;
     private final StateTypes types;
     private final BiPredicate<StoredClass, ByteInput> canResolve;
+    /** The slots that have been examined. */
     private final BitSet decided = new BitSet(0);
+    /** Those of them whose objects cannot be created. */
     private final BitSet unknown = new BitSet(0);
 
     /** @param canResolve tests whether a comparator or clock that is saved by name can be found */
@@ -104,23 +110,31 @@ final class UnknownParts {
         }
         StoredClass type = stored.typeOf(slot);
         ByteInput in = stored.input(slot);
-        boolean any = isUnknown(type, in, targets);
-        Contents contents = type.descriptor.contents();
-        if (any || (contents != Contents.ELEMENTS && contents != Contents.ENTRIES)) {
-            return any;
+        return isUnknown(type, in, targets) || hasUnknownContents(slot, type.descriptor.contents(), in, targets);
+    }
+
+    /** Examines the elements or entries that remain in an object's record, and those in its further pieces. */
+    private boolean hasUnknownContents(int slot, Contents contents, ByteInput in, List<Integer> targets) {
+        if (contents != Contents.ELEMENTS && contents != Contents.ENTRIES) {
+            return false;
         }
-        while (!in.atEnd() && !any) {
-            any = isUnknownReference(in, targets);
-        }
-        for (StoredGraph.Piece each : stored.pieces(slot)) {
-            for (ByteInput more = stored.input(each); !more.atEnd() && !any; ) {
-                // A change by key begins with a flag: true for a put, false for a removal.
-                boolean hasValue =
-                        each.kind() == DescriptorTable.CHANGES && more.bool() && contents == Contents.ENTRIES;
-                any = isUnknownReference(more, targets) || (hasValue && isUnknownReference(more, targets));
+        while (!in.atEnd()) {
+            if (isUnknownReference(in, targets)) {
+                return true;
             }
         }
-        return any;
+        for (StoredGraph.Piece each : stored.pieces(slot)) {
+            ByteInput more = stored.input(each);
+            while (!more.atEnd()) {
+                // A change by key begins with a flag: true for a put, false for a removal.
+                boolean isPut = each.kind() == DescriptorTable.CHANGES && more.bool();
+                boolean hasValue = isPut && contents == Contents.ENTRIES;
+                if (isUnknownReference(more, targets) || (hasValue && isUnknownReference(more, targets))) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /**
@@ -142,14 +156,16 @@ final class UnknownParts {
         }
         // The value of a StateCodec has no fields, but a count and that many components, which are only skipped. 'L' is
         // the JVM's type letter for a reference; any other letter is that of a primitive.
-        for (int left = type.descriptor.kind() == Kind.CODEC ? in.countOfWhatIsLeft() : 0; left > 0; left--) {
-            stored.scan().skip('L', in, /* numbers= */ null);
+        if (type.descriptor.kind() == Kind.CODEC) {
+            for (int left = in.countOfWhatIsLeft(); left > 0; left--) {
+                stored.scan().skip('L', in, /* numbers= */ null);
+            }
         }
         FieldMapping mapping = ResolvedClass.of(type).mapping();
         for (int i = 0; i < type.fields().size(); i++) {
             char letter = type.fields().get(i).letter();
-            // Skips primitives and removed fields: unknown() lists the stored fields that match no current field.
-            if (letter != 'L' || (mapping != null && Arrays.binarySearch(mapping.unknown(), i) >= 0)) {
+            boolean isRemoved = mapping != null && Arrays.binarySearch(mapping.unknown(), i) >= 0;
+            if (letter != 'L' || isRemoved) {
                 stored.scan().skip(letter, in, /* numbers= */ null);
             } else if (isUnknownReference(in, targets)) {
                 return true;
