@@ -159,28 +159,42 @@ public final class GraphDecoding {
         if (keepsNumbers) {
             noteReloaded(table);
         }
-        for (int i = 0; i < slots.count(); i++) {
-            Object made = slots.objects[i];
-            // If the state is not as stored, only a shared object keeps its numbers. It leaves out other durable
-            // objects (isOwner), which do not belong to this graph.
-            if (made != null
-                    && (isUnchanged || (keepsNumbers && (made == filledRoot || !SaveableSerializer.isOwner(made))))) {
-                table.put(made, slots.number(i));
-            } else {
-                table.numberBehind(slots.number(i)); // Only reserves the number.
-            }
-        }
+        registerNumbers(table, isUnchanged);
         // Take the fingerprints against which later changes are detected: first those of the woven objects.
-        for (int i = 0; isUnchanged && i < slots.count(); i++) {
-            Object made = slots.objects[i];
-            if (made != null) {
-                table.expect(made);
-            }
+        if (isUnchanged) {
+            fingerprintWoven(table);
         }
         // Then hold the untracked objects weakly, and fingerprint them by a comparison whose result is ignored.
         table.letGo();
         table.compare(any -> false, changed -> {});
         return isUnchanged;
+    }
+
+    private void registerNumbers(ObjectTable table, boolean isUnchanged) {
+        for (int i = 0; i < slots.count(); i++) {
+            Object made = slots.objects[i];
+            if (made != null && (isUnchanged || keepsNumberDespiteChanges(made))) {
+                table.put(made, slots.number(i));
+            } else {
+                table.numberBehind(slots.number(i)); // Only reserves the number.
+            }
+        }
+    }
+
+    /**
+     * Returns true in a {@linkplain #share shared} graph, except for other durable objects, which are no parts of it.
+     */
+    private boolean keepsNumberDespiteChanges(Object made) {
+        return keepsNumbers && (made == filledRoot || !SaveableSerializer.isOwner(made));
+    }
+
+    private void fingerprintWoven(ObjectTable table) {
+        for (int i = 0; i < slots.count(); i++) {
+            Object made = slots.objects[i];
+            if (made != null) {
+                table.expect(made);
+            }
+        }
     }
 
     /** Records which unwoven objects this load or an earlier one has created, and which were replaced. */

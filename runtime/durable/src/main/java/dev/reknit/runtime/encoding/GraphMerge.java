@@ -55,6 +55,14 @@ public final class GraphMerge {
         }
     }
 
+    private void add(long number, Deque<Integer> pending) {
+        int slot = stored.slot(number);
+        if (!kept.get(slot)) {
+            kept.set(slot);
+            pending.add(slot);
+        }
+    }
+
     /** Keeps unreachable objects too, since a live object may refer to them again. */
     public void keepAll() {
         for (int slot = 0; slot < stored.slots().count(); slot++) {
@@ -85,14 +93,6 @@ public final class GraphMerge {
         ByteInput in = stored.input(slot);
         stored.scan().fields(stored.typeOf(slot).descriptor, in, /* numbers= */ null);
         return !in.atEnd() || !stored.pieces(slot).isEmpty();
-    }
-
-    private void add(long number, Deque<Integer> pending) {
-        int slot = stored.slot(number);
-        if (!kept.get(slot)) {
-            kept.set(slot);
-            pending.add(slot);
-        }
     }
 
     /**
@@ -164,17 +164,16 @@ public final class GraphMerge {
         ByteInput in = stored.input(slot);
         if (hasChangesByKey) {
             new KeyFold(stored).write(slot, output.writer());
-        } else {
-            output.writer().putBytes(in.bytes, in.at, in.left());
+            output.end();
+            return;
         }
+        output.writer().putBytes(in.bytes, in.at, in.left());
         output.end();
         for (Piece each : pieces) {
-            if (!hasChangesByKey) {
-                output.begin(stored.slots().number(slot), DescriptorTable.MORE);
-                ByteInput more = stored.input(each);
-                output.writer().putBytes(more.bytes, more.at, more.left());
-                output.end();
-            }
+            output.begin(stored.slots().number(slot), DescriptorTable.MORE);
+            ByteInput more = stored.input(each);
+            output.writer().putBytes(more.bytes, more.at, more.left());
+            output.end();
         }
     }
 }

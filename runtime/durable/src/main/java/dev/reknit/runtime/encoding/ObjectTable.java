@@ -51,8 +51,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A change is detected in one of two ways:
  *
  * <ul>
- *   <li>An object with write barriers stores its number in a field of its own, its {@linkplain Marked mark}. While it is
- *       <i>watched</i>, it reports its next write to the table's {@link TableKeeper}, which calls the {@link Listener}.
+ *   <li>An object with write barriers stores its number in a field of its own, its {@linkplain Marked mark}. While it
+ *       is <i>watched</i>, it reports its next write to the table's {@link TableKeeper}, which calls the {@link
+ *       Listener}.
  *   <li>All other objects are <i>compared</i>: arrays, most mutable JDK objects, and objects that unwoven code may
  *       write. {@link ComparedObjects} holds their numbers, each with a <i>fingerprint</i>: a hash of the object's last
  *       encoding.
@@ -423,7 +424,9 @@ public final class ObjectTable extends Numbers {
         return histories;
     }
 
-    /** Causes each collection to be written whole at its next change, since a committed checkpoint has become invalid. */
+    /**
+     * Causes each collection to be written whole at its next change, since a committed checkpoint has become invalid.
+     */
     public void forgetEdits() {
         histories.forgetAll();
         classesInLog = 0;

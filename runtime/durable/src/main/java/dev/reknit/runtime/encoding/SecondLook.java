@@ -94,19 +94,29 @@ public final class SecondLook {
         for (long left = bytes; left > 0 && !isDone(); ) {
             Object next = objects.get(objectIndex++);
             boolean isSkipped = known.test(next);
-            long length = !edited.isEmpty() && edited.containsKey(next)
+            long result = !edited.isEmpty() && edited.containsKey(next)
                     ? compareEdited(next, isSkipped)
                     : compare(next, isSkipped);
-            if (length < 0 && !isSkipped) {
+            if (isMismatch(result) && !isSkipped) {
                 changed.accept(next);
             }
-            left -= Math.abs(length) + 1;
+            left -= Math.abs(result) + 1;
         }
     }
 
     /**
-     * Compares an object with the next entry. Returns the number of bytes compared, or a negative value if they differ.
+     * Packs the result of a comparison into one number, whose magnitude is about the number of bytes compared. It is
+     * negative if they differ.
      */
+    private static long result(boolean same, int bytes) {
+        return same ? bytes : -1L - bytes;
+    }
+
+    private static boolean isMismatch(long result) {
+        return result < 0;
+    }
+
+    /** Compares an object with the next whole entry and its continuations, and returns the {@link #result}. */
     private long compare(Object next, boolean isSkipped) {
         int type = nextEntry();
         // Entries with changes are verified by lookAtKeys and compareEdited.
@@ -127,7 +137,7 @@ public final class SecondLook {
         if (!isSkipped) {
             table.storeFingerprint(next);
         }
-        return same ? compared : -1L - compared;
+        return result(same, compared);
     }
 
     /** Like {@link #compare}, for an object that was written as edits. */
@@ -140,16 +150,16 @@ public final class SecondLook {
             if (!table.fingerprints().has(fields.number) && table.trial().write(next)) {
                 table.storeFingerprint(next);
             }
-            return table.histories().matches(next, fields) ? 0 : -1;
+            return result(table.histories().matches(next, fields), /* bytes= */ 0);
         }
         // Without a body, the edits came from a SpliceRecorder, which detects concurrent writes itself.
         if (body == null || isSkipped) {
-            return 0;
+            return result(/* same= */ true, /* bytes= */ 0);
         }
         TrialEncoding trial = table.trial();
         boolean same = trial.write(next) && trial.length() == body.length && trial.hasAt(0, body, 0, body.length);
         table.storeFingerprint(next);
-        return same ? body.length : -1L - body.length;
+        return result(same, body.length);
     }
 
     /** Moves to the next entry, and returns the number of its class. */

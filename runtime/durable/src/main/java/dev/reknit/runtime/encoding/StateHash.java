@@ -83,23 +83,30 @@ public record StateHash(long value, Map<String, Integer> classes) {
                             && each.descriptor.equals(ConstructorValues.WITH_FALLBACK.descriptor()));
             hashes = new long[stored.slots().count()];
             for (int round = 0; round < ROUNDS; round++) {
-                long[] next = hashes.clone();
-                for (int slot = 0; slot < next.length; slot++) {
-                    if (Form.of(stored.typeOf(slot).descriptor) != null) {
-                        next[slot] = ofSerializedForm(
-                                ((StateNode.Elements) tree.node(stored.slots().number(slot))).elements());
-                    } else if (stored.typeOf(slot).descriptor.contents().size == 0) { // No primitive elements.
-                        next[slot] = hash(tree.node(stored.slots().number(slot)));
-                    } else if (round == 0) {
-                        // Primitive elements refer to no object, so one round is enough.
-                        next[slot] = ofPrimitives(slot);
-                    }
-                }
-                hashes = next;
+                hashes = nextRound(round);
             }
             ignoresComparatorNames = false;
             // Counting equal hashes once makes a shared object and its equal copies hash alike.
             return new StateHash(Arrays.stream(hashes).distinct().sum(), Map.copyOf(classes));
+        }
+
+        /** Hashes all objects, with the {@link #hashes} of the previous round in place of their references. */
+        private long[] nextRound(int round) {
+            long[] next = hashes.clone();
+            for (int slot = 0; slot < next.length; slot++) {
+                Descriptor type = stored.typeOf(slot).descriptor;
+                long number = stored.slots().number(slot);
+                boolean hasPrimitiveElements = type.contents().size != 0;
+                if (Form.of(type) != null) {
+                    next[slot] = ofSerializedForm(((StateNode.Elements) tree.node(number)).elements());
+                } else if (!hasPrimitiveElements) {
+                    next[slot] = hash(tree.node(number));
+                } else if (round == 0) {
+                    // Primitive elements refer to no object, so one round is enough.
+                    next[slot] = ofPrimitives(slot);
+                }
+            }
+            return next;
         }
 
         /**
@@ -164,20 +171,7 @@ public record StateHash(long value, Map<String, Integer> classes) {
             if (node instanceof StateNode.Reference reference) {
                 return hashes[stored.slot(reference.number())];
             } else if (node instanceof StateNode.Fields object) {
-                if (!ignoredFields.isEmpty()) {
-                    object.fields().keySet().removeIf(each -> ignoredFields.contains(object.type() + '.' + each));
-                }
-                if (object.type().equals(Descriptor.CONSTRUCTOR_VALUE)
-                        && comparatorNames.add(hashFields(object.fields()))) {
-                    // Processes may know one comparator by different names. Their hashes are then not comparable.
-                    classes.put(object.type(), comparatorNames.hashCode());
-                }
-                if (ignoresComparatorNames && object.type().equals(Descriptor.CONSTRUCTOR_VALUE)) {
-                    return 1;
-                }
-                classes.computeIfAbsent(
-                        object.type(), any -> object.fields().keySet().hashCode());
-                return Digest.mix(object.type().hashCode(), hashFields(object.fields()));
+                return hashObject(object);
             } else if (node instanceof StateNode.Elements many) {
                 // Sets and priority queues are hashed regardless of order, unless they are linked.
                 boolean ordered = isLinked(many.type())
@@ -193,6 +187,25 @@ public record StateHash(long value, Map<String, Integer> classes) {
                     && plain.value() instanceof String text
                     && BY_IDENTITY.matcher(text).matches();
             return hasIdentityText ? 1 : Digest.mix(1, Digest.of(plain.value()));
+        }
+
+        private long hashObject(StateNode.Fields object) {
+            if (!ignoredFields.isEmpty()) {
+                object.fields().keySet().removeIf(each -> ignoredFields.contains(object.type() + '.' + each));
+            }
+            // The object is the name under which a comparator or clock was saved.
+            if (object.type().equals(Descriptor.CONSTRUCTOR_VALUE)) {
+                if (comparatorNames.add(hashFields(object.fields()))) {
+                    // Processes may know one comparator by different names. Their hashes are then not comparable.
+                    classes.put(object.type(), comparatorNames.hashCode());
+                }
+                if (ignoresComparatorNames) {
+                    return 1;
+                }
+            }
+            classes.computeIfAbsent(
+                    object.type(), any -> object.fields().keySet().hashCode());
+            return Digest.mix(object.type().hashCode(), hashFields(object.fields()));
         }
 
         private long hashFields(Map<String, StateNode> fields) {

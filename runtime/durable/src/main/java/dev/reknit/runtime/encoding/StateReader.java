@@ -359,7 +359,8 @@ public final class StateReader extends ByteInput {
 
     /**
      * Returns whether the next value is restored into an existing object. Only a numbered object can be. It is not if
-     * the field holds a container's bean that is not state, or if the saved object is going to replace the existing one.
+     * the field holds a container's bean that is not state, or if the saved object is going to replace the existing
+     * one.
      */
     private boolean isRestoredInPlace(@Nullable Object existing) {
         boolean isNumbered = at < end && bytes[at] == Tag.OBJECT;
@@ -383,7 +384,9 @@ public final class StateReader extends ByteInput {
 
     // ---- decoding the stored value at the current position
 
-    /** Reads a reference, or a primitive value in boxed form. {@code letter} is the JVM's letter for the stored type. */
+    /**
+     * Reads a reference, or a primitive value in boxed form. {@code letter} is the JVM's letter for the stored type.
+     */
     @Internal
     public @Nullable Object boxed(char letter) {
         return switch (letter) {

@@ -23,6 +23,10 @@ import java.util.Set;
  * Reads the records of a graph without its classes, for tools that display or compare saved state. No application code
  * is loaded or run. Not thread-safe.
  *
+ * <p>The caller passes all records to {@link #record}, and then asks for each object as a {@link #node}. The stored
+ * bytes of an object have its fields, and then its elements or entries. Further <i>pieces</i> may follow, each of which
+ * continues those contents, or changes them by key.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class StateTree {
@@ -88,55 +92,17 @@ public final class StateTree {
         fields.remove("size");
         fields.remove("length");
         if (type.contents() == Contents.ENTRIES) {
-            Map<StateNode, StateNode> entries = new LinkedHashMap<>();
-            entries(in, entries);
-            for (Piece each : stored.pieces(slot)) {
-                applyToMap(each, entries);
-            }
+            Map<StateNode, StateNode> entries = allEntries(slot, in);
             if (hasKnownOrder(type, fields, entries.keySet())) {
-                entries.keySet().stream()
-                        .sorted(StateTree::compare)
-                        .toList()
-                        .forEach(key -> entries.put(key, entries.remove(key)));
+                sortByKey(entries);
             }
             return new StateNode.Entries(number, type.name(), fields, entries);
         }
-        // A piece either continues the elements, or changes a set by key. The first such change creates this set.
-        Set<StateNode> changed = null;
-        List<StateNode> elements = new ArrayList<>();
-        elements(type, in, elements);
-        for (Piece each : stored.pieces(slot)) {
-            if (each.kind() == DescriptorTable.MORE) {
-                elements(type, stored.input(each), elements);
-            } else {
-                changed = changed == null ? new LinkedHashSet<>(elements) : changed;
-                applyToSet(stored.input(each), changed);
-            }
+        List<StateNode> elements = allElements(slot, type, in);
+        if (hasKnownOrder(type, fields, elements)) {
+            elements.sort(StateTree::compare);
         }
-        List<StateNode> all = changed == null ? elements : new ArrayList<>(changed);
-        if (hasKnownOrder(type, fields, all)) {
-            all.sort(StateTree::compare);
-        }
-        return new StateNode.Elements(number, type.name(), fields, all);
-    }
-
-    /**
-     * Returns whether the keys of a sorted collection can be sorted here. Changes by key leave the keys out of order,
-     * and only strings and boxed primitives can be sorted without classes.
-     */
-    private static boolean hasKnownOrder(Descriptor type, Map<String, StateNode> fields, Collection<StateNode> keys) {
-        return type.name().startsWith("java.util.Tree")
-                && new StateNode.Value("null", null).equals(fields.get("comparator"))
-                && keys.stream()
-                        .allMatch(each -> each instanceof StateNode.Value key
-                                && key.value() != null
-                                && key.type().equals(key.value().getClass().getSimpleName()));
-    }
-
-    @SuppressWarnings("unchecked") // The keys were in a tree with natural ordering.
-    private static int compare(StateNode one, StateNode other) {
-        Comparable<Object> first = (Comparable<Object>) Objects.requireNonNull(((StateNode.Value) one).value());
-        return first.compareTo(((StateNode.Value) other).value());
+        return new StateNode.Elements(number, type.name(), fields, elements);
     }
 
     /**
@@ -167,6 +133,18 @@ public final class StateTree {
         return fields;
     }
 
+    // ---- entries and elements
+
+    /** Reads the entries that remain in a map's record, and applies its pieces. */
+    private Map<StateNode, StateNode> allEntries(int slot, ByteInput in) {
+        Map<StateNode, StateNode> entries = new LinkedHashMap<>();
+        entries(in, entries);
+        for (Piece each : stored.pieces(slot)) {
+            applyToMap(each, entries);
+        }
+        return entries;
+    }
+
     void entries(ByteInput in, Map<StateNode, StateNode> to) {
         while (!in.atEnd()) {
             StateNode key = value('L', in);
@@ -190,6 +168,24 @@ public final class StateTree {
                 to.remove(key);
             }
         }
+    }
+
+    /** Reads the elements that remain in the record of a collection or array, and applies its pieces. */
+    private List<StateNode> allElements(int slot, Descriptor type, ByteInput in) {
+        List<StateNode> elements = new ArrayList<>();
+        elements(type, in, elements);
+        Set<StateNode> changed = null; // Created by the first change by key.
+        for (Piece each : stored.pieces(slot)) {
+            if (each.kind() == DescriptorTable.MORE) {
+                elements(type, stored.input(each), elements);
+            } else {
+                if (changed == null) {
+                    changed = new LinkedHashSet<>(elements);
+                }
+                applyToSet(stored.input(each), changed);
+            }
+        }
+        return changed == null ? elements : new ArrayList<>(changed);
     }
 
     void elements(Descriptor type, ByteInput in, List<StateNode> to) {
@@ -222,6 +218,34 @@ public final class StateTree {
             }
         }
     }
+
+    /**
+     * Returns whether the keys of a sorted collection can be sorted here. Changes by key leave the keys out of order,
+     * and only strings and boxed primitives can be sorted without classes.
+     */
+    private static boolean hasKnownOrder(Descriptor type, Map<String, StateNode> fields, Collection<StateNode> keys) {
+        return type.name().startsWith("java.util.Tree")
+                && new StateNode.Value("null", null).equals(fields.get("comparator"))
+                && keys.stream()
+                        .allMatch(each -> each instanceof StateNode.Value key
+                                && key.value() != null
+                                && key.type().equals(key.value().getClass().getSimpleName()));
+    }
+
+    private static void sortByKey(Map<StateNode, StateNode> linked) {
+        linked.keySet().stream()
+                .sorted(StateTree::compare)
+                .toList()
+                .forEach(key -> linked.put(key, linked.remove(key)));
+    }
+
+    @SuppressWarnings("unchecked") // The keys were in a tree with natural ordering.
+    private static int compare(StateNode one, StateNode other) {
+        Comparable<Object> first = (Comparable<Object>) Objects.requireNonNull(((StateNode.Value) one).value());
+        return first.compareTo(((StateNode.Value) other).value());
+    }
+
+    // ---- values
 
     /** Reads a value whose type has a descriptor letter, as in class files: {@code L} for any reference. */
     StateNode value(char letter, ByteInput in) {

@@ -231,7 +231,9 @@ public final class StateTypes {
         return known == null ? null : known.arrayType();
     }
 
-    /** Returns the serializer of an allowed class. For a library format, returns the one that matches the stored data. */
+    /**
+     * Returns the serializer of an allowed class. For a library format, returns the one that matches the stored data.
+     */
     private static Serializer inStoredFormat(Class<?> type, Descriptor stored) {
         Serializer current = Serializers.of(type);
         boolean wasSavedWithoutCodec = current instanceof CodecSerializer && stored.kind() != Kind.CODEC;

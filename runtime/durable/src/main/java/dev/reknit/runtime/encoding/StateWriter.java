@@ -199,8 +199,8 @@ public class StateWriter extends ByteOutput {
     }
 
     /**
-     * Writes a comparator or clock by the name of a field, if recovery could not instantiate its class. In a search, asks
-     * the visitor instead. Returns false if the value is left to its serializer.
+     * Writes a comparator or clock by the name of a field, if recovery could not instantiate its class. In a search,
+     * asks the visitor instead. Returns false if the value is left to its serializer.
      */
     private boolean putByName(Object value, Serializer ofValue) {
         if (unsaveableVisitor != null) {

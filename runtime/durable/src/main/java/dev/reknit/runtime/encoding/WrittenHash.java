@@ -63,6 +63,7 @@ public final class WrittenHash implements WrittenValues {
     public static final int BITS = 40;
 
     private static final int COUNT_BITS = 16;
+    private static final int VALUE_BITS = BITS - COUNT_BITS;
     private static final long COUNT_MASK = (1L << COUNT_BITS) - 1;
 
     /**
@@ -127,6 +128,7 @@ public final class WrittenHash implements WrittenValues {
     /** Whether this call is a replay, and the hash has omitted none of its writes so far. */
     private boolean coversAllWrites;
 
+    /** Whether {@link #metUnsteadyOrder} was called since the last {@link #takeUnsteadyOrder}. */
     private boolean unsteadyOrder;
     /** Whether {@link #COPIED_FIELDS_WEIGHT} was added for this call. */
     private boolean anyCopiedFields;
@@ -154,6 +156,8 @@ public final class WrittenHash implements WrittenValues {
         return one != UNKNOWN && other != UNKNOWN && (one & COUNT_MASK) == (other & COUNT_MASK);
     }
 
+    // ---- the hash of one call
+
     /**
      * Starts the hash of a new call.
      *
@@ -178,15 +182,46 @@ public final class WrittenHash implements WrittenValues {
     /** Returns the hash of the writes reported since {@link #begin}. */
     public long value() {
         for (int i = 0; i < deferred.size(); i++) {
-            add(--budget < 0 ? 0 : ofObject(deferred.get(i), MAX_DEPTH), DEFERRED_WEIGHT);
+            add(spendBudget() ? ofObject(deferred.get(i), MAX_DEPTH) : 0, DEFERRED_WEIGHT);
         }
         end();
+        if (isUnknown()) {
+            return UNKNOWN;
+        }
         // One bit is always set, so that no hash equals UNKNOWN.
-        return budget < 0
-                ? UNKNOWN
-                : (Digest.mix(1, sum) >>> (Long.SIZE - BITS + COUNT_BITS) | 1) << COUNT_BITS
-                        | (writeCount & COUNT_MASK);
+        long ofValues = (Digest.mix(1, sum) >>> (Long.SIZE - VALUE_BITS)) | 1;
+        return (ofValues << COUNT_BITS) | (writeCount & COUNT_MASK);
     }
+
+    private void add(long hash, int weight) {
+        writeCount += weight;
+        sum += spread(hash + 1);
+    }
+
+    /**
+     * Scrambles a value into a term of the sum, and maps 0 to 0. It costs a third of {@link Digest#mix}, which is
+     * applied to the total.
+     */
+    @Internal
+    public static long spread(long value) {
+        long product = value * 0x9E3779B97F4A7C15L;
+        return product ^ product >>> 29;
+    }
+
+    /** Counts one value against the {@link #budget}. Returns false if the hash is unknown, now or already. */
+    private boolean spendBudget() {
+        return --budget >= 0;
+    }
+
+    private boolean isUnknown() {
+        return budget < 0;
+    }
+
+    private void markUnknown() {
+        budget = -1;
+    }
+
+    // ---- whether the hash covers all writes
 
     /**
      * Returns whether the hash covers all writes. After {@link #value}, that includes the new objects reachable from
@@ -230,7 +265,7 @@ public final class WrittenHash implements WrittenValues {
         }
     }
 
-    // ---- the writes that collections and the undo log report
+    // ---- the additions that collections report
 
     /** Hashes an element, key or value that the call adds to a collection. */
     @Override
@@ -241,7 +276,7 @@ public final class WrittenHash implements WrittenValues {
         } else if (deferred.size() < MAX_VALUES) {
             deferred.add(value);
         } else {
-            budget = -1;
+            markUnknown();
         }
     }
 
@@ -254,11 +289,13 @@ public final class WrittenHash implements WrittenValues {
         }
     }
 
+    // ---- the writes that the undo log reports
+
     /** Hashes a written object. The given range of {@code before} has the old references of its fields. */
     @Override
     public void fields(Object holder, @Nullable Object[] before, int from, int to) {
         HashedClass type = classOf(holder);
-        if (type.isWoven && --budget >= 0 && checkOwned(holder, type)) {
+        if (type.isWoven && spendBudget() && checkOwned(holder, type)) {
             add(fields.ofChanging((Saveable) holder, MAX_DEPTH, before, from, to), 1);
         }
     }
@@ -269,7 +306,13 @@ public final class WrittenHash implements WrittenValues {
      */
     @Override
     public boolean follows(Object array) {
-        return budget >= 0 && table.isKnown(array);
+        return !isUnknown() && table.isKnown(array);
+    }
+
+    /** Hashes a write to an array element, whose value is a reference or the bits of a primitive. */
+    @Override
+    public void element(int index, @Nullable Object reference, long bits) {
+        add(Digest.mix(Digest.mix(1, index), bits + of(reference, MAX_DEPTH)), ARRAY_WEIGHT);
     }
 
     /**
@@ -290,11 +333,13 @@ public final class WrittenHash implements WrittenValues {
     /** Returns whether the changed fields of a copied object are hashed, and if so adds their weight once. */
     @Override
     public boolean followsFields(Object holder) {
-        if (budget < 0 || !classOf(holder).isWoven) {
+        if (isUnknown() || !classOf(holder).isWoven) {
             return false;
         }
-        writeCount += anyCopiedFields ? 0 : COPIED_FIELDS_WEIGHT;
-        anyCopiedFields = true;
+        if (!anyCopiedFields) {
+            writeCount += COPIED_FIELDS_WEIGHT;
+            anyCopiedFields = true;
+        }
         return true;
     }
 
@@ -308,7 +353,9 @@ public final class WrittenHash implements WrittenValues {
             long before = old != null && keepsIdentity(old) ? ofOld(old) : ofField(old);
             long difference = spread(ofField(now)) - spread(before);
             sum += difference;
-            writeCount += difference == 0 || table.isSaved(holder) ? 0 : UNSAVED_FIELD_WEIGHT;
+            if (difference != 0 && !table.isSaved(holder)) {
+                writeCount += UNSAVED_FIELD_WEIGHT;
+            }
         }
     }
 
@@ -320,6 +367,12 @@ public final class WrittenHash implements WrittenValues {
         return value instanceof Float || value instanceof Double
                 ? Double.doubleToLongBits(((Number) value).doubleValue())
                 : of(value, MAX_DEPTH);
+    }
+
+    /** Returns the hash of the value that a field had before the call. */
+    @Internal
+    public long ofOld(Object value) {
+        return spendBudget() ? Digest.of(value) : 0;
     }
 
     /**
@@ -335,45 +388,37 @@ public final class WrittenHash implements WrittenValues {
                 || ATOMICS.contains(value.getClass());
     }
 
-    /** Hashes a write to an array element, whose value is a reference or the bits of a primitive. */
-    @Override
-    public void element(int index, @Nullable Object reference, long bits) {
-        add(Digest.mix(Digest.mix(1, index), bits + of(reference, MAX_DEPTH)), ARRAY_WEIGHT);
+    /**
+     * Returns whether this state is notified when an object is changed from elsewhere. If it is not, a replay may see
+     * different values, so this method marks the hash as unknown.
+     */
+    private boolean checkOwned(Object woven, HashedClass type) {
+        // A mark of 0 means that no state has the object yet.
+        if (type.isMarked
+                && (((Marked) woven).reknit$mark() == 0 || table.keeper().keeps((Marked) woven))) {
+            return true;
+        }
+        markUnknown();
+        return false;
     }
 
     // ---- hashing values
 
-    private HashedClass classOf(Object object) {
-        HashedClass type = lastClass;
-        if (type == null || !type.isOf(object)) {
-            type = HashedClass.of(object);
-            lastClass = type;
-        }
-        return type;
-    }
-
-    private void add(long hash, int weight) {
-        writeCount += weight;
-        sum += spread(hash + 1);
-    }
-
     /** Returns the hash of a value and of the objects reachable from it within a depth. */
     @Internal
     public long of(@Nullable Object value, int depth) {
-        if (--budget < 0 || value == null) {
+        if (!spendBudget() || value == null) {
             return 0;
         }
         long shallow = Digest.of(value);
-        if (shallow == OPAQUE && depth <= 0) {
-            skipContents(value);
+        if (shallow != OPAQUE) {
+            return shallow;
         }
-        return shallow != OPAQUE || depth <= 0 ? shallow : ofObject(value, depth);
-    }
-
-    /** Returns the hash of the value that a field had before the call. */
-    @Internal
-    public long ofOld(Object value) {
-        return --budget < 0 ? 0 : Digest.of(value);
+        if (depth <= 0) {
+            skipContents(value);
+            return OPAQUE;
+        }
+        return ofObject(value, depth);
     }
 
     /**
@@ -386,11 +431,11 @@ public final class WrittenHash implements WrittenValues {
             return OPAQUE + ofComponents(value, type.components, depth - 1);
         }
         if (type.isWoven) {
-            boolean isOwner = type.hasLock && InstanceLock.listenerOf(value) instanceof StateOwner;
-            return OPAQUE
-                    + (!isOwner && checkOwned(value, type)
-                            ? fields.ofAll((Saveable) value, depth - WOVEN_DEPTH_COST)
-                            : 0);
+            boolean isDurable = type.hasLock && InstanceLock.listenerOf(value) instanceof StateOwner;
+            if (isDurable || !checkOwned(value, type)) {
+                return OPAQUE;
+            }
+            return OPAQUE + fields.ofAll((Saveable) value, depth - WOVEN_DEPTH_COST);
         }
         return OPAQUE + (depth == MAX_DEPTH ? ofUntracked(value) : ofImmutableContainer(value, depth - 1));
     }
@@ -426,7 +471,7 @@ public final class WrittenHash implements WrittenValues {
         try {
             return ofElements(value, MAX_ELEMENTS_OF_PLAIN, MAX_DEPTH - 1);
         } catch (ConcurrentModificationException byAnotherThread) {
-            budget = -1;
+            markUnknown();
             return 0;
         }
     }
@@ -474,16 +519,6 @@ public final class WrittenHash implements WrittenValues {
         return hash;
     }
 
-    /**
-     * Scrambles a value into a term of the sum, and maps 0 to 0. It costs a third of {@link Digest#mix}, which is
-     * applied to the total.
-     */
-    @Internal
-    public static long spread(long value) {
-        long product = value * 0x9E3779B97F4A7C15L;
-        return product ^ product >>> 29;
-    }
-
     private static long bits(Field field, Object holder) throws IllegalAccessException {
         Class<?> type = field.getType();
         if (type == boolean.class) {
@@ -494,17 +529,12 @@ public final class WrittenHash implements WrittenValues {
                 : field.getLong(holder);
     }
 
-    /**
-     * Returns whether this state is notified when an object is changed from elsewhere. If it is not, a replay may see
-     * different values, so this method marks the hash as unknown.
-     */
-    private boolean checkOwned(Object woven, HashedClass type) {
-        // A mark of 0 means that no state has the object yet.
-        if (type.isMarked
-                && (((Marked) woven).reknit$mark() == 0 || table.keeper().keeps((Marked) woven))) {
-            return true;
+    private HashedClass classOf(Object object) {
+        HashedClass type = lastClass;
+        if (type == null || !type.isOf(object)) {
+            type = HashedClass.of(object);
+            lastClass = type;
         }
-        budget = -1;
-        return false;
+        return type;
     }
 }

@@ -65,10 +65,7 @@ final class ObjectLabels {
     /** The labels added by calls that may still be rolled back. */
     private Map<Object, Long> tentative = new IdentityHashMap<>(4);
 
-    /**
-     * The number of objects and elements that {@link #ofContents} may still read, which also ends cycles. Its callers
-     * read this field as a second result: it is negative if the value was not small.
-     */
+    /** The number of objects and elements that {@link #ofContents} may still read, which also ends cycles. */
     private int budget;
 
     /** An object, and a label that it may get. */
@@ -187,11 +184,16 @@ final class ObjectLabels {
     /** Hashes a small value by its contents, and any other by its label. */
     private long ofReference(@Nullable Object value) {
         long contents = ofContents(value);
-        return budget >= 0 || value == null ? contents : label(value);
+        return wasSmall() || value == null ? contents : label(value);
     }
 
     boolean isSmall(Object object) {
         long unused = ofContents(object); // Exhausts the budget unless the object is small.
+        return wasSmall();
+    }
+
+    /** Returns whether the value of the last {@link #ofContents} was small. */
+    private boolean wasSmall() {
         return budget >= 0;
     }
 
@@ -199,7 +201,7 @@ final class ObjectLabels {
     private long ofContents(@Nullable Object value) {
         budget = value != null && hasIdentity(value) ? MAX_SMALL : Integer.MAX_VALUE;
         long hash = ofValue(value);
-        return budget >= 0 ? hash : 0;
+        return wasSmall() ? hash : 0;
     }
 
     /** Hashes a value recursively, and charges the {@link #budget} for what it reads. */
@@ -264,6 +266,7 @@ final class ObjectLabels {
         return form == null || form == Form.IMMUTABLE ? 0 : Integer.MAX_VALUE;
     }
 
+    /** Returns whether a value is an object of this state, which gets a label. */
     private boolean hasIdentity(Object value) {
         return !(value instanceof Bits
                 || value instanceof String
@@ -300,12 +303,14 @@ final class ObjectLabels {
             long label = label(each);
             if (label != 0) {
                 to.putLong(table.number(each)).putLong(label);
-            }
-            if (label != 0 && isCommitted) {
-                kept.put(each, label);
+                if (isCommitted) {
+                    kept.put(each, label);
+                }
             }
         }
-        committed = isCommitted ? kept : committed;
+        if (isCommitted) {
+            committed = kept;
+        }
         return Arrays.copyOf(to.array(), to.position());
     }
 

@@ -62,6 +62,11 @@ final class PartReader extends StateWriter {
         if (isSerializedForm) {
             return ofForm(read);
         }
+        return ofFields(type, read, withFinalFields);
+    }
+
+    /** Returns the written values as parts: named after their fields if they match those one to one, else by index. */
+    private static List<Part> ofFields(Descriptor type, List<@Nullable Object> read, boolean withFinalFields) {
         boolean hasFields =
                 type.contents() == Contents.NONE && read.size() == type.fields().size();
         List<Part> parts = new ArrayList<>(read.size());

@@ -106,11 +106,13 @@ public record Descriptor(
 
     /** Returns whether an object cannot change after it is instantiated. */
     public boolean isFixed() {
-        return finals() == fields.size()
-                && (contents == Contents.NONE
-                        || (version > 0
-                                ? Form.of(this) == Form.IMMUTABLE
-                                : isMadeFromContents() && !name().equals(AS_LIST)));
+        if (finals() != fields.size()) {
+            return false;
+        }
+        if (contents == Contents.NONE) {
+            return true;
+        }
+        return version > 0 ? Form.of(this) == Form.IMMUTABLE : isMadeFromContents() && !name().equals(AS_LIST);
     }
 
     void write(ByteOutput to) {

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * changes to an object's bytes when they are first read, and drops superseded bytes. It creates no objects. Not
  * thread-safe.
  *
- * <p>The caller passes all records to {@link #record}, oldest first, and then reads objects by slot. A record of
- * objects is a series of <i>entries</i>, each with an object's number, a type and bytes. The type decides what happens:
+ * <p>The caller passes all records to {@link #record}, oldest first, and then reads objects by <i>slot</i>, their
+ * index in {@link Slots}. A record of objects is a series of <i>entries</i>, each with an object's number, a type and
+ * bytes. The type decides what happens:
  *
  * <ul>
  *   <li>A class number introduces a whole object. {@link #slots} points to this entry, which is called the object's
@@ -78,7 +79,11 @@ public final class StoredGraph {
     /** The leading chunks of a record that was too long to be written in one piece. */
     private ByteArrayOutputStream leadingChunks = new ByteArrayOutputStream();
 
-    /** A continuation of an object's contents, or a set of changes to them. */
+    /**
+     * A continuation of an object's contents, or a set of changes to them: a range of one of the {@link #parts}.
+     *
+     * @param kind {@link DescriptorTable#MORE} or {@link DescriptorTable#CHANGES}
+     */
     public record Piece(int kind, int part, int from, int to) {}
 
     /** Follows the entries of the records as they are added. */
@@ -116,6 +121,22 @@ public final class StoredGraph {
         } else {
             throw in.damaged("a record of type " + type);
         }
+    }
+
+    /** Replaces all objects with those in the given bytes. The classes are kept. */
+    public void only(byte[] bytes, ByteInput objects) {
+        parts.clear();
+        parts.add(bytes);
+        if (slots.count() > 0) {
+            slots.clear();
+            pieces.clear();
+            edited.clear();
+            editedFields.clear();
+            byStoredKey.clear();
+            withPendingEdits.clear();
+        }
+        size = bytes.length;
+        readEntries(objects);
     }
 
     private byte[] withBeginning(byte[] end) {
@@ -159,57 +180,122 @@ public final class StoredGraph {
             } else if (type < DescriptorTable.FIRST) {
                 pieces.computeIfAbsent(slot, any -> new ArrayList<>()).add(new Piece(type, part, from, from + length));
             } else {
-                stored(type); // Throws if the class is not described.
-                supersede(slot);
-                // A whole object also supersedes the earlier edits. A class number of 0 means that there is no record.
-                if (hasEdits && (slots.classes[slot] != 0 || withPendingEdits.get(slot))) {
-                    edited.remove(slot);
-                    editedFields.remove(slot);
-                    byStoredKey.clear(slot);
-                    withPendingEdits.clear(slot);
-                }
-                slots.record(slot, type, part, from, from + length);
+                replaceObject(slot, type, part, from, from + length);
             }
         }
     }
 
-    // ---- edits
-
-    /** Keeps an entry with edits for {@link #applyEdits}. Its first byte is the kind of edit. */
-    private void collectEdit(int slot, int part, ByteInput entry) {
-        hasEdits = true;
-        withPendingEdits.set(slot);
-        switch (entry.bytes[entry.at]) {
-            case EditEntries.EDITS, EditEntries.REVISION -> {
-                supersededBytes += entry.left();
-                edited.computeIfAbsent(slot, any -> new EditedCollection(slots.number(slot)))
-                        .read(entry, () -> takeBody(slot, entry), observer == null ? null : observer::splice);
-            }
-            case EditEntries.STORED_KEYS -> {
-                byStoredKey.set(slot);
-                pieces.computeIfAbsent(slot, any -> new ArrayList<>())
-                        .add(new Piece(DescriptorTable.CHANGES, part, entry.at + 1, entry.end));
-            }
-            case EditEntries.FIELDS -> {
-                supersededBytes += entry.left();
-                entry.at++;
-                editedFields.computeIfAbsent(slot, any -> new EditedFields()).read(entry);
-            }
-            default -> throw entry.damaged("changes of kind " + entry.bytes[entry.at] + "; allowed: 0 to 5");
-        }
-    }
-
-    /** Moves the record of a collection, with its further contents, into a piece table. */
-    private PieceTable takeBody(int slot, ByteInput entry) {
-        if (slots.classes[slot] == 0
-                || stored(slots.classes[slot]).descriptor.contents() == Contents.NONE
-                || bodyLength(slot) < 0) {
-            throw entry.damaged("edits of object " + slots.number(slot) + ", but not the collection that they change");
-        }
-        byte[] body = body(slot);
+    /** Makes an entry with a whole object the record of its slot. It supersedes all earlier pieces and edits. */
+    private void replaceObject(int slot, int classNumber, int part, int from, int to) {
+        stored(classNumber); // Throws if the class is not described.
         supersede(slot);
-        slots.ends[slot] = slots.starts[slot];
-        return new PieceTable(body, stored(slots.classes[slot]).descriptor, scan);
+        if (hasEdits && (hasRecord(slot) || withPendingEdits.get(slot))) {
+            edited.remove(slot);
+            editedFields.remove(slot);
+            byStoredKey.clear(slot);
+            withPendingEdits.clear(slot);
+        }
+        slots.record(slot, classNumber, part, from, to);
+    }
+
+    /** Returns false for a slot that has only a number, or only changes. Its class number is then 0. */
+    private boolean hasRecord(int slot) {
+        return slots.classes[slot] != 0;
+    }
+
+    /** Passes each entry to an observer before it is applied. Null removes the observer. */
+    public void observe(@Nullable Observer changes) {
+        observer = changes;
+    }
+
+    /** Sets the function that creates the slot of a referenced object without a record. */
+    public void onMissing(LongToIntFunction slotOf) {
+        slotOfMissing = slotOf;
+    }
+
+    // ---- reading
+
+    public List<StoredClass> classes() {
+        return classes;
+    }
+
+    /** Returns the class with a class number. */
+    public StoredClass stored(int number) {
+        int index = number - DescriptorTable.FIRST;
+        if (index < 0 || index >= classes.size()) {
+            throw damaged("class " + number + ", which is not described");
+        }
+        return classes.get(index);
+    }
+
+    public Slots slots() {
+        return slots;
+    }
+
+    /** Returns the slot of a referenced object, which must exist. */
+    public int slot(long number) {
+        int slot = slots.find(number);
+        if (slot < 0) {
+            if (slotOfMissing == null) {
+                throw damaged("a reference to object " + number + ", which is not there");
+            }
+            slot = slotOfMissing.applyAsInt(number);
+        }
+        applyEdits(slot);
+        return slot;
+    }
+
+    /** Returns whether a slot has no record, because the function of {@link #onMissing} has created it. */
+    boolean isExternal(int slot) {
+        return slotOfMissing != null && !hasRecord(slot);
+    }
+
+    /** Returns the class of the object in a slot. */
+    public StoredClass typeOf(int slot) {
+        applyEdits(slot);
+        if (!hasRecord(slot)) {
+            throw damaged("changes of object " + slots.number(slot) + ", but not the object");
+        }
+        return stored(slots.classes[slot]);
+    }
+
+    public byte[] part(int index) {
+        return parts.get(index);
+    }
+
+    /** Returns an input over the newest record of an object, at the next unread field. */
+    public ByteInput input(int slot) {
+        applyEdits(slot);
+        return new ByteInput(parts.get(slots.parts[slot]), slots.places[slot], slots.ends[slot]);
+    }
+
+    /** Returns an input over the newest record of an object, at its first field. */
+    public ByteInput atFields(int slot) {
+        ByteInput in = input(slot);
+        in.at = slots.starts[slot];
+        return in;
+    }
+
+    public ByteInput input(Piece piece) {
+        return new ByteInput(parts.get(piece.part), piece.from, piece.to);
+    }
+
+    /** Returns the continuations and changes that follow an object's newest record, in order. */
+    public List<Piece> pieces(int slot) {
+        applyEdits(slot);
+        return pieces.isEmpty() ? List.of() : pieces.getOrDefault(slot, List.of());
+    }
+
+    /** Returns the first piece of an object, without applying its pending edits; null if it has none. */
+    @Nullable
+    Piece firstPiece(int slot) {
+        List<Piece> more = pieces.get(slot);
+        return more == null || more.isEmpty() ? null : more.get(0);
+    }
+
+    public boolean hasChangesByKey(int slot) {
+        List<Piece> more = pieces(slot);
+        return !more.isEmpty() && more.stream().anyMatch(each -> each.kind() == DescriptorTable.CHANGES);
     }
 
     /**
@@ -237,6 +323,75 @@ public final class StoredGraph {
         return body.array();
     }
 
+    public Scan scan() {
+        return scan;
+    }
+
+    /** Returns the number of bytes held in memory. */
+    public long held() {
+        return held;
+    }
+
+    /** Returns the total length of the object records. */
+    public int size() {
+        return (int) Math.min(Integer.MAX_VALUE - 16, size);
+    }
+
+    private static StateReadException damaged(String found) {
+        return new ByteInput(new byte[0], 0, 0).damaged(found);
+    }
+
+    // ---- collecting edits
+
+    /** Keeps an entry with edits for {@link #applyEdits}. Its first byte is the kind of edit. */
+    private void collectEdit(int slot, int part, ByteInput entry) {
+        hasEdits = true;
+        withPendingEdits.set(slot);
+        switch (entry.bytes[entry.at]) {
+            case EditEntries.EDITS, EditEntries.REVISION -> {
+                supersededBytes += entry.left();
+                edited.computeIfAbsent(slot, any -> new EditedCollection(slots.number(slot)))
+                        .read(entry, () -> takeBody(slot, entry), observer == null ? null : observer::splice);
+            }
+            case EditEntries.STORED_KEYS -> {
+                byStoredKey.set(slot);
+                pieces.computeIfAbsent(slot, any -> new ArrayList<>())
+                        .add(new Piece(DescriptorTable.CHANGES, part, entry.at + 1, entry.end));
+            }
+            case EditEntries.FIELDS -> {
+                supersededBytes += entry.left();
+                entry.at++;
+                editedFields.computeIfAbsent(slot, any -> new EditedFields()).read(entry);
+            }
+            default -> throw entry.damaged("changes of kind " + entry.bytes[entry.at] + "; allowed: 0 to 5");
+        }
+    }
+
+    /** Moves the record of a collection, with its further contents, into a piece table. */
+    private PieceTable takeBody(int slot, ByteInput entry) {
+        if (!hasRecord(slot)
+                || stored(slots.classes[slot]).descriptor.contents() == Contents.NONE
+                || bodyLength(slot) < 0) {
+            throw entry.damaged("edits of object " + slots.number(slot) + ", but not the collection that they change");
+        }
+        byte[] body = body(slot);
+        supersede(slot);
+        slots.ends[slot] = slots.starts[slot];
+        return new PieceTable(body, stored(slots.classes[slot]).descriptor, scan);
+    }
+
+    public boolean hasEdits() {
+        return hasEdits;
+    }
+
+    /** Returns the revision of a collection, as set by its edit entries; null if it has no edit entries. */
+    public @Nullable Integer revision(int slot) {
+        EditedCollection collection = edited.isEmpty() ? null : edited.get(slot);
+        return collection == null ? null : collection.revision();
+    }
+
+    // ---- applying edits
+
     /**
      * Applies the pending edits of an object, so that it reads as if it had been written in full. Changes by key may
      * still follow those edits.
@@ -249,13 +404,7 @@ public final class StoredGraph {
         PieceTable contents = collection == null ? null : collection.take();
         withPendingEdits.clear(slot);
         if (contents != null) {
-            int part = addPart(contents.body());
-            List<Integer> ends = contents.cuts();
-            slots.record(slot, slots.classes[slot], part, 0, ends.get(0));
-            for (int i = 1; i < ends.size(); i++) {
-                pieces.computeIfAbsent(slot, any -> new ArrayList<>())
-                        .add(i - 1, new Piece(DescriptorTable.MORE, part, ends.get(i - 1), ends.get(i)));
-            }
+            recordEdited(slot, contents);
         }
         EditedFields fields = editedFields.remove(slot);
         if (fields != null) {
@@ -263,6 +412,19 @@ public final class StoredGraph {
             replaceRecord(slot, List.of(fields.applyTo(input(slot), type, scan)));
         } else if (byStoredKey.get(slot)) {
             mergeChangesByKey(slot);
+        }
+    }
+
+    /**
+     * Makes the edited body of a collection its record and its first pieces. Later changes by key remain behind them.
+     */
+    private void recordEdited(int slot, PieceTable contents) {
+        int part = addPart(contents.body());
+        List<Integer> ends = contents.cuts();
+        slots.record(slot, slots.classes[slot], part, 0, ends.get(0));
+        for (int i = 1; i < ends.size(); i++) {
+            pieces.computeIfAbsent(slot, any -> new ArrayList<>())
+                    .add(i - 1, new Piece(DescriptorTable.MORE, part, ends.get(i - 1), ends.get(i)));
         }
     }
 
@@ -301,38 +463,11 @@ public final class StoredGraph {
         return parts.size() - 1;
     }
 
-    // ---- observers and queries
-
-    /** Passes each entry to an observer before it is applied. Null removes the observer. */
-    public void observe(@Nullable Observer changes) {
-        observer = changes;
-    }
-
-    /** Sets the function that creates the slot of a referenced object without a record. */
-    public void onMissing(LongToIntFunction slotOf) {
-        slotOfMissing = slotOf;
-    }
-
-    /** Returns whether a slot has no record, because the function of {@link #onMissing} has created it. */
-    boolean isExternal(int slot) {
-        return slotOfMissing != null && slots.classes[slot] == 0;
-    }
-
-    public boolean hasEdits() {
-        return hasEdits;
-    }
-
-    /** Returns the revision of a collection, as set by its edit entries; null if it has no edit entries. */
-    public @Nullable Integer revision(int slot) {
-        EditedCollection collection = edited.isEmpty() ? null : edited.get(slot);
-        return collection == null ? null : collection.revision();
-    }
-
     // ---- discarding bytes
 
     /** Removes the pieces of an object, and counts them and its record as garbage for {@link #compact}. */
     private void supersede(int slot) {
-        if (slots.classes[slot] != 0) {
+        if (hasRecord(slot)) {
             supersededBytes += slots.ends[slot] - slots.starts[slot];
         }
         List<Piece> more = pieces.isEmpty() ? null : pieces.remove(slot);
@@ -381,119 +516,5 @@ public final class StoredGraph {
             filled += length;
             return new Piece(piece.kind, parts.size() - 1, filled - length, filled);
         }
-    }
-
-    /** Replaces all objects with those in the given bytes. The classes are kept. */
-    public void only(byte[] bytes, ByteInput objects) {
-        parts.clear();
-        parts.add(bytes);
-        if (slots.count() > 0) {
-            slots.clear();
-            pieces.clear();
-            edited.clear();
-            editedFields.clear();
-            byStoredKey.clear();
-            withPendingEdits.clear();
-        }
-        size = bytes.length;
-        readEntries(objects);
-    }
-
-    // ---- reading
-
-    public List<StoredClass> classes() {
-        return classes;
-    }
-
-    /** Returns the class with a class number. */
-    public StoredClass stored(int number) {
-        int index = number - DescriptorTable.FIRST;
-        if (index < 0 || index >= classes.size()) {
-            throw damaged("class " + number + ", which is not described");
-        }
-        return classes.get(index);
-    }
-
-    private static StateReadException damaged(String found) {
-        return new ByteInput(new byte[0], 0, 0).damaged(found);
-    }
-
-    /** Returns the slot of a referenced object, which must exist. */
-    public int slot(long number) {
-        int slot = slots.find(number);
-        if (slot < 0) {
-            if (slotOfMissing == null) {
-                throw damaged("a reference to object " + number + ", which is not there");
-            }
-            slot = slotOfMissing.applyAsInt(number);
-        }
-        applyEdits(slot);
-        return slot;
-    }
-
-    /** Returns the class of the object in a slot. */
-    public StoredClass typeOf(int slot) {
-        applyEdits(slot);
-        if (slots.classes[slot] == 0) {
-            throw damaged("changes of object " + slots.number(slot) + ", but not the object");
-        }
-        return stored(slots.classes[slot]);
-    }
-
-    public Slots slots() {
-        return slots;
-    }
-
-    public byte[] part(int index) {
-        return parts.get(index);
-    }
-
-    /** Returns an input over the newest record of an object, at the next unread field. */
-    public ByteInput input(int slot) {
-        applyEdits(slot);
-        return new ByteInput(parts.get(slots.parts[slot]), slots.places[slot], slots.ends[slot]);
-    }
-
-    /** Returns an input over the newest record of an object, at its first field. */
-    public ByteInput atFields(int slot) {
-        ByteInput in = input(slot);
-        in.at = slots.starts[slot];
-        return in;
-    }
-
-    public ByteInput input(Piece piece) {
-        return new ByteInput(parts.get(piece.part), piece.from, piece.to);
-    }
-
-    /** Returns the continuations and changes that follow an object's newest record, in order. */
-    public List<Piece> pieces(int slot) {
-        applyEdits(slot);
-        return pieces.isEmpty() ? List.of() : pieces.getOrDefault(slot, List.of());
-    }
-
-    /** Returns the first piece of an object, without applying its pending edits; null if it has none. */
-    @Nullable
-    Piece firstPiece(int slot) {
-        List<Piece> more = pieces.get(slot);
-        return more == null || more.isEmpty() ? null : more.get(0);
-    }
-
-    public boolean hasChangesByKey(int slot) {
-        List<Piece> more = pieces(slot);
-        return !more.isEmpty() && more.stream().anyMatch(each -> each.kind() == DescriptorTable.CHANGES);
-    }
-
-    public Scan scan() {
-        return scan;
-    }
-
-    /** Returns the number of bytes held in memory. */
-    public long held() {
-        return held;
-    }
-
-    /** Returns the total length of the object records. */
-    public int size() {
-        return (int) Math.min(Integer.MAX_VALUE - 16, size);
     }
 }

@@ -59,28 +59,35 @@ public final class ChangedFields {
             return null;
         }
         Shape.Field stored = mapping.stored().get(mapping.sources()[nextField - 1]);
-        Object value = stored.letter() == 'L' && !stored.type().equals(current.type())
-                ? in.graph().retyped(in, type.descriptor.name() + '.' + current.name(), current.type())
-                : in.boxed(stored.letter());
+        boolean isRetyped = stored.letter() == 'L' && !stored.type().equals(current.type());
+        Object value = isRetyped ? in.graph().retyped(in, name(current), current.type()) : in.boxed(stored.letter());
         if (value == null && current.letter() != 'L') {
-            throw new StateReadException("The saved state has null for the field " + type.descriptor.name() + '.'
-                    + current.name() + ", which is of type " + current.type() + " now. Give it the type it had: "
-                    + stored.type() + '.');
+            throw nullForPrimitive(current, stored);
         }
-        if (value != null
-                && stored.letter() == 'L'
-                && Conversion.letter(current.type()) == 'L'
-                && !stored.type().equals(current.type())
-                && !isInstance(value.getClass(), current.type())) {
-            throw new StateReadException("The field " + type.descriptor.name() + '.' + current.name() + " has the type "
-                    + Conversion.name(current.type()) + " now, but its saved value is a "
-                    + Serializers.of(value).descriptor().name()
-                    + (value instanceof Collection
-                            ? ". A List or Set is converted only if it is a collection of the JDK and nothing else refers to it. "
-                            : ". ")
-                    + REMEDY);
+        char letter = Conversion.letter(current.type());
+        if (value != null && isRetyped && letter == 'L' && !isInstance(value.getClass(), current.type())) {
+            throw misfit(current, value);
         }
-        return Conversion.to(Conversion.letter(current.type()), value, current);
+        return Conversion.to(letter, value, current);
+    }
+
+    private StateReadException nullForPrimitive(Shape.Field current, Shape.Field stored) {
+        return new StateReadException("The saved state has null for the field " + name(current) + ", which is of type "
+                + current.type() + " now. Give it the type it had: " + stored.type() + '.');
+    }
+
+    private StateReadException misfit(Shape.Field current, Object value) {
+        return new StateReadException("The field " + name(current) + " has the type "
+                + Conversion.name(current.type()) + " now, but its saved value is a "
+                + Serializers.of(value).descriptor().name()
+                + (value instanceof Collection
+                        ? ". A List or Set is converted only if it is a collection of the JDK and nothing else refers to it. "
+                        : ". ")
+                + REMEDY);
+    }
+
+    private String name(Shape.Field field) {
+        return type.descriptor.name() + '.' + field.name();
     }
 
     private static boolean isInstance(@Nullable Class<?> type, String descriptor) {

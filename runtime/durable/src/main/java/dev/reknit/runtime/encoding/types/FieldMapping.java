@@ -37,7 +37,7 @@ public record FieldMapping(
         List<Declared> stored = inOrder(storedType.levels());
         List<Declared> current = inOrder(shapes);
         int[] sources = new int[current.size()];
-        boolean[] taken = new boolean[stored.size()];
+        boolean[] taken = new boolean[stored.size()]; // The stored fields that a current one has matched.
         for (int i = 0; i < sources.length; i++) {
             sources[i] = source(current.get(i), stored);
             if (sources[i] >= 0) {
@@ -52,15 +52,19 @@ public record FieldMapping(
         }
         // An earlier release preserves the second name of a reversed comparator as fields of this wrapper.
         boolean dropsUnknown = storedType.name().equals("java.util.Collections.reverseOrder");
-        int[] unknown = new int[taken.length];
+        int[] unknown = dropsUnknown ? new int[0] : indexesNotTaken(taken);
+        return new FieldMapping(sources, storedType.fields(), now.fields(), unknown, now.finals());
+    }
+
+    private static int[] indexesNotTaken(boolean[] taken) {
+        int[] indexes = new int[taken.length];
         int count = 0;
         for (int i = 0; i < taken.length; i++) {
-            if (!taken[i] && !dropsUnknown) {
-                unknown[count++] = i;
+            if (!taken[i]) {
+                indexes[count++] = i;
             }
         }
-        return new FieldMapping(
-                sources, storedType.fields(), now.fields(), Arrays.copyOf(unknown, count), now.finals());
+        return Arrays.copyOf(indexes, count);
     }
 
     /** Returns the positions of the current non-final fields that were not stored. */
@@ -115,8 +119,7 @@ public record FieldMapping(
      * @throws StateReadException if several remaining fields have the same name
      */
     private static void matchMoved(List<Declared> current, List<Declared> stored, int[] sources, boolean[] taken) {
-        int[] unmatched =
-                IntStream.range(0, taken.length).filter(i -> !taken[i]).toArray();
+        int[] unmatched = indexesNotTaken(taken);
         for (int i = 0; i < sources.length; i++) {
             if (sources[i] >= 0) {
                 continue;

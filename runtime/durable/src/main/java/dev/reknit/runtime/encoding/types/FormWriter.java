@@ -25,7 +25,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the serialized form of a library object into a string of bytes and a list of references.
+ * Turns the <i>form</i> of a library object, the data that it writes for Java serialization, into a string of bytes and
+ * a list of references. {@link FormOutput} records the form, and {@link FormReader} reads the result.
  *
  * <p>The objects that the library object holds are references, so Reknit encodes them with their identity. Proxies and
  * arrays that exist only during serialization are embedded in the bytes. To distinguish the two, the form is recorded a
@@ -113,29 +114,35 @@ final class FormWriter {
         return current;
     }
 
+    /** @param mayReplace false if {@code writeReplace} has already been applied to the value */
     private void writeValue(@Nullable Object value, TwinValue twin, boolean mayReplace) throws IOException {
         if (value instanceof Class<?> type) {
             out.write(CLASS);
             writeClass(type);
-        } else if (value == null || Serializers.isInline(value)) {
+            return;
+        }
+        if (value == null || Serializers.isInline(value)) {
             writeReference(value);
-        } else if (embedded.containsKey(value)) {
+            return;
+        }
+        if (embedded.containsKey(value)) {
             out.write(EARLIER);
             out.writeInt(embedded.get(value));
+            return;
+        }
+        Object other = twin.get();
+        if (other == value) { // A value that is its own twin is held by the library object.
+            writeReference(value);
+            return;
+        }
+        // Any other value is temporary, and is embedded after writeReplace has been applied to it.
+        Object replaced = mayReplace ? applyWriteReplace(value) : value;
+        if (replaced != value) {
+            writeValue(replaced, () -> applyWriteReplace(other), /* mayReplace= */ false);
+        } else if (other == null || other.getClass() != value.getClass()) {
+            throw changedWhileSaved();
         } else {
-            // A value that is its own twin is held by the library object. Any other is temporary, and is embedded after
-            // writeReplace has been applied to it.
-            Object other = twin.get();
-            Object replaced = mayReplace && other != value ? applyWriteReplace(value) : value;
-            if (other == value) {
-                writeReference(value);
-            } else if (replaced != value) {
-                writeValue(replaced, () -> applyWriteReplace(other), /* mayReplace= */ false);
-            } else if (other == null || other.getClass() != value.getClass()) {
-                throw changedWhileSaved();
-            } else {
-                embed(value, other);
-            }
+            embed(value, other);
         }
     }
 
@@ -207,6 +214,7 @@ final class FormWriter {
         }
     }
 
+    /** Writes the recording of one class of the hierarchy: its name, its fields, its primitive data and its objects. */
     private void writeLevel(Class<?> type, FormOutput level, Twin<FormOutput> twin) throws IOException {
         out.writeUTF(level.name.equals(type.getName()) ? "" : level.name);
         out.writeShort(level.fields.size());

@@ -91,13 +91,10 @@ public final class LibraryTypes {
             }
             // Use the form unless it loses data, and otherwise the fields.
             if (SerialClass.definesForm(type) && !isSubtypeOfAny(type, INEXACT_FORM)) {
-                return new FormSerializer(
-                        type,
-                        isImmutable(type, new HashSet<>())
-                                ? Form.IMMUTABLE
-                                : SerialClass.of(type).isReplaced() ? Form.RESOLVED : Form.IN_PLACE);
+                return new FormSerializer(type, formOf(type));
             }
-            if (type.getEnclosingClass() != null && !Modifier.isStatic(type.getModifiers()) && isView(type)) {
+            boolean isInner = type.getEnclosingClass() != null && !Modifier.isStatic(type.getModifiers());
+            if (isInner && isView(type)) {
                 return refused(type, "which is a view or an inner object without a serialized form");
             }
             return new FieldsSerializer(type);
@@ -106,6 +103,13 @@ public final class LibraryTypes {
         } catch (LinkageError missing) {
             return refused(type, "whose members cannot be read (" + missing + ")");
         }
+    }
+
+    private static Form formOf(Class<?> type) {
+        if (isImmutable(type, new HashSet<>())) {
+            return Form.IMMUTABLE;
+        }
+        return SerialClass.of(type).isReplaced() ? Form.RESOLVED : Form.IN_PLACE;
     }
 
     /** Returns whether a serializer saves the objects of an unwoven class, by their fields or their serialized form. */
@@ -200,8 +204,11 @@ public final class LibraryTypes {
     }
 
     private static boolean isImmutableFieldType(Class<?> type, Set<Class<?>> seen) {
-        if (type.isPrimitive() || type.isEnum() || type.isArray()) {
-            return !type.isArray();
+        if (type.isPrimitive() || type.isEnum()) {
+            return true;
+        }
+        if (type.isArray()) {
+            return false;
         }
         return StateTypes.isPlatform(type)
                 ? Serializers.of(type).descriptor().kind().inline

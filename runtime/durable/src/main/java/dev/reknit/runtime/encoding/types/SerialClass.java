@@ -151,22 +151,32 @@ record SerialClass(
         for (Class<?> each = type; each != null && !StateTypes.isPlatform(each); each = each.getSuperclass()) {
             Method method = declared(each, name);
             if (method != null) {
-                int access = method.getModifiers();
-                boolean isVisible = (access & (Modifier.PUBLIC | Modifier.PROTECTED)) != 0
-                        || (Modifier.isPrivate(access)
-                                ? each == type
-                                : each.getPackageName().equals(type.getPackageName()));
-                return isVisible && method.getReturnType() == Object.class ? method : null;
+                return isAccessibleFrom(type, method) && method.getReturnType() == Object.class ? method : null;
             }
         }
         return null;
     }
 
+    /** Returns whether a class may call a method that it or one of its superclasses declares. */
+    private static boolean isAccessibleFrom(Class<?> type, Method method) {
+        int access = method.getModifiers();
+        if (Modifier.isPublic(access) || Modifier.isProtected(access)) {
+            return true;
+        }
+        Class<?> declaring = method.getDeclaringClass();
+        return Modifier.isPrivate(access)
+                ? declaring == type
+                : declaring.getPackageName().equals(type.getPackageName());
+    }
+
+    /** Returns a concrete instance method of one class; null if there is none. One with parameters must be private. */
     private static @Nullable Method declared(Class<?> type, String name, Class<?>... parameters) {
         try {
             Method method = type.getDeclaredMethod(name, parameters);
-            if ((method.getModifiers() & (Modifier.STATIC | Modifier.ABSTRACT)) != 0
-                    || (parameters.length > 0 && !Modifier.isPrivate(method.getModifiers()))) {
+            int modifiers = method.getModifiers();
+            if (Modifier.isStatic(modifiers)
+                    || Modifier.isAbstract(modifiers)
+                    || (parameters.length > 0 && !Modifier.isPrivate(modifiers))) {
                 return null;
             }
             OpenPackages.share(type);

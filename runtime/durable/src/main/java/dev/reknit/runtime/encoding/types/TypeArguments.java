@@ -87,6 +87,15 @@ public final class TypeArguments {
         return checkedFields(type, TypeArguments::isFinalOfPlatform);
     }
 
+    /**
+     * Checks the value of a field or parameter.
+     *
+     * @throws StateReadException if it has different type arguments
+     */
+    public static void check(Variable variable, ResolvedType declared, @Nullable Object value) {
+        walk(new TypeArguments(variable, /* mismatches= */ null), declared, value);
+    }
+
     /** Returns a test that reports where an object of a class has numbers or strings in place of the application's types. */
     public static Consumer<Object> reporter(Class<?> type, Consumer<Difference> to) {
         Map<Field, ResolvedType> fields = checkedFields(type, each -> !isOfPlatform(each));
@@ -98,6 +107,8 @@ public final class TypeArguments {
             walk(new TypeArguments(Variable.of(field), mismatches), declared, Instances.get(field, object));
         });
     }
+
+    // ---- selecting the fields
 
     /**
      * Returns the fields in whose types an application class has a type argument that {@code isChecked} accepts, with
@@ -145,14 +156,7 @@ public final class TypeArguments {
         return isOfPlatform(type) && !type.isArray() && Modifier.isFinal(type.getModifiers());
     }
 
-    /**
-     * Checks the value of a field or parameter.
-     *
-     * @throws StateReadException if it has different type arguments
-     */
-    public static void check(Variable variable, ResolvedType declared, @Nullable Object value) {
-        walk(new TypeArguments(variable, /* mismatches= */ null), declared, value);
-    }
+    // ---- walking a value
 
     /** Visits a value and its parts breadth first, up to {@link #MAX_OBJECTS}. */
     private static void walk(TypeArguments checker, ResolvedType declared, @Nullable Object value) {
@@ -173,21 +177,25 @@ public final class TypeArguments {
         if (value == null) {
             return;
         }
-        if (!type.raw().isInstance(value)) {
-            // The mode selects the declared types that count: those outside the JDK when reporting, and final JDK
-            // classes when throwing.
-            if ((mismatches != null ? !isOfPlatform(type.raw()) : isFinalOfPlatform(type.raw()))
-                    && isFinalOfPlatform(value.getClass())) {
-                String text = "The saved state has a " + value.getClass().getName() + " within " + variable.name()
-                        + ", which requires a " + type.raw().getName() + " now. " + variable.remedy();
-                if (mismatches == null) {
-                    throw new StateReadException(text);
-                }
-                mismatches.accept(text, isKey);
+        if (type.raw().isInstance(value)) {
+            if (!type.arguments().isEmpty()) {
+                pending.add(new Declared(type, value));
             }
-        } else if (!type.arguments().isEmpty()) {
-            pending.add(new Declared(type, value));
+        } else if (isCheckedInThisMode(type.raw()) && isFinalOfPlatform(value.getClass())) {
+            String text = "The saved state has a " + value.getClass().getName() + " within " + variable.name()
+                    + ", which requires a " + type.raw().getName() + " now. " + variable.remedy();
+            if (mismatches == null) {
+                throw new StateReadException(text);
+            }
+            mismatches.accept(text, isKey);
         }
+    }
+
+    /**
+     * Returns whether a declared type counts: a final JDK class when throwing, and one outside the JDK when reporting.
+     */
+    private boolean isCheckedInThisMode(Class<?> declared) {
+        return mismatches == null ? isFinalOfPlatform(declared) : !isOfPlatform(declared);
     }
 
     /** Visits the generic fields of an application object, or the contents of a JDK container. */

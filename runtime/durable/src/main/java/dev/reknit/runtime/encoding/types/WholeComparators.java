@@ -5,6 +5,7 @@ import dev.reknit.runtime.encoding.ClassTable;
 import dev.reknit.runtime.encoding.ConstructorValues;
 import dev.reknit.runtime.encoding.ConstructorValues.Name;
 import dev.reknit.runtime.encoding.ConstructorValues.Origin;
+import dev.reknit.runtime.encoding.StateOwners;
 import dev.reknit.runtime.encoding.StateTypes;
 import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.serializer.RefusedSerializer;
@@ -42,8 +43,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@link #NAMES} has the possible names of each comparator. When the comparator is saved, {@link #name} chooses
  *       one of them.
- *   <li>{@link #fieldsOf} has the fields that each sorted collection belongs to, as names with the index 0. {@link
- *       #reassigned} adds the collections that recovery or a call has put there.
+ *   <li>{@link #fieldsOf} has the fields that each sorted collection belongs to. {@link #reassigned} adds the
+ *       collections that recovery or a call has put there.
  * </ul>
  *
  * <p>The second is needed if collections share a comparator. Suppose that a constructor sets {@code open = new
@@ -96,7 +97,28 @@ public final class WholeComparators {
 
     private WholeComparators() {}
 
-    // ---- registering comparators and collections
+    // ---- naming the comparators that constructors assign
+
+    /** Names those comparators in the value of a field that cannot be saved as data. */
+    public static void assigned(@Nullable Object value, String owner, String field, boolean hasInitializer) {
+        Map<Object, Object> collections = new IdentityHashMap<>(1);
+        findComparators(value, collections).forEach((index, order) -> {
+            // Reversing creates a new wrapper, or else returns the wrapped comparator, which others may hold.
+            if ((isDirect(index) || !ComparatorConstants.isReversing(order)) && ConstructorValues.needsName(order)) {
+                addOrigin(order, new Origin(new Name(owner, field, index), hasInitializer));
+            }
+        });
+        collections.forEach((collection, order) -> {
+            Names names = NAMES.get(order);
+            if (names != null) {
+                Name name = fieldName(owner, field);
+                synchronized (names) {
+                    names.collectionFields = withField(names.collectionFields, name);
+                }
+                assignToField(collection, name);
+            }
+        });
+    }
 
     /** Returns the outermost comparators in a value, and their reverses, by index. */
     public static Map<Integer, Object> indexed(@Nullable Object value) {
@@ -132,124 +154,26 @@ public final class WholeComparators {
         return found;
     }
 
-    /** Names those comparators in the value of a field that cannot be saved as data. */
-    public static void assigned(@Nullable Object value, String owner, String field, boolean hasInitializer) {
-        Map<Object, Object> collections = new IdentityHashMap<>(1);
-        findComparators(value, collections).forEach((index, order) -> {
-            // Reversing creates a new wrapper, or else returns the wrapped comparator, which others may hold.
-            if ((index % 2 == 0 || !ComparatorConstants.isReversing(order)) && ConstructorValues.needsName(order)) {
-                addOrigin(order, new Origin(new Name(owner, field, index), hasInitializer));
-            }
-        });
-        collections.forEach((collection, order) -> {
-            Names names = NAMES.get(order);
-            if (names != null) {
-                Name name = new Name(owner, field, 0);
-                synchronized (names) {
-                    names.collectionFields = withField(names.collectionFields, name);
-                }
-                assignToField(collection, name);
-            }
-        });
+    /** Returns whether an index is that of a comparator as its field has it, rather than that of its reverse. */
+    private static boolean isDirect(int index) {
+        return index % 2 == 0;
     }
 
-    /** Returns whether a value is a sorted collection, or may be a view of one, that belongs to no field yet. */
-    public static boolean isUnassignedCollection(@Nullable Object value) {
-        return (value instanceof Collection || value instanceof Map)
-                && fieldsOf(value).isEmpty();
-    }
-
-    /**
-     * Notes the sorted collections that recovery or a call has put into a field, in place of those of the constructor.
-     *
-     * @param searches keeps the search of each field, so that objects which many holders share are visited once
-     */
-    public static void reassigned(@Nullable Object value, String owner, String field, Map<Name, StateWriter> searches) {
-        Name name = new Name(owner, field, 0);
-        if (value instanceof Collection || value instanceof Map) {
-            assignToField(value, name);
-        }
-        if (!(value instanceof TreeSet || value instanceof TreeMap)) { // These need no search.
-            StateWriter search =
-                    searches.computeIfAbsent(name, any -> new StateWriter(new ClassTable(), new CallNumbers()) {
-                        @Override
-                        public void putComparator(Object collection, @Nullable Comparator<?> order) {
-                            if (order != null) {
-                                assignToField(collection, name);
-                            }
-                        }
-                    });
-            search.cutTo(0);
-            ComparatorSearch.search(value, search, Comparator.class::isInstance);
+    /** Names a wrapper that was read from a constant. Its lambda has no name, since no constructor has assigned it. */
+    public static void recovered(Object order, StateTypes types) {
+        Name constant = isNamed(order) ? null : ComparatorConstants.find(order, types);
+        if (constant != null) {
+            addOrigin(order, new Origin(constant, /* hasInitializer= */ false));
         }
     }
 
-    private static boolean containsField(List<Name> fields, Name name) {
-        return fields.contains(new Name(name.owner(), name.field(), 0));
+    private static void addOrigin(Object order, Origin origin) {
+        NAMES.computeIfAbsent(order, any -> new Names()).origins.addIfAbsent(origin);
     }
 
-    private static void assignToField(Object collection, Name field) {
-        List<Name> fields = withField(fieldsOf(collection), field);
-        if (!Shown.setLabel(collection, fields)) {
-            FIELDS.put(collection, fields);
-        }
-    }
-
-    @SuppressWarnings("unchecked") // Only this class sets labels.
-    private static List<Name> fieldsOf(Object collection) {
-        Object label = Shown.label(collection);
-        return label != null ? (List<Name>) label : FIELDS.getOrDefault(collection, List.of());
-    }
-
-    /** Returns a list that also has the given field. Equal lists share one instance. */
-    private static List<Name> withField(List<Name> fields, Name added) {
-        if (fields.contains(added)) {
-            return fields;
-        }
-        List<Name> more = new ArrayList<>(fields);
-        more.add(added);
-        return INTERNED.computeIfAbsent(more, List::copyOf);
-    }
-
-    // ---- choosing a name
-
-    /**
-     * Returns the constant that names a comparator outside the collection of its field, since an edit of that field
-     * must not reorder other collections. Returns null if the name of the field applies.
-     *
-     * @param collection the sorted collection of the JDK whose comparator is written; null for any other holder
-     */
-    public static @Nullable Name constantInstead(
-            Object order, Name name, @Nullable Object collection, StateTypes types) {
-        Names names = NAMES.get(order);
-        if (names == null
-                || !containsField(names.collectionFields, name)
-                || (collection != null && containsField(fieldsOf(collection), name))) {
-            return null;
-        }
-        List<Name> constants = names.constants;
-        if (constants == null) {
-            constants =
-                    Stream.ofNullable(ComparatorConstants.find(order, types)).toList();
-            names.constants = constants;
-        }
-        return constants.isEmpty() ? null : constants.get(0);
-    }
-
-    /** Returns whether a collection has a comparator that one other field names, and that a constant holds. */
-    public static boolean isOutsideItsField(@Nullable Object order, Object collection, StateTypes types) {
-        Names names = order == null ? null : NAMES.get(order);
-        if (order == null || names == null || (!types.owners().isExclusive() && isDataInEarlierReleases(order))) {
-            return false;
-        }
-        List<Name> fields = names.origins.stream()
-                .filter(each -> each.name().index() % 2 == 0)
-                .filter(each -> each.hasInitializer() || types.mayHaveConstructed(each.name(), names))
-                .map(Origin::name)
-                .toList();
-        Origin chosen = names.chosen;
-        return fields.size() == 1
-                && constantInstead(order, chosen == null ? fields.get(0) : chosen.name(), collection, types) != null;
+    /** Returns whether a comparator has any whole name. */
+    public static boolean isNamed(Object order) {
+        return NAMES.containsKey(order);
     }
 
     /**
@@ -285,6 +209,138 @@ public final class WholeComparators {
         return (classes + new String(to.bytes(), 0, to.length(), StandardCharsets.ISO_8859_1)).intern();
     }
 
+    // ---- the fields that each collection belongs to
+
+    /** Returns whether a value is a sorted collection, or may be a view of one, that belongs to no field yet. */
+    public static boolean isUnassignedCollection(@Nullable Object value) {
+        return (value instanceof Collection || value instanceof Map)
+                && fieldsOf(value).isEmpty();
+    }
+
+    /**
+     * Notes the sorted collections that recovery or a call has put into a field, in place of those of the constructor.
+     *
+     * @param searches keeps the search of each field, so that objects which many holders share are visited once
+     */
+    public static void reassigned(@Nullable Object value, String owner, String field, Map<Name, StateWriter> searches) {
+        Name name = fieldName(owner, field);
+        if (value instanceof Collection || value instanceof Map) {
+            assignToField(value, name);
+        }
+        if (!(value instanceof TreeSet || value instanceof TreeMap)) { // These need no search.
+            StateWriter search =
+                    searches.computeIfAbsent(name, any -> new StateWriter(new ClassTable(), new CallNumbers()) {
+                        @Override
+                        public void putComparator(Object collection, @Nullable Comparator<?> order) {
+                            if (order != null) {
+                                assignToField(collection, name);
+                            }
+                        }
+                    });
+            search.cutTo(0);
+            ComparatorSearch.search(value, search, Comparator.class::isInstance);
+        }
+    }
+
+    private static void assignToField(Object collection, Name field) {
+        List<Name> fields = withField(fieldsOf(collection), field);
+        if (!Shown.setLabel(collection, fields)) {
+            FIELDS.put(collection, fields);
+        }
+    }
+
+    @SuppressWarnings("unchecked") // Only this class sets labels.
+    private static List<Name> fieldsOf(Object collection) {
+        Object label = Shown.label(collection);
+        return label != null ? (List<Name>) label : FIELDS.getOrDefault(collection, List.of());
+    }
+
+    /** Returns a list that also has the given field. Equal lists share one instance. */
+    private static List<Name> withField(List<Name> fields, Name added) {
+        if (fields.contains(added)) {
+            return fields;
+        }
+        List<Name> more = new ArrayList<>(fields);
+        more.add(added);
+        return INTERNED.computeIfAbsent(more, List::copyOf);
+    }
+
+    private static boolean containsField(List<Name> fields, Name name) {
+        return fields.contains(fieldName(name.owner(), name.field()));
+    }
+
+    /** Returns the name that stands for a field itself, rather than for one of the comparators in it. */
+    private static Name fieldName(String owner, String field) {
+        return new Name(owner, field, 0);
+    }
+
+    // ---- choosing the name under which a comparator is saved
+
+    /**
+     * Returns the whole name of a comparator. That is the name which was chosen before, if it applies to this encoding;
+     * or else a newly chosen one; or else one that another durable object has given. Returns null if recovery could
+     * resolve none of them, or if the comparator has to be saved as data.
+     */
+    public static @Nullable Name name(Object order, StateWriter to) {
+        Names names = NAMES.get(order);
+        if (names == null || (to.types() != null && mustBeData(order, to.owners()))) {
+            return null;
+        }
+        Origin origin = names.chosen;
+        if (origin != null && applies(origin, names, to)) {
+            return origin.name();
+        }
+        if (ConstructorValues.isData(order, to)) {
+            return null;
+        }
+        List<Origin> applicable =
+                names.origins.stream().filter(each -> applies(each, names, to)).toList();
+        origin = choose(order, applicable, to);
+        if (names.chosen == null && to.types() != null) {
+            names.chosen = origin;
+        }
+        if (origin == null) {
+            origin = ofAnotherObject(names, to);
+        }
+        return origin == null ? null : origin.name();
+    }
+
+    /** Returns whether an earlier release may read the store, and could not read the whole name of a comparator. */
+    private static boolean mustBeData(Object order, StateOwners owners) {
+        return !owners.isExclusive() && isDataInEarlierReleases(order);
+    }
+
+    /** Returns whether earlier releases save a comparator as data around a named one. They cannot read its own name. */
+    private static boolean isDataInEarlierReleases(Object order) {
+        Object core = ComparatorConstants.isReversing(order) ? ((Comparator<?>) order).reversed() : order;
+        return !ConstructorValues.isNamed(core) && ConstructorValues.needsName(core);
+    }
+
+    /**
+     * Returns whether recovery would resolve a name to this comparator. A name without a constant or an initializer is
+     * looked up in the durable object, so the constructor of that object must have given it.
+     */
+    private static boolean applies(Origin origin, Names names, StateWriter to) {
+        StateTypes types = to.types();
+        return origin.isResolvable(to)
+                && (types == null
+                        || origin.hasInitializer()
+                        || ComparatorConstants.isConstant(origin.name())
+                        || types.mayHaveConstructed(origin.name(), names));
+    }
+
+    /** Prefers a constant to one of several fields, since an edit of that field would reorder the other collections. */
+    private static @Nullable Origin choose(Object order, List<Origin> origins, StateWriter to) {
+        List<Origin> direct =
+                origins.stream().filter(each -> isDirect(each.name().index())).toList();
+        Name constant = direct.size() == 1 ? null : ComparatorConstants.find(order, to.types());
+        if (constant != null) {
+            return new Origin(constant, /* hasInitializer= */ false);
+        }
+        List<Origin> candidates = direct.isEmpty() ? origins : direct;
+        return candidates.isEmpty() ? null : candidates.get(0);
+    }
+
     /**
      * Returns the name that another durable object has given to a comparator, if this object's comparator of that name
      * has the same wrappers. The names of the lambdas inside would mean the same, but only until the wrappers are
@@ -306,45 +362,71 @@ public final class WholeComparators {
     }
 
     /**
-     * Returns whether recovery would resolve a name to this comparator. A name without a constant or an initializer is
-     * looked up in the durable object, so the constructor of that object must have given it.
+     * Returns the constant that names a comparator outside the collection of its field, since an edit of that field
+     * must not reorder other collections. Returns null if the name of the field applies.
+     *
+     * @param collection the sorted collection of the JDK whose comparator is written; null for any other holder
      */
-    private static boolean applies(Origin origin, Names names, StateWriter to) {
-        StateTypes types = to.types();
-        return origin.isResolvable(to)
-                && (types == null
-                        || origin.hasInitializer()
-                        || ComparatorConstants.isConstant(origin.name())
-                        || types.mayHaveConstructed(origin.name(), names));
-    }
-
-    /** Names a wrapper that was read from a constant. Its lambda has no name, since no constructor has assigned it. */
-    public static void recovered(Object order, StateTypes types) {
-        Name constant = isNamed(order) ? null : ComparatorConstants.find(order, types);
-        if (constant != null) {
-            addOrigin(order, new Origin(constant, /* hasInitializer= */ false));
+    public static @Nullable Name constantInstead(
+            Object order, Name name, @Nullable Object collection, StateTypes types) {
+        Names names = NAMES.get(order);
+        if (names == null || !containsField(names.collectionFields, name)) {
+            return null; // No collection in the named field has this comparator.
         }
+        if (collection != null && containsField(fieldsOf(collection), name)) {
+            return null; // The collection belongs to the named field.
+        }
+        List<Name> constants = names.constants;
+        if (constants == null) {
+            constants =
+                    Stream.ofNullable(ComparatorConstants.find(order, types)).toList();
+            names.constants = constants;
+        }
+        return constants.isEmpty() ? null : constants.get(0);
     }
 
-    private static void addOrigin(Object order, Origin origin) {
-        NAMES.computeIfAbsent(order, any -> new Names()).origins.addIfAbsent(origin);
-    }
+    // ---- checking recovered comparators
 
-    public static boolean isNamed(Object order) {
-        return NAMES.containsKey(order);
+    /** Returns whether a collection has a comparator that one other field names, and that a constant holds. */
+    public static boolean isOutsideItsField(@Nullable Object order, Object collection, StateTypes types) {
+        Names names = order == null ? null : NAMES.get(order);
+        if (order == null || names == null || mustBeData(order, types.owners())) {
+            return false;
+        }
+        List<Name> fields = names.origins.stream()
+                .filter(each -> isDirect(each.name().index()))
+                .filter(each -> each.hasInitializer() || types.mayHaveConstructed(each.name(), names))
+                .map(Origin::name)
+                .toList();
+        Origin chosen = names.chosen;
+        if (fields.size() != 1) {
+            return false;
+        }
+        Name name = chosen == null ? fields.get(0) : chosen.name();
+        return constantInstead(order, name, collection, types) != null;
     }
 
     /**
-     * Returns whether a comparator is put together from named ones, and orders as no field's comparator does.
-     * A wrapper that was saved as data is always put together, so it counts only if it now wraps a whole comparator.
+     * Returns whether a recovered comparator is composed of named ones, and matches the comparator of no field. A
+     * wrapper that was saved as data is always composed by recovery, so it counts only if it now wraps a whole
+     * comparator.
      */
     static boolean isReassembled(Comparator<?> order) {
-        return !hasName(order, /* parity= */ 0)
-                && !hasName(Collections.reverseOrder(order), /* parity= */ 1)
-                && ConstructorValues.needsName(order)
-                && (isDataInEarlierReleases(order)
-                        ? wrapsWhole(order)
-                        : !ComparatorConstants.isReversedByConstant(Collections.reverseOrder(order)));
+        boolean isOfField =
+                hasName(order, /* parity= */ 0) || hasName(Collections.reverseOrder(order), /* parity= */ 1);
+        if (isOfField || !ConstructorValues.needsName(order)) {
+            return false;
+        }
+        return isDataInEarlierReleases(order)
+                ? wrapsWhole(order)
+                : !ComparatorConstants.isReversedByConstant(Collections.reverseOrder(order));
+    }
+
+    /** Returns whether a comparator is named as that of a field (parity 0), or as its reverse (parity 1). */
+    private static boolean hasName(Object order, int parity) {
+        Names names = NAMES.get(order);
+        return names != null
+                && names.origins.stream().anyMatch(each -> each.name().index() % 2 == parity);
     }
 
     /** Returns whether a wrapper contains the whole comparator of a field other than its own. */
@@ -355,57 +437,5 @@ public final class WholeComparators {
                 .flatMap(each -> Stream.ofNullable(NAMES.get(each)))
                 .flatMap(each -> each.origins.stream())
                 .anyMatch(each -> !own.contains(each.name().owner()));
-    }
-
-    /** Returns whether a comparator is named as that of a field (parity 0), or as its reverse (parity 1). */
-    private static boolean hasName(Object order, int parity) {
-        Names names = NAMES.get(order);
-        return names != null
-                && names.origins.stream().anyMatch(each -> each.name().index() % 2 == parity);
-    }
-
-    /**
-     * Returns the whole name of a comparator. That is the name which was chosen before, if it applies to this encoding;
-     * or else a newly chosen one; or else one that another durable object has given. Returns null if recovery could
-     * resolve none of them, or if the comparator has to be saved as data.
-     */
-    public static @Nullable Name name(Object order, StateWriter to) {
-        Names names = NAMES.get(order);
-        if (names == null || (to.types() != null && !to.owners().isExclusive() && isDataInEarlierReleases(order))) {
-            return null;
-        }
-        Origin origin = names.chosen;
-        if (origin == null || !applies(origin, names, to)) {
-            if (ConstructorValues.isData(order, to)) {
-                return null;
-            }
-            origin = choose(
-                    order,
-                    names.origins.stream()
-                            .filter(each -> applies(each, names, to))
-                            .toList(),
-                    to);
-            if (names.chosen == null && to.types() != null) {
-                names.chosen = origin;
-            }
-        }
-        origin = origin == null ? ofAnotherObject(names, to) : origin;
-        return origin == null ? null : origin.name();
-    }
-
-    /** Returns whether earlier releases save a comparator as data around a named one. They cannot read its own name. */
-    private static boolean isDataInEarlierReleases(Object order) {
-        Object core = ComparatorConstants.isReversing(order) ? ((Comparator<?>) order).reversed() : order;
-        return !ConstructorValues.isNamed(core) && ConstructorValues.needsName(core);
-    }
-
-    /** Prefers a constant to one of several fields, since an edit of that field would reorder the other collections. */
-    private static @Nullable Origin choose(Object order, List<Origin> origins, StateWriter to) {
-        List<Origin> direct =
-                origins.stream().filter(each -> each.name().index() % 2 == 0).toList();
-        Name constant = direct.size() == 1 ? null : ComparatorConstants.find(order, to.types());
-        return constant != null
-                ? new Origin(constant, /* hasInitializer= */ false)
-                : (direct.isEmpty() ? origins : direct).stream().findFirst().orElse(null);
     }
 }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * The {@link History} of each large object of one graph. Refers to no live object. Guarded by the graph's lock.
  *
  * <p>A history remembers what was last saved of an object, so that only its changes need to be written. Losing one is
- * harmless, since the object is then written whole.
+ * harmless, since the object is then written whole. Each saved change leads to a new <i>revision</i> of the object.
  *
  * <ul>
  *   <li>Histories come from {@link EditWriter} when it writes a large object, from {@link #resume} after a recovery,
@@ -98,9 +98,7 @@ public final class EditHistories {
         });
     }
 
-    long nextEncoding() {
-        return ++lastEncodingId;
-    }
+    // ---- the histories by number
 
     public @Nullable History get(long number) {
         return byNumber.isEmpty() ? null : byNumber.get(probe.of(number));
@@ -127,6 +125,13 @@ public final class EditHistories {
         byNumber.values().forEach(each -> each.reset(History.NONE));
     }
 
+    // ---- encodings
+
+    /** Returns an id for a new encoding, by which it recognizes the histories that it has written. */
+    long nextEncoding() {
+        return ++lastEncodingId;
+    }
+
     /**
      * Sets the current histories aside, before the whole graph is encoded. That encoding takes over the histories of
      * the objects that it reaches.
@@ -136,19 +141,6 @@ public final class EditHistories {
         byNumber = new HashMap<>();
         storedRevisions = Map.of();
         binaryBytes = 0;
-    }
-
-    /** Notes the revision that a collection's stored edits lead to. */
-    void counted(long number, int revision) {
-        if (storedRevisions.isEmpty()) {
-            storedRevisions = new HashMap<>();
-        }
-        storedRevisions.put(number, revision);
-    }
-
-    /** Returns whether a collection's stored edits lead to the given revision. */
-    boolean isCounted(long number, int revision) {
-        return Objects.equals(storedRevisions.get(number), revision);
     }
 
     /** Returns the history that {@link #setAside} has set aside for an object; null if there is none. */
@@ -163,6 +155,12 @@ public final class EditHistories {
         }
     }
 
+    /** Notes that the checkpoint file that was encoded last is durable; see {@link ObjectTable#fileWritten}. */
+    public void fileWritten(boolean logBuildsOnIt) {
+        ofFile.forEach(each -> each.fileWritten(logBuildsOnIt));
+        ofFile = List.of();
+    }
+
     /**
      * Returns whether to keep an encoded copy of a collection that has not changed yet. Copies of byte arrays are
      * limited, since binary data is mostly replaced, not edited.
@@ -174,6 +172,8 @@ public final class EditHistories {
         }
         return true;
     }
+
+    // ---- the fields of woven objects
 
     /** Reads the fields of a woven object; the caller releases them. */
     FieldValues read(Object object, Serializer serializer) {
@@ -194,16 +194,21 @@ public final class EditHistories {
         }
     }
 
+    // ---- recovered objects
+
     /** Creates the histories of large recovered objects, except for collections that are saved key by key. */
     public void resume(StoredGraph stored) {
         for (int slot = 0; slot < stored.slots().count(); slot++) {
             Object object = stored.slots().objects[slot];
-            long length = object == null ? 0 : stored.bodyLength(slot);
-            Integer revision = object == null ? null : stored.revision(slot);
+            if (object == null) {
+                continue;
+            }
+            long length = stored.bodyLength(slot);
+            Integer revision = stored.revision(slot);
             if (revision != null) {
                 counted(stored.slots().number(slot), revision);
             }
-            if (object == null || length < MIN_UNCHANGED_BYTES || length > EditHistory.MAX_BYTES) {
+            if (length < MIN_UNCHANGED_BYTES || length > EditHistory.MAX_BYTES) {
                 continue;
             }
             Serializer serializer = Serializers.of(object);
@@ -249,9 +254,16 @@ public final class EditHistories {
         return history;
     }
 
-    /** Notes that the checkpoint file that was encoded last is durable; see {@link ObjectTable#fileWritten}. */
-    public void fileWritten(boolean logBuildsOnIt) {
-        ofFile.forEach(each -> each.fileWritten(logBuildsOnIt));
-        ofFile = List.of();
+    /** Notes the revision that a collection's stored edits lead to. */
+    void counted(long number, int revision) {
+        if (storedRevisions.isEmpty()) {
+            storedRevisions = new HashMap<>();
+        }
+        storedRevisions.put(number, revision);
+    }
+
+    /** Returns whether a collection's stored edits lead to the given revision. */
+    boolean isCounted(long number, int revision) {
+        return Objects.equals(storedRevisions.get(number), revision);
     }
 }

@@ -80,7 +80,9 @@ public final class TableKeeper extends Keeper {
         }
     }
 
-    /** Shares the unmarked objects that a shared holder leads to, such as arrays and dates, with the holder's keepers. */
+    /**
+     * Shares the unmarked objects that a shared holder leads to, such as arrays and dates, with the holder's keepers.
+     */
     public void shareUnmarkedWithin(Object holder, ObjectTable table) {
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(4));
         Deque<Object> toVisit = new ArrayDeque<>(List.of(holder));

@@ -51,16 +51,6 @@ public final class WrittenKeys {
         return collection;
     }
 
-    private void findAll(boolean byBytes) {
-        heldKeys = byBytes ? keys : keys.clone();
-        for (int i = 0; i < values.length; i++) {
-            values[i] = find(keys[i]);
-            if (!byBytes && values[i] != ABSENT) {
-                heldKeys[i] = StoredKey.in(collection, keys[i]);
-            }
-        }
-    }
-
     /**
      * Looks up the current entries for the given keys. Returns false if the changes of the collection cannot be written
      * key by key.
@@ -91,6 +81,17 @@ public final class WrittenKeys {
         }
     }
 
+    /** Fills {@link #values} and {@link #heldKeys}. {@code byBytes} says whether equal keys have the same bytes. */
+    private void findAll(boolean byBytes) {
+        heldKeys = byBytes ? keys : keys.clone();
+        for (int i = 0; i < values.length; i++) {
+            values[i] = find(keys[i]);
+            if (!byBytes && values[i] != ABSENT) {
+                heldKeys[i] = StoredKey.in(collection, keys[i]);
+            }
+        }
+    }
+
     private @Nullable Object find(@Nullable Object key) {
         if (collection instanceof Map<?, ?> map) {
             Object value = map.get(key);
@@ -101,17 +102,18 @@ public final class WrittenKeys {
 
     /** Writes the entries, removals first: a map that never exceeds its former size is restored in the same order. */
     public void write(StateWriter to, TrialEncoding trial) {
-        if (heldKeys != keys) {
+        boolean byBytes = heldKeys == keys;
+        if (!byBytes) {
             to.putByte(EditEntries.STORED_KEYS);
         }
         for (int i = 0; i < keys.length; i++) {
-            if (values[i] == ABSENT || (heldKeys[i] != keys[i] && !Keys.haveSameBytes(keys[i], heldKeys[i]))) {
+            if (values[i] == ABSENT || isHeldAsOtherBytes(i)) {
                 writeRemoval(keys[i], to, trial);
             }
         }
         // Several logged keys may equal the same held key, which is written only once.
         Set<@Nullable Object> put =
-                heldKeys == keys || keys.length == 1 ? null : Collections.newSetFromMap(new IdentityHashMap<>());
+                byBytes || keys.length == 1 ? null : Collections.newSetFromMap(new IdentityHashMap<>());
         for (int i = 0; i < keys.length; i++) {
             if (values[i] != ABSENT && (put == null || put.add(heldKeys[i]))) {
                 to.between();
@@ -122,6 +124,11 @@ public final class WrittenKeys {
                 }
             }
         }
+    }
+
+    /** Returns whether the collection holds an equal key that readers would not match with the logged one. */
+    private boolean isHeldAsOtherBytes(int index) {
+        return heldKeys[index] != keys[index] && !Keys.haveSameBytes(keys[index], heldKeys[index]);
     }
 
     /**
