@@ -82,6 +82,7 @@ public final class TableKeeper extends Keeper {
 
     /**
      * Shares the unmarked objects that a shared holder leads to, such as arrays and dates, with the holder's keepers.
+     * Unlike the notifications, this requires the graph's lock, since it uses the table's scratch encoder.
      */
     public void shareUnmarkedWithin(Object holder, ObjectTable table) {
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>(4));
