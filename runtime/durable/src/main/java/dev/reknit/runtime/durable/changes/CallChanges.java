@@ -159,7 +159,8 @@ public final class CallChanges implements ChangedObjects {
 
     /** Returns whether the next call may compare an object with its fingerprint, which must then be current. */
     private boolean isComparedByCalls(Object object) {
-        return (table.compares() && table.comparesLittle()) || (watchList.hasHandedOut() && !WatchList.isLarge(object));
+        boolean comparesAll = table.compares() && table.comparesLittle();
+        return comparesAll || (watchList.hasHandedOut() && !WatchList.isLarge(object));
     }
 
     @Override
@@ -227,14 +228,14 @@ public final class CallChanges implements ChangedObjects {
         foundChange |= source.assumesChange();
     }
 
-    /**
-     * Notes an object that may belong to another durable object: its mark is not this keeper's, or it has no mark and
-     * no number here while some state has registered itself as the owner of such objects.
-     */
+    /** Sets {@link #metForeign} if an object may belong to another durable object. */
     private void noteIfForeign(Object object) {
-        metForeign |= object instanceof Marked marked
-                ? marked.reknit$mark() != 0 && !table.keeper().keeps(marked)
-                : StateParts.isAnyOwned() && !table.isKnown(object);
+        if (object instanceof Marked marked) {
+            metForeign |= marked.reknit$mark() != 0 && !table.keeper().keeps(marked);
+        } else {
+            // Without a mark, it can have another owner only if some state has registered itself as one.
+            metForeign |= StateParts.isAnyOwned() && !table.isKnown(object);
+        }
     }
 
     /**
@@ -242,7 +243,7 @@ public final class CallChanges implements ChangedObjects {
      */
     private void refreshIfWatchedArgument(Object object) {
         if (source.hasRun()) {
-            watchList.changedByCall(object);
+            watchList.refreshIfArgument(object);
         }
     }
 

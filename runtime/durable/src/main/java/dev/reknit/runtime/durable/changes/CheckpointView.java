@@ -25,14 +25,14 @@ public interface CheckpointView {
     /** Compares the parts on the {@link WatchList} while the object is idle, and notifies the listener of changes. */
     void compareWhileIdle();
 
-    /** Continues the comparison of the parts that the watch list has dropped. Returns whether more steps remain. */
-    boolean compareDroppedStep();
+    /** Continues the comparison of the parts that the watch list has evicted. Returns whether more steps remain. */
+    boolean compareEvictedStep();
 
     /**
-     * Leaves those dropped parts to checkpoints, so that calls no longer keep the object reachable for a comparison.
+     * Leaves those evicted parts to checkpoints, so that calls no longer keep the object reachable for a comparison.
      * Needs no lock.
      */
-    void forgetDropped();
+    void forgetEvicted();
 
     /**
      * Runs all detection mechanisms to find the changes since the last checkpoint file, and returns whether there are

@@ -137,7 +137,7 @@ public final class ForeignChanges {
     /** Notes a part that a record has changed, so that the change is not mistaken for an unsaved one. */
     private void patched(Object part) {
         noteWritten(part);
-        state.watchList().changedByCall(part);
+        state.watchList().refreshIfArgument(part);
     }
 
     private void runUntracked(Runnable change) {

@@ -56,7 +56,7 @@ final class ReflectedWrites {
     /** The amount of work that the last audit took; a lower bound if that audit was abandoned. */
     private long lastAuditWork;
 
-    /** The number of journaled calls at the last audit that was made in one step. */
+    /** The number of journaled calls at the last audit that was made in one step; -1 if there was none. */
     private long callsAtLastAudit = -1;
 
     /**
@@ -137,23 +137,32 @@ final class ReflectedWrites {
         if (self == null || pending.isAllChanged()) {
             return;
         }
-        if (lastAuditWork > maxWork || !tryAuditNow(self, maxWork, found)) {
-            if (pending.baseline().isSaved()) {
-                reportDeferred();
-                schedule();
+        boolean isAudited = lastAuditWork <= maxWork && tryAuditNow(self, maxWork, found);
+        if (isAudited) {
+            if (wasLastAuditCostly() && isSuspect()) {
+                reportCost();
             }
-        } else if (lastAuditWork > (reflectivelyWrittenClass() == null ? MAX_FILE_WORK : MAX_RECORD_WORK)
-                && isSuspect()) {
-            reportCost();
+        } else if (pending.baseline().isSaved()) {
+            reportDeferred();
+            schedule();
         }
+    }
+
+    /** Returns whether the last audit is worth a warning. The threshold is lower once a write was actually found. */
+    private boolean wasLastAuditCostly() {
+        return lastAuditWork > (reflectivelyWrittenClass() == null ? MAX_FILE_WORK : MAX_RECORD_WORK);
     }
 
     /** Runs an audit in one step, and returns false if it was abandoned at {@code maxWork}. */
     private boolean tryAuditNow(Object self, long maxWork, Consumer<Object> found) {
         Audit audit = new Audit(table, self);
         boolean done = advance(audit, UNLIMITED, maxWork, found);
-        lastAuditWork = done ? audit.work() : maxWork + 1;
-        callsAtLastAudit = done ? binding.mode().count() : callsAtLastAudit;
+        if (done) {
+            lastAuditWork = audit.work();
+            callsAtLastAudit = binding.mode().count();
+        } else {
+            lastAuditWork = maxWork + 1;
+        }
         return done;
     }
 
@@ -251,7 +260,8 @@ final class ReflectedWrites {
      */
     private void submitStep(@Nullable Audit running) {
         var unused = binding.object().store().writer().submit(() -> {
-            if (!BetweenCalls.run(binding.object().lock(), () -> watchList.suspend(() -> step(running)))) {
+            boolean hasRun = BetweenCalls.run(binding.object().lock(), () -> watchList.suspend(() -> step(running)));
+            if (!hasRun) { // Calls keep the lock busy, so start again later.
                 schedule();
             }
         });

@@ -24,22 +24,23 @@ import org.jspecify.annotations.Nullable;
  * The changes of one durable object that its store does not have yet. This class runs the detection mechanisms of the
  * package in the right order, and encodes the {@link PendingChanges} that they find.
  *
- * <p>The object's journal owns this state. It writes a record by {@link #encodeRecord}, then {@link #recordAppended} or
- * {@link #recordFailed}, all under one hold of the lock. The rest of a commit uses the {@link CommitView}, and a
- * checkpoint the {@link CheckpointView}.
- *
- * <p>After recovery, {@link #resumeAt} sets the baseline if the next save can be incremental, and
- * {@link #startTracking} follows. A call that logs effects runs {@link #collect} after its body. A command runs
- * {@link #compareBeforeCall} before its body, since its replay must start from the same state.
- *
  * <p>Writes to tracked parts are reported by the undo log, or to the {@code written} methods. Untracked parts must be
  * compared with their fingerprints in the {@link #table}: {@code compares()} says that there are such parts, and
  * {@code comparesLittle()} that every call can afford to compare them all. Otherwise a call normally compares only the
  * {@link WatchList}. A difference goes to {@code pending.found} if a save follows anyway, or else to
- * {@code pending.foundOutside}, which also arranges a save.
+ * {@code pending.foundOutside}, which also arranges a save. To <i>verify</i> a record or file is to compare its bytes
+ * with the live parts later. An <i>audit</i> compares the tracked parts too, to find writes by reflection.
  *
- * <p>To <i>verify</i> a record or file is to compare its bytes with the live parts later. An <i>audit</i> compares the
- * tracked parts too, to find writes by reflection. Guarded by the object's lock, unless stated otherwise.
+ * <p>The object's journal owns this state, and guards it by the object's lock, unless stated otherwise. The steps are:
+ *
+ * <ol>
+ *   <li>After recovery, {@link #resumeAt} sets the {@link Baseline}, the last saved state, if the next save can be
+ *       incremental. {@link #startTracking} follows.
+ *   <li>A call that logs effects runs {@link #collect} after its body. A command runs {@link #compareBeforeCall} before
+ *       its body, since its replay must start from the same state. A transaction uses the {@link CommitView}.
+ *   <li>A record takes {@link #encodeRecord}, then {@link #recordAppended} or {@link #recordFailed}, under one hold of
+ *       the lock. A checkpoint file takes the steps of the {@link CheckpointView}.
+ * </ol>
  */
 public final class UnsavedState implements CommitView, CheckpointView, ObjectTable.Listener {
     /** The number of bytes of a file that are verified in one step, while calls wait. */
@@ -64,7 +65,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     /** False until the first record, whose buffers are not kept: an object may be loaded for just one call. */
     private boolean hasEncodedRecord;
 
-    /** The last part number before the record in progress, for {@link #isNew}; the maximum between records. */
+    /** The last part number before the record in progress. Between records, no part is {@linkplain #isNew new}. */
     private long numberedBefore = Long.MAX_VALUE;
 
     /** Whether the last search for shared parts found some of them unreachable. */
@@ -150,10 +151,6 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         }
     }
 
-    private boolean isApplyingForeignRecord() {
-        return foreign != null && foreign.isAppliedByThisThread();
-    }
-
     @Override
     public boolean written(Object collection, @Nullable Object key) {
         if (isApplyingForeignRecord()) {
@@ -175,6 +172,10 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
             pending.outsideWrites().addShared(part);
             changedOutside();
         }
+    }
+
+    private boolean isApplyingForeignRecord() {
+        return foreign != null && foreign.isAppliedByThisThread();
     }
 
     /** Returns whether the object is closed, and a part is no longer in its state. */
@@ -259,7 +260,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
             compareAllIfSmall(changed);
         }
         watchList.compareArguments(/* byCall= */ true, changed);
-        watchList.scheduleIfDropped();
+        watchList.scheduleIfEvicted();
         // True if a caller holds an unknown object that may be a new part.
         return watchList.hasHandedOut() && compareHandedOut(/* byCall= */ true, changed) && pending.mayHaveNewParts();
     }
@@ -286,7 +287,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         assert object().isLocked();
         verifications.advance(VERIFIED_BYTES);
         watchList.compareArguments(/* byCall= */ true, pending.foundOutside);
-        watchList.scheduleIfDropped();
+        watchList.scheduleIfEvicted();
         return compareHandedOutBeforeCall();
     }
 
@@ -316,19 +317,20 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
     }
 
     @Override
-    public boolean compareDroppedStep() {
+    public boolean compareEvictedStep() {
         assert object().isLocked();
         if (!binding.mode().replaysCalls()) {
             verifications.verifyRecord(pending.foundOutside);
         }
-        return watchList.compareDroppedStep(pending);
+        return watchList.compareEvictedStep(pending);
     }
 
     @Override
-    public void forgetDropped() {
-        watchList.forgetDropped();
+    public void forgetEvicted() {
+        watchList.forgetEvicted();
     }
 
+    /** As {@link WatchList#compareHandedOut}, against the newest saved state. */
     private boolean compareHandedOut(boolean byCall, Consumer<Object> changed) {
         adoptWrittenFile();
         return watchList.compareHandedOut(byCall, changed, pending::foundUnchanged);
@@ -360,15 +362,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         }
         numberedBefore = table.last();
         Object self = Objects.requireNonNull(object().object());
-        // A packed object gets no files, so an occasional whole record limits what its recovery has to read.
-        if (volume.needsImage()
-                && !pending.changed().isEmpty()
-                && binding.listener().isPacked()) {
-            pending.changedAnything();
-        }
-        boolean whole = !hasCheckpoint()
-                || !pending.changed().isKnown()
-                || !pending.underWay().isKnown();
+        boolean whole = chooseWholeRecord();
         EncodedCheckpoint record = beginRecord(whole);
         GraphEncoding encoding = record.encoding();
         table.gatherReferred(true); // A merge of checkpoints must keep the parts that this record refers to.
@@ -399,6 +393,19 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
         }
     }
 
+    /** Decides whether the next record has the whole state, instead of the changes. */
+    private boolean chooseWholeRecord() {
+        // A packed object gets no files, so an occasional whole record limits what its recovery has to read.
+        if (volume.needsImage()
+                && !pending.changed().isEmpty()
+                && binding.listener().isPacked()) {
+            pending.changedAnything();
+        }
+        return !hasCheckpoint()
+                || !pending.changed().isKnown()
+                || !pending.underWay().isKnown();
+    }
+
     private EncodedCheckpoint beginRecord(boolean whole) {
         if (!whole && reusable != null) {
             reusable.restart();
@@ -423,7 +430,7 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
             }
             baseline().logged(position);
         }
-        watchList.dropCandidates();
+        watchList.clearCandidates();
         if (volume.exceedsState()) {
             pending.forgetLoggedParts();
         }
@@ -527,8 +534,8 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
                         pending.markFileStale();
                     });
         }
-        // An expensive comparison is skipped if the whole state will be written anyway.
-        if (!pending.isFileStale() || pending.changed().isKnown() || table.comparesLittle()) {
+        boolean writesWholeState = pending.isFileStale() && !pending.changed().isKnown();
+        if (!writesWholeState || table.comparesLittle()) { // Skips a comparison that is both useless and expensive.
             table.compare(
                     each -> willBeWritten(each, logsFirst),
                     watchList.lateChangeReporter().andThen(pending.found));
@@ -538,10 +545,11 @@ public final class UnsavedState implements CommitView, CheckpointView, ObjectTab
 
     /** Returns whether a checkpoint is certain to be made and to contain a part, which then needs no comparison. */
     private boolean willBeWritten(Object part, boolean logsFirst) {
-        return pending.isFileStale()
-                && pending.changed().isKnown()
-                && ((logsFirst ? pending.changed().has(part) : pending.isChangedSinceFile(part))
-                        || pending.underWay().has(part));
+        if (!pending.isFileStale() || !pending.changed().isKnown()) {
+            return false;
+        }
+        boolean isChanged = logsFirst ? pending.changed().has(part) : pending.isChangedSinceFile(part);
+        return isChanged || pending.underWay().has(part);
     }
 
     @Override

@@ -26,71 +26,66 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@linkplain dev.reknit.runtime.durable untracked parts} of one durable object to which callers hold references:
- * arrays, dates, library collections and the like. They cannot report a write, so they are compared. (This is unrelated
- * to the <i>watched</i> flag of a mark.) A part that a caller has read or received is <i>handed out</i>. An object is
- * <i>known</i> once an encoding has found it in the state, and numbered it. Parts are held weakly, and the oldest are
- * <i>evicted</i> at these limits:
+ * Remembers which {@linkplain dev.reknit.runtime.durable untracked parts} of one durable object callers have recently
+ * obtained: arrays, dates, library collections and the like. Such a part cannot report a write, and comparing all of
+ * them at each call would be too slow, so calls compare only these. Guarded by the object's lock, unless stated
+ * otherwise.
+ *
+ * <p>A part that a caller has read or received is <i>handed out</i>. An object is <i>known</i> once an encoding has
+ * found it in the state, and numbered it. To <i>compare</i> a part is to take a new fingerprint of its contents, and to
+ * test that against the last one. The <i>watched</i> flag of a mark is unrelated to this list.
+ *
+ * <p>There are three queues, which hold their parts weakly. The next call compares each new entry. Only then does it
+ * <i>evict</i> the oldest entries that exceed the limits:
  *
  * <table class="striped">
- *   <caption>Limits</caption>
- *   <tr><th>the part was</th><th>always checked by</th><th>afterwards, while among the last</th></tr>
- *   <tr><td>read from the state, or returned</td><td>the next call</td><td>{@value #MAX_HANDED_OUT}</td></tr>
- *   <tr><td>within a returned copy</td><td>the next call</td>
- *       <td>{@value #MAX_HANDED_OUT}, of up to {@value #MAX_CONTAINED_BYTES} bytes in all</td></tr>
- *   <tr><td>passed to a call</td><td>the next call</td>
- *       <td>{@value #MAX_ARGUMENTS}, of up to {@value #MAX_ARGUMENT_BYTES} bytes in all</td></tr>
- *   <tr><td>any of these, by a thread that is or will be in an atomic unit</td><td>that unit</td>
- *       <td>{@value #MAX_PER_THREAD} before the unit</td></tr>
+ *   <caption>Queues</caption>
+ *   <tr><th>queue</th><th>the part was</th><th>limits</th></tr>
+ *   <tr><td>{@link #handedOut}</td><td>read from the state, or returned</td><td>{@value #MAX_HANDED_OUT} parts</td></tr>
+ *   <tr><td>{@link #contained}</td><td>within a returned copy</td>
+ *       <td>{@value #MAX_HANDED_OUT} parts, {@value #MAX_CONTAINED_BYTES} bytes</td></tr>
+ *   <tr><td>{@link #arguments}</td><td>passed to a call</td>
+ *       <td>{@value #MAX_ARGUMENTS} parts, {@value #MAX_ARGUMENT_BYTES} bytes</td></tr>
  * </table>
  *
- * <p>Once a part was evicted, a background comparison of all untracked parts follows the calls, so a limit only delays
- * the saving of a write. Guarded by the object's lock, unless stated otherwise.
- *
- * <p>The first three rows are the queues {@link #handedOut}, {@link #contained} and {@link #arguments}; the last is
- * {@link #HELD_BY_THREAD}. For example, a getter returns an array of the state:
+ * <p>For example, a getter returns an array of the state:
  *
  * <ol>
  *   <li>{@link #addResult} queues the array, and has the listener schedule a comparison in case no call follows.
  *   <li>The caller writes an element. {@link #compareHandedOut} finds that, in the next call or in the background.
- *   <li>A call trims the queue only after comparing it. If that removes the array, {@link #hasEvicted} is set, and
- *       stays set because the caller may hold the array indefinitely. {@link #compareDroppedStep} then finds later
- *       writes.
+ *   <li>A later call evicts the array, which the caller may still hold. From then on, {@link LateChanges} compares all
+ *       untracked parts in the background after calls, so a limit only delays the saving of a write.
  * </ol>
  *
- * <p>"Dropped" in a method name means evicted. {@link #dropUnknown} and {@link #dropCandidates} are no evictions: they
- * remove entries that are no longer needed. The {@link #candidates} are never compared; they only serve {@link
- * #mayBePart} and {@link #mayBeAnyHeld}.
+ * <p>Two further collections are never compared. {@link #HELD_BY_THREAD} lets a transaction find the owners of the
+ * parts that its thread has obtained, and {@link #candidates} has objects that may have become parts.
  */
 public final class WatchList {
     private static final int MAX_HANDED_OUT = 64;
     private static final int MAX_CONTAINED_BYTES = 1 << 12;
     private static final int MAX_ARGUMENTS = 8;
     private static final int MAX_ARGUMENT_BYTES = 1 << 10;
+
+    /** The limit of {@link #HELD_BY_THREAD} outside of transactions. Within one, there is no limit. */
     private static final int MAX_PER_THREAD = 16;
 
     /** The limit on the elements of a part; a larger part takes too long to compare before each call. */
     private static final int MAX_ELEMENTS = 1 << 16;
 
-    /** The number of parts that a background comparison reads while calls wait. */
-    private static final int PARTS_PER_STEP = 1 << 10;
-
-    /** Limits the warnings about changes that were found late, since each one searches the whole state. */
-    private static final int MAX_LATE_REPORTS = 3;
-
     /**
-     * The parts that each thread holds. An untracked part does not refer to its owner, so an atomic unit looks up the
-     * owner here.
+     * The parts of any durable object that each thread has obtained or passed, oldest first. An untracked part does not
+     * refer to its owner, so a transaction looks up the owner here.
      */
     private static final ThreadLocal<@Nullable Deque<HeldEntry>> HELD_BY_THREAD = Unloading.threadLocal();
 
     private final ObjectTable table;
     private final StateBinding binding;
     private final Consumer<Object> addArgument = this::addArgument;
+
+    // Any thread can add a part that it has read, so this queue has its own monitor.
 
     /** The parts that were handed out, oldest first. May contain duplicates until {@link #removeDuplicates}. */
     @GuardedBy("handedOut")
@@ -100,7 +95,7 @@ public final class WatchList {
     @GuardedBy("handedOut")
     private int deduplicateAt = MAX_HANDED_OUT;
 
-    /** Counts the additions to {@link #handedOut}, so that {@link #lateChangeReporter} notices concurrent ones. */
+    /** Counts the additions to {@link #handedOut}, so that {@link LateChanges} notices concurrent ones. */
     @GuardedBy("handedOut")
     private int additions;
 
@@ -132,21 +127,18 @@ public final class WatchList {
 
     /**
      * Whether a caller may hold a part that calls do not compare, because it was evicted or is {@linkplain #isLarge
-     * large}. Only {@link #forgetDropped} clears it.
+     * large}. A caller can hold it indefinitely, so only {@link #forgetEvicted} clears this flag.
      */
     private volatile boolean hasEvicted;
 
-    /** The position in the table below which the running background comparison continues; 0 if none is running. */
-    private int uncomparedBelow;
+    /** Created on demand, since an object with few untracked parts never needs it. */
+    private @Nullable LateChanges lateChanges;
 
     /** Whether {@link #suspend} is running, so that the reads of the lock holder are not those of a caller. */
-    private boolean suspended;
+    private boolean isSuspended;
 
     /** Whether {@link #reportLarge} has run for this object. */
     private boolean reportedLarge;
-
-    /** The number of calls of {@link #reportLate}, whether or not they have warned. */
-    private int lateReports;
 
     /** A queued part. Only arguments have a fingerprint here; the table has those of the other parts. */
     private static class Entry extends WeakReference<Object> {
@@ -189,15 +181,16 @@ public final class WatchList {
     void addRead(Object part) {
         InstanceLock lock = binding.object().lock();
         boolean hasLock = lock.isHeldByCurrentThread();
-        // Ignore the runtime's own reads.
-        if (!UndoLog.isPaused() && !(hasLock && suspended)) {
-            addHandedOut(part);
-            if (!hasLock) {
-                if (!readDuringCall && lock.isLocked()) {
-                    readDuringCall = true;
-                }
-                noteHeldByThread(part);
+        boolean isReadByRuntime = UndoLog.isPaused() || (hasLock && isSuspended);
+        if (isReadByRuntime) {
+            return;
+        }
+        addHandedOut(part);
+        if (!hasLock) {
+            if (!readDuringCall && lock.isLocked()) {
+                readDuringCall = true;
             }
+            noteHeldByThread(part);
         }
     }
 
@@ -219,18 +212,18 @@ public final class WatchList {
 
     /** Adds the new parts of a commit, since they may have been arguments. */
     public void addNewParts(EncodedCheckpoint changes) {
-        // The state has untracked parts.
-        if (table.compares()) {
-            if (!suspended) {
+        if (table.compares()) { // The state has untracked parts.
+            if (!isSuspended) {
                 changes.encoding().forEachNew(addArgument);
             }
             table.letGo(); // Holds the new parts weakly from now on.
         }
         if (hasHandedOut()) {
-            dropUnknown();
+            removeUnknown();
         }
     }
 
+    /** Queues a part, unless it is the newest entry already, as in a loop over the elements of an array. */
     private void addHandedOut(Object part) {
         Entry last = newest;
         if (last != null && last.refersTo(part)) {
@@ -248,43 +241,27 @@ public final class WatchList {
         }
     }
 
-    private void noteHeldByThread(Object part) {
-        Deque<HeldEntry> held = HELD_BY_THREAD.get();
-        if (held == null) {
-            held = new ArrayDeque<>();
-            HELD_BY_THREAD.set(held);
-        }
-        if (held.isEmpty() || !held.getLast().refersTo(part)) {
-            // The limit applies only outside of atomic units.
-            while (held.size() >= MAX_PER_THREAD && HeldLocks.current() == null) {
-                held.remove();
-            }
-            held.add(new HeldEntry(part, table.keeper()));
-        }
-        binding.listener().partWatched();
-    }
-
     /**
      * Runs code that saves or compares the state, without watching the parts that it reads. They must not displace
      * those that callers hold.
      */
     public boolean suspend(BooleanSupplier reading) {
-        boolean before = suspended;
-        suspended = true;
+        boolean before = isSuspended;
+        isSuspended = true;
         try {
             return reading.getAsBoolean();
         } finally {
-            suspended = before;
+            isSuspended = before;
         }
     }
 
     // ---- comparing
 
     /**
-     * Notes that a call may have changed an object, so that the change is not later mistaken for one made outside of
-     * calls.
+     * Renews the fingerprint of an object that a call may have changed, if it is among the {@link #arguments}, so that
+     * the change is not later mistaken for one made outside of calls.
      */
-    void changedByCall(Object object) {
+    void refreshIfArgument(Object object) {
         if (arguments.isEmpty()) {
             return;
         }
@@ -336,12 +313,14 @@ public final class WatchList {
             } else if (!withLarge && isLarge(each)) {
                 reportLarge(each);
                 hasEvicted = true;
+            } else if (table.isChanged(each, /* otherwise= */ false)) {
+                changed.accept(each);
             } else {
-                (table.isChanged(each, /* otherwise= */ false) ? changed : unchanged).accept(each);
+                unchanged.accept(each);
             }
         });
         if (byCall) {
-            scheduleIfDropped();
+            scheduleIfEvicted();
         }
         return anyNew[0];
     }
@@ -352,10 +331,27 @@ public final class WatchList {
      */
     private void forEachHandedOut(boolean trims, Consumer<Object> to) {
         Set<Object> seen = identitySet();
-        Deque<Object> parts;
+        walk(snapshotOfHandedOut(trims, seen), seen, table, to);
+        for (Entry each : contained) {
+            Object part = each.get();
+            if (part != null && seen.add(part)) {
+                to.accept(part);
+                if (trims) {
+                    // The consumer has just compared the part, unless it is large. A large one exceeds the limit.
+                    each.bytes = isLarge(part) ? Integer.MAX_VALUE : table.printedBytes();
+                }
+            }
+        }
+        if (trims) {
+            trim(contained, MAX_HANDED_OUT, MAX_CONTAINED_BYTES);
+        }
+    }
+
+    /** Returns the distinct parts of {@link #handedOut} as they were before trimming, and adds them to an empty set. */
+    private Deque<Object> snapshotOfHandedOut(boolean trims, Set<Object> seen) {
         synchronized (handedOut) {
             removeDuplicates(seen);
-            parts = new ArrayDeque<>(handedOut.size());
+            Deque<Object> parts = new ArrayDeque<>(handedOut.size());
             for (Entry each : handedOut) {
                 Object part = each.get();
                 if (part != null) {
@@ -363,23 +359,10 @@ public final class WatchList {
                 }
             }
             if (trims) {
-                trim(handedOut, MAX_HANDED_OUT, 0); // These entries have the size 0, so only their count is limited.
+                trim(handedOut, MAX_HANDED_OUT, /* maxBytes= */ 0); // These entries all have the size 0.
             }
             newest = handedOut.peekLast();
-        }
-        walk(parts, seen, table, to);
-        for (Entry each : contained) {
-            Object part = each.get();
-            if (part != null && seen.add(part)) {
-                to.accept(part);
-                if (trims) {
-                    // The consumer has just compared the part, unless it is large.
-                    each.bytes = isLarge(part) ? Integer.MAX_VALUE : table.printedBytes();
-                }
-            }
-        }
-        if (trims) {
-            trim(contained, MAX_HANDED_OUT, MAX_CONTAINED_BYTES);
+            return parts;
         }
     }
 
@@ -408,35 +391,23 @@ public final class WatchList {
         return !(part instanceof TrackedCollection) && Elements.count(part) > MAX_ELEMENTS;
     }
 
-    boolean hasHandedOut() {
-        return newest != null || !contained.isEmpty();
-    }
-
-    public boolean isEmpty() {
-        return !hasHandedOut() && arguments.isEmpty();
-    }
-
-    /** Returns whether this thread holds parts of any state. */
-    public static boolean isAnyHeldByThread() {
-        return HELD_BY_THREAD.get() != null;
-    }
-
-    /**
-     * Passes the parts that this thread holds to a consumer, with the keepers of their states. Then forgets them,
-     * unless the consumer has thrown.
-     */
-    public static void drainHeldByThread(BiConsumer<Object, Keeper> to) {
-        Deque<HeldEntry> held = HELD_BY_THREAD.get();
-        if (held != null) {
-            for (HeldEntry each : List.copyOf(held)) {
-                Object part = each.get();
-                Keeper owner = each.owner.get();
-                if (part != null && owner != null) {
-                    to.accept(part, owner);
-                }
-            }
-            HELD_BY_THREAD.remove();
+    /** Warns that calls do not compare a large part; once for each durable class and class of part. */
+    private void reportLarge(Object part) {
+        ObjectContext owner = binding.object();
+        if (!reportedLarge
+                && owner.store().isFirst(List.of(WatchList.class, owner.type().type(), part.getClass()))) {
+            owner.store()
+                    .report(
+                            StoreCode.LARGE_OBJECT_UNTRACKED,
+                            owner,
+                            part.getClass().getTypeName(),
+                            MAX_ELEMENTS);
         }
+        reportedLarge = true;
+    }
+
+    private static Set<Object> identitySet() {
+        return Collections.newSetFromMap(new IdentityHashMap<>());
     }
 
     // ---- removing entries
@@ -445,7 +416,7 @@ public final class WatchList {
      * Removes the objects that were handed out but that the last encoding did not reach: they are not in the state. The
      * parts that such an object contains, such as the elements of a returned copy, move to {@link #contained}.
      */
-    public void dropUnknown() {
+    public void removeUnknown() {
         Deque<Object> unknown = takeUnknown();
         if (unknown != null && table.compares()) {
             Set<Object> seen = identitySet();
@@ -465,13 +436,15 @@ public final class WatchList {
     private @Nullable Deque<Object> takeUnknown() {
         Deque<Object> unknown = null;
         synchronized (handedOut) {
-            for (int i = handedOut.size(); i > 0; i--) {
+            for (int i = handedOut.size(); i > 0; i--) { // Rotates the queue once, which preserves its order.
                 Entry each = handedOut.remove();
                 Object part = each.get();
                 if (part != null && table.isKnown(part)) {
                     handedOut.add(each);
                 } else if (part != null) {
-                    unknown = unknown == null ? new ArrayDeque<>() : unknown;
+                    if (unknown == null) {
+                        unknown = new ArrayDeque<>();
+                    }
                     unknown.add(part);
                 }
             }
@@ -509,49 +482,96 @@ public final class WatchList {
         }
     }
 
+    // ---- parts that calls no longer compare
+
     /** Schedules a background comparison if a part was evicted, unless each call compares all parts anyway. */
-    void scheduleIfDropped() {
+    void scheduleIfEvicted() {
         if (hasEvicted && !table.comparesLittle()) {
             binding.listener().partWatched();
         }
     }
 
     /** Leaves the evicted parts to checkpoints, so that calls no longer schedule a comparison. Needs no lock. */
-    void forgetDropped() {
+    void forgetEvicted() {
         hasEvicted = false;
     }
 
+    /** Runs one step of the background comparison, if one is needed or running. Returns whether more steps remain. */
+    boolean compareEvictedStep(PendingChanges pending) {
+        boolean hasWork = hasEvicted || (lateChanges != null && lateChanges.isComparing());
+        return hasWork && lateChanges().compareStep(pending);
+    }
+
     /**
-     * Runs one step of the background comparison, and returns whether more steps remain. The evicted parts are not
-     * recorded, so the steps cover all untracked parts of the table, from its end downwards.
+     * Returns a consumer for the changed parts that a checkpoint or a background comparison finds. The consumer warns
+     * about a part that is in none of the queues, because no call would have detected its change.
      */
-    boolean compareDroppedStep(PendingChanges pending) {
-        if (hasEvicted || uncomparedBelow > 0) {
-            int end = uncomparedBelow == 0 ? Integer.MAX_VALUE : uncomparedBelow;
-            Consumer<Object> warnIfUnwatched = lateChangeReporter();
-            // A part that calls have changed may have an outdated fingerprint. It is left to the checkpoint if a false
-            // report would be costly, or would make other copies of the object appear to differ.
-            boolean isReplayedOrCopied = binding.mode().replaysCalls()
-                    || binding.object().isMovable()
-                    || binding.object().hasReplicas();
-            Predicate<Object> skipped =
-                    part -> (isReplayedOrCopied || isLarge(part)) && pending.isChangedSinceFile(part);
-            uncomparedBelow = table.compareRange(Math.max(0, end - PARTS_PER_STEP), end, skipped, part -> {
-                // No warning for an array that is known to have changed: its fingerprint may just be outdated.
-                if (!pending.isChangedSinceFile(part) || !part.getClass().isArray()) {
-                    warnIfUnwatched.accept(part);
-                }
-                pending.foundOutside(part);
-            });
+    Consumer<Object> lateChangeReporter() {
+        // If each call compares all parts, no change is late.
+        return table.comparesLittle() ? any -> {} : lateChanges().reporter();
+    }
+
+    private LateChanges lateChanges() {
+        if (lateChanges == null) {
+            lateChanges = new LateChanges(this, table, binding);
         }
-        return uncomparedBelow > 0;
+        return lateChanges;
     }
 
-    private static Set<Object> identitySet() {
-        return Collections.newSetFromMap(new IdentityHashMap<>());
+    /** Adds the parts of all three queues to a set, with the untracked parts within the handed-out ones. */
+    void collectWatched(Set<Object> watched) {
+        arguments.forEach(each -> watched.add(each.get()));
+        forEachHandedOut(/* trims= */ false, watched::add);
     }
 
-    // ---- objects that may be parts
+    int additions() {
+        synchronized (handedOut) {
+            return additions;
+        }
+    }
+
+    // ---- the parts that this thread holds
+
+    /** Adds a part to {@link #HELD_BY_THREAD}, and has the listener schedule a comparison. */
+    private void noteHeldByThread(Object part) {
+        Deque<HeldEntry> held = HELD_BY_THREAD.get();
+        if (held == null) {
+            held = new ArrayDeque<>();
+            HELD_BY_THREAD.set(held);
+        }
+        if (held.isEmpty() || !held.getLast().refersTo(part)) {
+            while (held.size() >= MAX_PER_THREAD && HeldLocks.current() == null) { // Not in a transaction.
+                held.remove();
+            }
+            held.add(new HeldEntry(part, table.keeper()));
+        }
+        binding.listener().partWatched();
+    }
+
+    /** Returns whether this thread holds parts of any state. */
+    public static boolean isAnyHeldByThread() {
+        return HELD_BY_THREAD.get() != null;
+    }
+
+    /**
+     * Passes the parts that this thread holds to a consumer, with the keepers of their states. Then forgets them,
+     * unless the consumer has thrown.
+     */
+    public static void drainHeldByThread(BiConsumer<Object, Keeper> to) {
+        Deque<HeldEntry> held = HELD_BY_THREAD.get();
+        if (held != null) {
+            for (HeldEntry each : List.copyOf(held)) {
+                Object part = each.get();
+                Keeper owner = each.owner.get();
+                if (part != null && owner != null) {
+                    to.accept(part, owner);
+                }
+            }
+            HELD_BY_THREAD.remove();
+        }
+    }
+
+    // ---- objects that may be parts, and queries
 
     void addCandidate(Object object) {
         if (candidates == null) {
@@ -561,8 +581,16 @@ public final class WatchList {
     }
 
     /** Clears the candidates, because an encoding has now numbered all of them that are in the state. */
-    void dropCandidates() {
+    void clearCandidates() {
         candidates = null;
+    }
+
+    boolean hasHandedOut() {
+        return newest != null || !contained.isEmpty();
+    }
+
+    public boolean isEmpty() {
+        return !hasHandedOut() && arguments.isEmpty();
     }
 
     /** Returns whether a caller may hold an untracked part. */
@@ -576,72 +604,5 @@ public final class WatchList {
                 || table.isKnown(object)
                 || table.wasReplaced(object)
                 || (candidates != null && candidates.getIfPresent(object) != null);
-    }
-
-    // ---- warnings
-
-    private void reportLarge(Object part) {
-        ObjectContext owner = binding.object();
-        if (!reportedLarge
-                && owner.store().isFirst(List.of(WatchList.class, owner.type().type(), part.getClass()))) {
-            owner.store()
-                    .report(
-                            StoreCode.LARGE_OBJECT_UNTRACKED,
-                            owner,
-                            part.getClass().getTypeName(),
-                            MAX_ELEMENTS);
-        }
-        reportedLarge = true;
-    }
-
-    /**
-     * Returns a consumer for the changed parts that a checkpoint or a background comparison finds. The consumer warns
-     * about a part that is in none of the queues, because no call would have detected its change.
-     */
-    Consumer<Object> lateChangeReporter() {
-        if (lateReports == MAX_LATE_REPORTS || table.comparesLittle()) {
-            return any -> {};
-        }
-        Set<Object> watched = identitySet();
-        int[] additionsBefore = {0};
-        return part -> {
-            CommitView state = CommitView.of(table.keeper());
-            if (lateReports == MAX_LATE_REPORTS
-                    || (state != null && state.parts().isUsedWithoutLock(part))) {
-                return;
-            }
-            // Collect the queued parts only when a change is found, which is rare.
-            if (watched.isEmpty()) {
-                additionsBefore[0] = additions();
-                arguments.forEach(each -> watched.add(each.get()));
-                forEachHandedOut(/* trims= */ false, watched::add);
-            }
-            // If another thread has obtained a part meanwhile, the set is incomplete and proves nothing.
-            if (!watched.contains(part) && additionsBefore[0] == additions()) {
-                lateReports++;
-                reportLate(part);
-            }
-        };
-    }
-
-    private int additions() {
-        synchronized (handedOut) {
-            return additions;
-        }
-    }
-
-    /** Warns, once for each durable class and class of part, if a search finds the part still in the state. */
-    private void reportLate(Object part) {
-        ObjectContext owner = binding.object();
-        Object self = owner.object();
-        if (self != null
-                && table.reaches(self, part)
-                && owner.store().isFirst(List.of(owner.type().type(), part.getClass()))) {
-            owner.store()
-                    .report(
-                            StoreCode.CHANGE_DETECTED_LATE,
-                            owner,
-                            part.getClass().getTypeName());
-        }
     }
 }

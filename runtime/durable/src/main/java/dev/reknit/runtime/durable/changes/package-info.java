@@ -44,7 +44,7 @@
  *       It compares their fingerprints at the next call, or within seconds. It is bounded, so it misses a part that a
  *       caller keeps for long.
  *   <li><b>Fingerprints of all untracked parts.</b> {@code ObjectTable} compares them at each checkpoint, and in a small
- *       state at each call. Once the watch list has dropped a part, they are also compared in the background, seconds
+ *       state at each call. Once the watch list has evicted a part, they are also compared in the background, seconds
  *       after each call. That pass leaves a part to the checkpoint if calls have changed it too, and it is large or the
  *       object has other copies. Fingerprints miss reflective writes to tracked parts.
  *   <li><b>The audit.</b> {@code ReflectedWrites} compares the tracked parts as well. It runs at the final checkpoint,

@@ -260,7 +260,7 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
         }
         boolean wasWatched = endsComparisons && pin.cancelComparisons();
         if (wasWatched) {
-            journal.forCheckpoint().forgetDropped(); // Otherwise each later call would cause such a comparison.
+            journal.forCheckpoint().forgetEvicted(); // Otherwise each later call would cause such a comparison.
         }
         if (tryLogNow()) {
             return;

@@ -182,7 +182,7 @@ final class UnsavedPin {
         boolean[] isDone = {false};
         // Each step takes the lock again. The loop ends after the last step, or when the lock is not obtained.
         while (journal.betweenCalls(() -> {
-            isDone[0] = !object.isReady() || !journal.forCheckpoint().compareDroppedStep();
+            isDone[0] = !object.isReady() || !journal.forCheckpoint().compareEvictedStep();
             return !isDone[0];
         })) {}
         return isDone[0];

@@ -114,7 +114,7 @@ public final class CommandJournal extends CallJournal {
         }
         // Handed-out objects that still have no number are not parts of the state.
         if (anyNew) {
-            state.watchList().dropUnknown();
+            state.watchList().removeUnknown();
         }
     }
 

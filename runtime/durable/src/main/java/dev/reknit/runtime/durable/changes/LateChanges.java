@@ -1,0 +1,117 @@
+package dev.reknit.runtime.durable.changes;
+
+import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.encoding.ObjectTable;
+import dev.reknit.runtime.event.StoreCode;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Finds and reports the <i>late</i> changes of one durable object: writes to untracked parts that the {@link WatchList}
+ * has evicted or never had, and that calls therefore do not compare. A background comparison finds them, in steps, or
+ * else a checkpoint. Both pass them to a {@link #reporter}. Guarded by the object's lock.
+ */
+final class LateChanges {
+    /** The number of parts that a background comparison reads while calls wait. */
+    private static final int PARTS_PER_STEP = 1 << 10;
+
+    /** Limits the warnings, since each one searches the whole state. */
+    private static final int MAX_REPORTS = 3;
+
+    private final WatchList watchList;
+    private final ObjectTable table;
+    private final StateBinding binding;
+
+    /** The position in the table below which the running background comparison continues; 0 if none is running. */
+    private int uncomparedBelow;
+
+    /** The number of calls of {@link #warn}, whether or not they have logged anything. */
+    private int reports;
+
+    LateChanges(WatchList watchList, ObjectTable table, StateBinding binding) {
+        this.watchList = watchList;
+        this.table = table;
+        this.binding = binding;
+    }
+
+    // ---- the background comparison
+
+    boolean isComparing() {
+        return uncomparedBelow > 0;
+    }
+
+    /**
+     * Begins or continues the background comparison, and returns whether more steps remain. The evicted parts are not
+     * recorded, so the steps cover all untracked parts of the table, from its end downwards.
+     */
+    boolean compareStep(PendingChanges pending) {
+        int end = uncomparedBelow == 0 ? Integer.MAX_VALUE : uncomparedBelow;
+        Consumer<Object> warnIfUnwatched = watchList.lateChangeReporter();
+        // A part that calls have changed may have an outdated fingerprint. It is left to the checkpoint if a false
+        // report would be costly, or would make other copies of the object appear to differ.
+        boolean isReplayedOrCopied = binding.mode().replaysCalls()
+                || binding.object().isMovable()
+                || binding.object().hasReplicas();
+        Predicate<Object> skipped =
+                part -> (isReplayedOrCopied || WatchList.isLarge(part)) && pending.isChangedSinceFile(part);
+        uncomparedBelow = table.compareRange(Math.max(0, end - PARTS_PER_STEP), end, skipped, part -> {
+            // No warning for an array that is known to have changed: its fingerprint may just be outdated.
+            if (!pending.isChangedSinceFile(part) || !part.getClass().isArray()) {
+                warnIfUnwatched.accept(part);
+            }
+            pending.foundOutside(part);
+        });
+        return isComparing();
+    }
+
+    // ---- warnings
+
+    /** Returns a consumer for the changed parts that one comparison finds. It warns about those that are not watched. */
+    Consumer<Object> reporter() {
+        return reports == MAX_REPORTS ? any -> {} : new Reporter();
+    }
+
+    private final class Reporter implements Consumer<Object> {
+        /** The parts on the watch list. They are collected only when a change is found, which is rare. */
+        private final Set<Object> watched = Collections.newSetFromMap(new IdentityHashMap<>());
+
+        /** The count of the watch list's additions before {@link #watched} was collected. */
+        private int additionsBefore;
+
+        @Override
+        public void accept(Object part) {
+            CommitView state = CommitView.of(table.keeper());
+            if (reports == MAX_REPORTS || (state != null && state.parts().isUsedWithoutLock(part))) {
+                return;
+            }
+            if (watched.isEmpty()) {
+                additionsBefore = watchList.additions();
+                watchList.collectWatched(watched);
+            }
+            // If another thread has obtained a part meanwhile, the set is incomplete and proves nothing.
+            if (!watched.contains(part) && additionsBefore == watchList.additions()) {
+                reports++;
+                warn(part);
+            }
+        }
+    }
+
+    /** Warns, once for each durable class and class of part, if a search finds the part still in the state. */
+    private void warn(Object part) {
+        ObjectContext owner = binding.object();
+        Object self = owner.object();
+        if (self != null
+                && table.reaches(self, part)
+                && owner.store().isFirst(List.of(owner.type().type(), part.getClass()))) {
+            owner.store()
+                    .report(
+                            StoreCode.CHANGE_DETECTED_LATE,
+                            owner,
+                            part.getClass().getTypeName());
+        }
+    }
+}
