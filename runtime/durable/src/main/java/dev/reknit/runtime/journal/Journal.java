@@ -59,8 +59,10 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class Journal {
-    private final ObjectLog log;
+    /** The value of {@link #declaredClassCount} if a self-contained declaration must precede the next entry. */
+    private static final int UNDECLARED = -1;
 
+    private final ObjectLog log;
     private final LogIndex index;
     private final String name;
     private final @Nullable String key;
@@ -87,13 +89,13 @@ public final class Journal {
     /** The last call that was not nested in another scope, kept for reuse. */
     private @Nullable CommandCall outermost;
 
-    /**
-     * The number of argument classes that the journal has declared; -1 if a declaration must precede the next entry.
-     */
-    private int declaredClassCount = -1;
+    /** The number of argument classes that the journal has declared, or {@link #UNDECLARED}. */
+    private int declaredClassCount = UNDECLARED;
 
     /** The time zone and locales of the last declaration; null until a call has read them. */
     private @Nullable Region region;
+
+    // The state of a replay, which replayNext sets.
 
     /** Whether the next call on this thread is a replay. */
     private boolean replaying;
@@ -133,40 +135,7 @@ public final class Journal {
         this.methods = methods;
     }
 
-    /** Returns the records of the object, whichever way it logs its calls. */
-    public ObjectLog log() {
-        return log;
-    }
-
-    // ---- recovery and checkpoints
-
-    /** Returns the object's number, which is its id in the journal; 0 if it was never declared. */
-    public long number() {
-        return log.number();
-    }
-
-    /** Returns the position of the object's last record; 0 if there is none. */
-    public long last() {
-        return log.last();
-    }
-
-    /**
-     * Assigns all records so far to the last call, so that {@link #awaitCall} waits for them too. Called after the
-     * effects of a command were logged behind its entry, because its replay might differ.
-     */
-    public void belongsToCall() {
-        lastRecordOfCall = last();
-    }
-
-    /** Returns the hash of the calls so far. */
-    public long hash() {
-        return log.hash();
-    }
-
-    /** Returns how many calls this instance has appended. */
-    public long calls() {
-        return calls;
-    }
+    // ---- recovery, opening and closing
 
     /**
      * Continues from a recovered state, and replays the calls after it.
@@ -283,6 +252,8 @@ public final class Journal {
         return log.isClosed();
     }
 
+    // ---- checkpoints
+
     /** Notes a checkpoint file. The journal before it may be pruned, so the object must be declared again. */
     public void cut() {
         log.cut();
@@ -308,7 +279,7 @@ public final class Journal {
         log.forgetBefore(position);
     }
 
-    // ---- calls
+    // ---- new commands, in the order of their steps
 
     /**
      * Begins a call.
@@ -322,12 +293,12 @@ public final class Journal {
             return null;
         }
 
-        if (!current.isFollowedBy(this)) { // A standby replica appends nothing, so its journal need not be open.
+        if (!current.isOnStandby(this)) { // A standby replica appends nothing, so its journal need not be open.
             log.checkOpen(method);
         }
         // In a call that several replicas execute, derive the inputs from that call's, so that all get the same.
-        RecordedInputs shared = current.shared();
-        return shared == null ? buffers().inputs.renew(Digest.mix(buffers().seed, calls)) : shared.next();
+        RecordedInputs repeated = current.repetitionInputs();
+        return repeated == null ? buffers().inputs.renew(Digest.mix(buffers().seed, calls)) : repeated.next();
     }
 
     /**
@@ -346,52 +317,6 @@ public final class Journal {
     /** Keeps a call object for reuse. */
     public void outermost(CommandCall call) {
         outermost = call;
-    }
-
-    /** Returns whether the call that is beginning is a replay, and clears the flag. */
-    public boolean takeReplaying() {
-        boolean wasReplaying = replaying;
-        replaying = false;
-        return wasReplaying;
-    }
-
-    /**
-     * Lets the undo log copy those arguments of the replayed call that are parts of the state, as {@link Identities}
-     * did for the original call.
-     */
-    public void reachReplayed(UndoLog log) {
-        for (Object each : replayedParts) {
-            UndoLog.reachElement(each, log);
-        }
-        replayedParts = List.of();
-    }
-
-    /** Makes the next call the replay of an entry. {@code parts} are its arguments that belong to the state. */
-    public void replayNext(Entry entry, Collection<Object> parts) {
-        replaying = true;
-        replayedParts = parts;
-        usesFirstFormat = !entry.returned();
-        rolledBack = false;
-    }
-
-    /** Returns whether the application has shut down cleanly after a position. */
-    public boolean hasEndedWellAfter(long position) {
-        return index.hasEndedWellAfter(position);
-    }
-
-    /** Returns whether the running call is hashed as in the first format of the journal. */
-    public boolean isOfFirstVersion() {
-        return usesFirstFormat;
-    }
-
-    /** Returns whether the replayed call was rolled back. */
-    public boolean wasTakenBack() {
-        return rolledBack;
-    }
-
-    /** Notes that the replayed call was rolled back. */
-    public void takenBack() {
-        rolledBack = true;
     }
 
     /** Returns the writer for the arguments of the next entry. */
@@ -430,6 +355,17 @@ public final class Journal {
         }
     }
 
+    /** Returns the objects reachable from the arguments of the prepared call, except the parts of the state. */
+    public List<Object> given() {
+        CommandBuffers call = buffers();
+        return call.identities.without(call.arguments.objects());
+    }
+
+    /** Returns the digest of the call that returned last. */
+    public Done lastDone() {
+        return buffers().done;
+    }
+
     /**
      * Appends the entry of the prepared call, after it has returned and {@linkplain #lastDone its digest} was computed.
      *
@@ -461,6 +397,60 @@ public final class Journal {
         }
     }
 
+    /** Counts an appended entry, and adds its position to the index. */
+    private void noteCall(long position) {
+        calls++;
+        log.logged().called(position);
+    }
+
+    /** Adds the last call to the hash. */
+    public void keepDone() {
+        hash(buffers().done.after());
+    }
+
+    /**
+     * Assigns all records so far to the last call, so that {@link #awaitCall} waits for them too. Called after the
+     * effects of a command were logged behind its entry, because its replay might differ.
+     */
+    public void belongsToCall() {
+        lastRecordOfCall = last();
+    }
+
+    /**
+     * Waits until the entry of a call is as durable as its method requires.
+     *
+     * @throws StoreException if the store fails first
+     */
+    public void awaitCall(long position, JournaledMethod method) {
+        log.awaitCall(Math.max(position, lastRecordOfCall), method);
+    }
+
+    /** Appends a record that cancels the one at a position, and returns its own position. */
+    public long abort(long entry) {
+        return log.abort(entry);
+    }
+
+    /** Appends a declaration with the methods, the region, and the argument classes that are not yet declared. */
+    private void declare() {
+        CommandBuffers call = buffers();
+        int known = declaredClasses();
+        log.declare(
+                Declaration.of(number(), /* isAnew= */ known == UNDECLARED, name, key, methods, region),
+                call.arguments.describe(Math.max(known, 0)));
+        declaredClassCount = call.arguments.classes();
+    }
+
+    /**
+     * Returns the number of declared classes. First resets it if a state was saved since the last declaration,
+     * because a replay starts after that state and would miss the declaration.
+     */
+    private int declaredClasses() {
+        if (log.takeNeedsMethodDeclaration()) {
+            declaredClassCount = UNDECLARED;
+        }
+        return declaredClassCount;
+    }
+
     private CommandBuffers buffers() {
         CommandBuffers known = buffers;
         if (known == null) {
@@ -473,71 +463,84 @@ public final class Journal {
         return known;
     }
 
-    /** Counts an appended entry, and adds its position to the index. */
-    private void noteCall(long position) {
-        calls++;
-        log.logged().called(position);
+    // ---- replayed commands, in the order of their steps
+
+    /** Makes the next call the replay of an entry. {@code parts} are its arguments that belong to the state. */
+    public void replayNext(Entry entry, Collection<Object> parts) {
+        replaying = true;
+        replayedParts = parts;
+        usesFirstFormat = !entry.returned();
+        rolledBack = false;
     }
 
-    /** Returns an exception of the same kind, with a text prepended to its message. */
-    public static StoreException told(String what, StoreException why) {
-        return ObjectLog.withContext(what, why);
-    }
-
-    /**
-     * Waits until the entry of a call is as durable as its method requires.
-     *
-     * @throws StoreException if the store fails first
-     */
-    public void awaitCall(long position, JournaledMethod method) {
-        log.awaitCall(Math.max(position, lastRecordOfCall), method);
-    }
-
-    /** Returns the objects reachable from the arguments of the prepared call, except the parts of the state. */
-    public List<Object> given() {
-        CommandBuffers call = buffers();
-        return call.identities.without(call.arguments.objects());
-    }
-
-    /** Appends a declaration with the methods, the region, and the argument classes that are not yet declared. */
-    private void declare() {
-        CommandBuffers call = buffers();
-        int known = declaredClasses();
-        log.declare(
-                Declaration.of(number(), /* isAnew= */ known < 0, name, key, methods, region),
-                call.arguments.describe(Math.max(known, 0)));
-        declaredClassCount = call.arguments.classes();
+    /** Returns whether the call that is beginning is a replay, and clears the flag. */
+    public boolean takeReplaying() {
+        boolean wasReplaying = replaying;
+        replaying = false;
+        return wasReplaying;
     }
 
     /**
-     * Returns the number of declared classes. First resets it to -1 if a state was saved since the last declaration,
-     * because a replay starts after that state and would miss the declaration.
+     * Lets the undo log copy those arguments of the replayed call that are parts of the state, as {@link Identities}
+     * did for the original call.
      */
-    private int declaredClasses() {
-        if (log.takeNeedsMethodDeclaration()) {
-            declaredClassCount = -1;
+    public void reachReplayed(UndoLog log) {
+        for (Object each : replayedParts) {
+            UndoLog.reachElement(each, log);
         }
-        return declaredClassCount;
+        replayedParts = List.of();
     }
 
-    /** Appends a record that cancels the one at a position, and returns its own position. */
-    public long abort(long entry) {
-        return log.abort(entry);
+    /** Returns whether the running call is hashed as in the first format of the journal. */
+    public boolean isOfFirstVersion() {
+        return usesFirstFormat;
+    }
+
+    /** Notes that the replayed call was rolled back. */
+    public void takenBack() {
+        rolledBack = true;
+    }
+
+    /** Returns whether the replayed call was rolled back. */
+    public boolean wasTakenBack() {
+        return rolledBack;
+    }
+
+    /** Returns whether the application has shut down cleanly after a position. */
+    public boolean hasEndedWellAfter(long position) {
+        return index.hasEndedWellAfter(position);
+    }
+
+    // ---- accessors
+
+    /** Returns the records of the object, whichever way it logs its calls. */
+    public ObjectLog log() {
+        return log;
+    }
+
+    /** Returns the object's number, which is its id in the journal; 0 if it was never declared. */
+    public long number() {
+        return log.number();
+    }
+
+    /** Returns the position of the object's last record; 0 if there is none. */
+    public long last() {
+        return log.last();
+    }
+
+    /** Returns how many calls this instance has appended. */
+    public long calls() {
+        return calls;
+    }
+
+    /** Returns the hash of the calls so far. */
+    public long hash() {
+        return log.hash();
     }
 
     /** Sets the hash of the calls so far. */
     public void hash(long now) {
         log.hash(now);
-    }
-
-    /** Adds the last call to the hash. */
-    public void keepDone() {
-        hash(buffers().done.after());
-    }
-
-    /** Returns the digest of the call that returned last. */
-    public Done lastDone() {
-        return buffers().done;
     }
 
     Store store() {
@@ -546,6 +549,11 @@ public final class Journal {
 
     public JournaledMethods methods() {
         return methods;
+    }
+
+    /** Returns an exception of the same kind, with a text prepended to its message. */
+    public static StoreException told(String what, StoreException why) {
+        return ObjectLog.withContext(what, why);
     }
 
     /** Names the object for messages: {@code OrderBook "main"}. */

@@ -147,7 +147,9 @@ public final class LogIndex implements RecordReader {
 
     /** Assigns a name and key to the object with the given number, and returns the object. */
     public synchronized LoggedObject name(long number, String name, @Nullable String key) {
-        lastName = name.equals(lastName) ? lastName : name.intern();
+        if (!name.equals(lastName)) {
+            lastName = name.intern();
+        }
         Named named = new Named(lastName, key);
         LoggedObject object = findOrAdd(number);
         if (!named.equals(object.named())) {
@@ -200,19 +202,24 @@ public final class LogIndex implements RecordReader {
     public void unit(long position, UnitRecord record) {
         if (record.kind().isKept()) {
             for (UnitRecord.Part each : record.parts()) {
-                LoggedObject object = objects.get(each.object());
-                if (object != null) {
-                    if (record.removed().contains(each.object())) {
-                        pendingRemovals.put(each.object(), each.position());
-                    }
-                    object.decided(
-                            position,
-                            each.position(),
-                            record.parts().size() > 1 || !record.stores().isEmpty());
-                }
+                noteCommitted(position, record, each);
             }
         }
         units.note(position, record);
+    }
+
+    /** Notes that the record at a position commits the logged changes of one object, or its removal. */
+    private void noteCommitted(long position, UnitRecord record, UnitRecord.Part changes) {
+        LoggedObject object = objects.get(changes.object());
+        if (object == null) {
+            return;
+        }
+        if (record.removed().contains(changes.object())) {
+            pendingRemovals.put(changes.object(), changes.position());
+        }
+        boolean hasOtherParticipants =
+                record.parts().size() > 1 || !record.stores().isEmpty();
+        object.decided(position, changes.position(), hasOtherParticipants);
     }
 
     /** Returns the transactions that have other participants. */
@@ -374,10 +381,13 @@ public final class LogIndex implements RecordReader {
 
     /** Returns up to {@code limit} declared objects that follow {@code previous} in the order of name and key. */
     public synchronized List<Named> after(Named previous, int limit) {
-        sortedNames = sortedNames == null ? new TreeSet<>(numbers.keySet()) : sortedNames;
+        if (sortedNames == null) {
+            sortedNames = new TreeSet<>(numbers.keySet());
+        }
         List<Named> page = new ArrayList<>();
-        for (Iterator<Named> rest = sortedNames.tailSet(previous, false).iterator();
-                page.size() < limit && rest.hasNext(); ) {
+        Iterator<Named> rest =
+                sortedNames.tailSet(previous, /* inclusive= */ false).iterator();
+        while (page.size() < limit && rest.hasNext()) {
             page.add(rest.next());
         }
         return page;

@@ -71,6 +71,8 @@ public final class LoggedObject {
         this.number = number;
     }
 
+    // ---- adding and forgetting records
+
     synchronized void declared(long position) {
         isWhole |= position == number; // An object's number is the position of its first declaration.
         addPosition(position);
@@ -88,7 +90,9 @@ public final class LoggedObject {
 
     @GuardedBy("this")
     private void noteAbort(long position, long target) {
-        aborted = aborted == null ? new TreeMap<>() : aborted;
+        if (aborted == null) {
+            aborted = new TreeMap<>();
+        }
         aborted.put(target, position);
     }
 
@@ -97,21 +101,30 @@ public final class LoggedObject {
      * end at the earlier position {@code spilledAt}; otherwise that is 0. A {@code base} of 0 means a full state.
      */
     synchronized void committed(long position, long spilledAt, long base, boolean isOfCall, int objects) {
-        calls += isOfCall ? 1 : 0;
-        if (spilledAt != 0) {
-            decided(position, spilledAt, objects > 1);
-        } else {
-            lastCheckpoint = position;
-            lastImage = base == 0 ? position : lastImage;
-            lastUnit = objects > 1 ? position : lastUnit;
-            addPosition(position);
+        if (isOfCall) {
+            calls++;
         }
+        boolean hasOtherParticipants = objects > 1;
+        if (spilledAt != 0) {
+            decided(position, spilledAt, hasOtherParticipants);
+            return;
+        }
+        lastCheckpoint = position;
+        if (base == 0) {
+            lastImage = position;
+        }
+        if (hasOtherParticipants) {
+            lastUnit = position;
+        }
+        addPosition(position);
     }
 
     /** Notes a part of a logged checkpoint. Its last part completes it, unless a later record has to commit it. */
     synchronized void checkpointed(long position, LoggedPart part) {
         if (part.isLast() && part.ofUnit()) {
-            undecided = undecided == null ? new TreeSet<>() : undecided;
+            if (undecided == null) {
+                undecided = new TreeSet<>();
+            }
             undecided.add(position);
         } else if (part.isLast()) {
             lastCheckpoint = position;
@@ -123,7 +136,9 @@ public final class LoggedObject {
     synchronized void decided(long position, long checkpoint, boolean hasOtherParticipants) {
         if (undecided != null && undecided.remove(checkpoint)) {
             lastCheckpoint = checkpoint;
-            lastUnit = hasOtherParticipants ? position : lastUnit;
+            if (hasOtherParticipants) {
+                lastUnit = position;
+            }
             addPosition(position);
         }
     }
@@ -142,6 +157,24 @@ public final class LoggedObject {
         }
         LAST.lazySet(this, Math.max(last, position));
     }
+
+    /** Forgets the abort records up to a position, before which the journal will not be read again. */
+    public synchronized void forgetBefore(long position) {
+        if (aborted != null) {
+            aborted.values().removeIf(abortPosition -> abortPosition <= position);
+        }
+    }
+
+    /** Forgets the records up to a position, which are pruned or packed. */
+    public synchronized void discardUpTo(long position) {
+        positions.removeUpTo(position);
+        isWhole &= number > position;
+        if (undecided != null) {
+            undecided.headSet(position, true).clear();
+        }
+    }
+
+    // ---- queries
 
     /**
      * Reads this object's records after position {@code after}, up to position {@code until}. The records must be
@@ -245,22 +278,6 @@ public final class LoggedObject {
      */
     public synchronized long undecidedUpTo(long position) {
         return undecided == null ? 0 : Objects.requireNonNullElse(undecided.floor(position), 0L);
-    }
-
-    /** Forgets the abort records up to a position, before which the journal will not be read again. */
-    public synchronized void forgetBefore(long position) {
-        if (aborted != null) {
-            aborted.values().removeIf(abortPosition -> abortPosition <= position);
-        }
-    }
-
-    /** Forgets the records up to a position, which are pruned or packed. */
-    public synchronized void discardUpTo(long position) {
-        positions.removeUpTo(position);
-        isWhole &= number > position;
-        if (undecided != null) {
-            undecided.headSet(position, true).clear();
-        }
     }
 
     /** Returns whether any record of this object is marked as void. */

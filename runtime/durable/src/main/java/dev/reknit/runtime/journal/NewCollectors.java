@@ -32,7 +32,7 @@ public final class NewCollectors {
     @SuppressWarnings("unchecked")
     public static <T, A, R> Collector<T, A, R> tracked(Collector<T, A, R> plain) {
         // Only a call that may be replayed has a moment, which is its recorded time and randomness.
-        Supplier<?> tracked = CurrentCall.moment() == null
+        Supplier<?> tracked = CurrentCall.inputsOfThread() == null
                 ? trackedEquivalent(plain.supplier().get().getClass())
                 : null;
         return tracked == null

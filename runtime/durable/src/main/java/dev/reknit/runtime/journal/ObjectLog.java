@@ -71,6 +71,8 @@ public final class ObjectLog {
         this.key = key;
     }
 
+    // ---- accepting and rejecting calls
+
     /** Continues from a recovered state; {@code records} is null if the store has no log record of the object. */
     void resume(long knownNumber, @Nullable LoggedObject records, long knownHash) {
         number = knownNumber != 0 ? knownNumber : index.numberOf(name, key);
@@ -91,32 +93,51 @@ public final class ObjectLog {
         return closedReason != null;
     }
 
-    /** Returns the hash of the calls that were logged as commands. Each saved state carries it. */
-    public long hash() {
-        return hash;
+    /**
+     * Checks that calls are accepted.
+     *
+     * @throws IllegalStateException with the reason, if they are not
+     */
+    public void checkOpen(JournaledMethod method) {
+        String why = closedReason;
+        if (why != null) {
+            throw new IllegalStateException(method + " on " + this + " cannot be called: " + why);
+        }
     }
 
-    void hash(long now) {
-        hash = now;
+    /**
+     * Rejects a call before its body runs if the store has failed and rejects records. A failed store may instead
+     * discard records, so this method appends a declaration to find out which of the two it does.
+     */
+    public void checkWritable(JournaledMethod method) {
+        try {
+            store().checkAvailable();
+        } catch (StoreException outage) {
+            throw notMade(method, outage);
+        }
+        if (!inMemoryOnly && store().failure() != null) {
+            try {
+                declareIdentity();
+            } catch (StoreException unwritten) {
+                throw notMade(method, unwritten);
+            }
+            inMemoryOnly = true; // The failed store has accepted the declaration, so it discards records.
+        }
     }
 
-    /** Returns the maximum length of a record's data. */
-    public int maxRecordBytes() {
-        return maxRecordBytes;
+    /** Returns the failure of a call whose record could not be appended. */
+    public StoreException notMade(JournaledMethod method, StoreException why) {
+        return withContext(method + " on " + this + " had no effect, since it cannot be written to the journal: ", why);
     }
 
-    /** Notes a checkpoint file. The journal before it may be pruned, so the object is declared again. */
-    public void cut() {
-        needsMethodDeclaration = true;
-        isDeclared = false;
+    /** Returns an exception of the same kind, with the given text prepended to its message. */
+    public static StoreException withContext(String what, StoreException why) {
+        return why instanceof StoreFailedException
+                ? new StoreFailedException(what + why.getMessage(), why)
+                : new StoreException(what + why.getMessage(), why);
     }
 
-    /** Returns whether the next command must declare its methods and classes again, and clears the flag. */
-    boolean takeNeedsMethodDeclaration() {
-        boolean was = needsMethodDeclaration;
-        needsMethodDeclaration = false;
-        return was;
-    }
+    // ---- declarations
 
     /** Returns the object's number, after declaring the object if necessary. */
     public long declared() {
@@ -145,28 +166,66 @@ public final class ObjectLog {
         isDeclared = true;
     }
 
-    /**
-     * Rejects a call before its body runs if the store has failed and rejects records. A failed store may instead
-     * discard records, so this method appends a declaration to find out which of the two it does.
-     */
-    public void checkWritable(JournaledMethod method) {
-        try {
-            store().checkAvailable();
-        } catch (StoreException outage) {
-            throw notMade(method, outage);
-        }
-        if (!inMemoryOnly && store().failure() != null) {
-            try {
-                declareIdentity();
-            } catch (StoreException unwritten) {
-                throw notMade(method, unwritten);
-            }
-            inMemoryOnly = true; // The failed store has accepted the declaration, so it discards records.
-        }
+    /** Notes a checkpoint file. The journal before it may be pruned, so the object is declared again. */
+    public void cut() {
+        needsMethodDeclaration = true;
+        isDeclared = false;
     }
 
-    LoggedObject logged() {
-        return Objects.requireNonNull(logged);
+    /** Returns whether the next command must declare its methods and classes again, and clears the flag. */
+    boolean takeNeedsMethodDeclaration() {
+        boolean was = needsMethodDeclaration;
+        needsMethodDeclaration = false;
+        return was;
+    }
+
+    // ---- appending and indexing
+
+    /**
+     * Appends a checkpoint of the object, which must be {@link #declared}, and returns the position of its last part.
+     * The next command declares its methods and classes again.
+     *
+     * @param types the types of the checkpoint's records
+     * @param records their data, which is split where it exceeds the journal's maximum
+     * @param ofUnit whether the checkpoint counts only if an atomic unit commits
+     * @throws StoreException if it cannot be appended
+     */
+    public long checkpoint(List<Integer> types, List<byte[]> records, boolean ofUnit) {
+        int maxChunkBytes = maxRecordBytes - LoggedPart.BYTES;
+        long last = 0;
+        for (int i = 0; i < records.size(); i++) {
+            byte[] record = records.get(i);
+            int from = 0;
+            do {
+                int at = from;
+                int length = Math.min(maxChunkBytes, record.length - at);
+                boolean isFirst = i == 0 && at == 0;
+                boolean isLast = i == records.size() - 1 && at + length == record.length;
+                boolean continuesRecord = at > 0;
+                LoggedPart part = new LoggedPart(number, isFirst, isLast, continuesRecord, ofUnit, types.get(i));
+                last = append(
+                        RecordType.CHECKPOINT,
+                        to -> {
+                            part.write(to);
+                            to.put(record, at, length);
+                        },
+                        position -> logged().checkpointed(position, part));
+                from += length;
+            } while (from < record.length);
+        }
+        needsMethodDeclaration = true;
+        return last;
+    }
+
+    /** Appends a record that cancels a call or a logged checkpoint, and returns its position. */
+    public long abort(long entry) {
+        return append(
+                RecordType.ABORT, to -> writeAbort(to, entry), position -> index.aborted(logged(), position, entry));
+    }
+
+    private void writeAbort(ByteBuffer to, long entry) {
+        to.putLong(number);
+        to.putLong(entry);
     }
 
     /** Appends a record and indexes it, without waiting until it is durable. Returns its position. */
@@ -198,65 +257,6 @@ public final class ObjectLog {
     }
 
     /**
-     * Waits until the record of a call is as durable as its method requires.
-     *
-     * @throws StoreException if the store fails first; the outcome is unknown then
-     */
-    public void awaitCall(long position, JournaledMethod method) {
-        try {
-            await(position, method.durability());
-        } catch (StoreException notDurable) {
-            throw withContext(
-                    method + " on " + this + " was executed, but it is not known whether it is durable: ", notDurable);
-        }
-    }
-
-    /** Returns the object's number in the journal; 0 if it was never declared. */
-    public long number() {
-        return number;
-    }
-
-    /** Returns the position of the object's last record; 0 if the object has no record. */
-    public long last() {
-        return logged == null ? 0 : logged.last();
-    }
-
-    /**
-     * Appends a checkpoint of the object, which must be {@link #declared}, and returns the position of its last part.
-     * The next command declares its methods and classes again.
-     *
-     * @param types the types of the checkpoint's records
-     * @param records their data, which is split where it exceeds the journal's maximum
-     * @param ofUnit whether the checkpoint counts only if an atomic unit commits
-     * @throws StoreException if it cannot be appended
-     */
-    public long checkpoint(List<Integer> types, List<byte[]> records, boolean ofUnit) {
-        int maxChunkBytes = maxRecordBytes - LoggedPart.BYTES;
-        long last = 0;
-        for (int i = 0; i < records.size(); i++) {
-            byte[] record = records.get(i);
-            int from = 0;
-            do {
-                int at = from;
-                int length = Math.min(maxChunkBytes, record.length - at);
-                boolean isLast = i == records.size() - 1 && at + length == record.length;
-                // The flags: first and last part of the checkpoint, and whether the part continues a split record.
-                LoggedPart part = new LoggedPart(number, i == 0 && at == 0, isLast, at > 0, ofUnit, types.get(i));
-                last = append(
-                        RecordType.CHECKPOINT,
-                        to -> {
-                            part.write(to);
-                            to.put(record, at, length);
-                        },
-                        position -> logged().checkpointed(position, part));
-                from += length;
-            } while (from < record.length);
-        }
-        needsMethodDeclaration = true;
-        return last;
-    }
-
-    /**
      * Returns the position from which the index may lack records of the object; 0 if the index contains all of the
      * object's durable records.
      */
@@ -274,39 +274,20 @@ public final class ObjectLog {
         }
     }
 
-    /** Appends a record that cancels a call or a logged checkpoint, and returns its position. */
-    public long abort(long entry) {
-        return append(
-                RecordType.ABORT, to -> writeAbort(to, entry), position -> index.aborted(logged(), position, entry));
-    }
-
-    private void writeAbort(ByteBuffer to, long entry) {
-        to.putLong(number);
-        to.putLong(entry);
-    }
-
-    /** Returns an exception of the same kind, with the given text prepended to its message. */
-    public static StoreException withContext(String what, StoreException why) {
-        return why instanceof StoreFailedException
-                ? new StoreFailedException(what + why.getMessage(), why)
-                : new StoreException(what + why.getMessage(), why);
-    }
+    // ---- waiting
 
     /**
-     * Checks that calls are accepted.
+     * Waits until the record of a call is as durable as its method requires.
      *
-     * @throws IllegalStateException with the reason, if they are not
+     * @throws StoreException if the store fails first; the outcome is unknown then
      */
-    public void checkOpen(JournaledMethod method) {
-        String why = closedReason;
-        if (why != null) {
-            throw new IllegalStateException(method + " on " + this + " cannot be called: " + why);
+    public void awaitCall(long position, JournaledMethod method) {
+        try {
+            await(position, method.durability());
+        } catch (StoreException notDurable) {
+            throw withContext(
+                    method + " on " + this + " was executed, but it is not known whether it is durable: ", notDurable);
         }
-    }
-
-    /** Returns the failure of a call whose record could not be appended. */
-    public StoreException notMade(JournaledMethod method, StoreException why) {
-        return withContext(method + " on " + this + " had no effect, since it cannot be written to the journal: ", why);
     }
 
     /**
@@ -318,6 +299,36 @@ public final class ObjectLog {
         if (durability != Durability.ASYNC) {
             store().awaitDurable(position, durability);
         }
+    }
+
+    // ---- accessors
+
+    /** Returns the object's number in the journal; 0 if it was never declared. */
+    public long number() {
+        return number;
+    }
+
+    /** Returns the position of the object's last record; 0 if the object has no record. */
+    public long last() {
+        return logged == null ? 0 : logged.last();
+    }
+
+    /** Returns the hash of the calls that were logged as commands. Each saved state carries it. */
+    public long hash() {
+        return hash;
+    }
+
+    void hash(long now) {
+        hash = now;
+    }
+
+    /** Returns the maximum length of a record's data. */
+    public int maxRecordBytes() {
+        return maxRecordBytes;
+    }
+
+    LoggedObject logged() {
+        return Objects.requireNonNull(logged);
     }
 
     Store store() {

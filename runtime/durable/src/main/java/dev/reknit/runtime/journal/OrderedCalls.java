@@ -246,17 +246,9 @@ public final class OrderedCalls {
         UuidSecret secret = bytes.getInt(0) == SECRET ? UuidSecret.read(bytes.position(Integer.BYTES)) : null;
         try (DataInputStream from =
                 new DataInputStream(new ByteArrayInputStream(call, bytes.position(), bytes.remaining()))) {
-            EntryInvoker invoker = lastInvoker.read(
-                    call,
-                    from,
-                    in -> invokers.computeIfAbsent(
-                            readHead(in), declared -> EntryInvoker.of(declared, journal.methods())));
+            EntryInvoker invoker = lastInvoker.read(call, from, this::readInvoker);
             long seed = from.readLong();
-            Region region = lastRegion.read(
-                    call,
-                    from,
-                    in -> new Region(
-                            in.readUTF(), Locale.forLanguageTag(in.readUTF()), Locale.forLanguageTag(in.readUTF())));
+            Region region = lastRegion.read(call, from, OrderedCalls::readRegion);
             JournaledMethod method = Replay.method(/* position= */ 0, invoker);
             @Nullable Object[] arguments = readArguments(call, from, invoker);
             given.accept(arguments);
@@ -268,17 +260,8 @@ public final class OrderedCalls {
         }
     }
 
-    /**
-     * Returns whether the arguments of the last {@link #run} had exactly the fields of this version of the application.
-     */
-    @Internal
-    public boolean hasReadAllArguments() {
-        return !Objects.requireNonNull(lastClasses.value).hasSkippedField();
-    }
-
-    /** Notes that the object has loaded a saved state, with the hash of the calls up to that state. */
-    public void goOnFrom(long hash) {
-        journal.hash(hash);
+    private EntryInvoker readInvoker(DataInputStream from) throws IOException {
+        return invokers.computeIfAbsent(readHead(from), declared -> EntryInvoker.of(declared, journal.methods()));
     }
 
     private static DeclaredMethod readHead(DataInputStream from) throws IOException {
@@ -290,6 +273,13 @@ public final class OrderedCalls {
             parameters.add(from.readUTF());
         }
         return new DeclaredMethod(name, version, signature, parameters);
+    }
+
+    private static Region readRegion(DataInputStream from) throws IOException {
+        String zone = from.readUTF();
+        Locale locale = Locale.forLanguageTag(from.readUTF());
+        Locale format = Locale.forLanguageTag(from.readUTF());
+        return new Region(zone, locale, format);
     }
 
     private @Nullable Object[] readArguments(byte[] call, DataInputStream from, EntryInvoker invoker)
@@ -310,9 +300,13 @@ public final class OrderedCalls {
 
     private CallDecoding readClasses(DataInputStream from) throws IOException {
         CallDecoding decoding = new CallDecoding(types);
-        int first = from.readInt();
-        FieldNotes notes = first == NOTES ? new FieldNotes(from.readUTF()) : FieldNotes.NONE;
-        byte[] described = from.readNBytes(first == NOTES ? from.readInt() : first);
+        FieldNotes notes = FieldNotes.NONE;
+        int length = from.readInt();
+        if (length == NOTES) {
+            notes = new FieldNotes(from.readUTF());
+            length = from.readInt();
+        }
+        byte[] described = from.readNBytes(length);
         notes.check(List.of(described), types);
         decoding.classes(described);
         return decoding;
@@ -350,6 +344,19 @@ public final class OrderedCalls {
                     outcome.failure());
         }
         return outcome;
+    }
+
+    /**
+     * Returns whether the arguments of the last {@link #run} had exactly the fields of this version of the application.
+     */
+    @Internal
+    public boolean hasReadAllArguments() {
+        return !Objects.requireNonNull(lastClasses.value).hasSkippedField();
+    }
+
+    /** Notes that the object has loaded a saved state, with the hash of the calls up to that state. */
+    public void goOnFrom(long hash) {
+        journal.hash(hash);
     }
 
     /** A part of a call that is decoded only if its bytes differ from the previous call's. Not thread-safe. */

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The methods that woven code calls instead of the JDK's sources of time, randomness, time zone and locale. Within a
- * call that may be replayed, they return the recorded values ({@code CurrentCall.moment()}), and elsewhere the JDK's
+ * call that may be replayed, they return the recorded values ({@code CurrentCall.inputsOfThread()}), and elsewhere the JDK's
  * values. Each method has the parameters of the method that it replaces, preceded by the receiver if there is one.
  *
  * <p>UUIDs and {@link SecureRandom} stay cryptographically strong: they are derived from a secret of 256 bits in the
@@ -49,7 +49,9 @@ public final class Recorded {
      * returned unchanged.
      */
     public static Clock clock(Clock clock) {
-        return SYSTEM_CLOCK.isInstance(clock) && CurrentCall.moment() != null ? clockIn(clock.getZone()) : clock;
+        return SYSTEM_CLOCK.isInstance(clock) && CurrentCall.inputsOfThread() != null
+                ? clockIn(clock.getZone())
+                : clock;
     }
 
     /** As {@link #clock(Clock)}, for a source without a zone. */
@@ -62,31 +64,31 @@ public final class Recorded {
 
     /** In place of {@link System#currentTimeMillis}. */
     public static long currentTimeMillis() {
-        RecordedInputs inputs = CurrentCall.moment();
+        RecordedInputs inputs = CurrentCall.inputsOfThread();
         return inputs == null ? System.currentTimeMillis() : inputs.millis();
     }
 
     /** In place of {@link System#nanoTime}. */
     public static long nanoTime() {
-        RecordedInputs inputs = CurrentCall.moment();
+        RecordedInputs inputs = CurrentCall.inputsOfThread();
         return inputs == null ? System.nanoTime() : inputs.nanoTime();
     }
 
     /** Returns the seed for a random generator that the application creates without one. */
     public static long seed() {
-        RecordedInputs inputs = CurrentCall.moment();
+        RecordedInputs inputs = CurrentCall.inputsOfThread();
         return inputs == null ? new Random().nextLong() : inputs.nextSeed();
     }
 
     /** In place of {@link Math#random}. */
     public static double random() {
-        RecordedInputs inputs = CurrentCall.moment();
+        RecordedInputs inputs = CurrentCall.inputsOfThread();
         return inputs == null ? Math.random() : inputs.numbers().nextDouble();
     }
 
     /** In place of {@link UUID#randomUUID}. */
     public static UUID randomUUID() {
-        RecordedInputs inputs = CurrentCall.moment();
+        RecordedInputs inputs = CurrentCall.inputsOfThread();
         return inputs == null ? UUID.randomUUID() : inputs.nextUuid();
     }
 
@@ -100,14 +102,14 @@ public final class Recorded {
      * as a test double, is returned unchanged.
      */
     public static @Nullable SecureRandom secureRandom(@Nullable SecureRandom random) {
-        return random != null && random.getClass() == SecureRandom.class && CurrentCall.moment() != null
+        return random != null && random.getClass() == SecureRandom.class && CurrentCall.inputsOfThread() != null
                 ? new RecordedSecureRandom(random, /* fresh= */ false)
                 : random;
     }
 
     /** Returns the generator to use in place of one that was just created. */
     public static SecureRandom createdSecureRandom(SecureRandom random) {
-        return CurrentCall.moment() == null ? random : new RecordedSecureRandom(random, /* fresh= */ true);
+        return CurrentCall.inputsOfThread() == null ? random : new RecordedSecureRandom(random, /* fresh= */ true);
     }
 
     /** In place of {@code SecureRandom::new}. */
@@ -132,7 +134,7 @@ public final class Recorded {
 
     /** In place of {@link Instant#now()}. */
     public static Instant instantNow() {
-        RecordedInputs inputs = CurrentCall.moment();
+        RecordedInputs inputs = CurrentCall.inputsOfThread();
         return inputs == null ? Instant.now() : Instant.ofEpochMilli(inputs.millis());
     }
 
@@ -267,9 +269,10 @@ public final class Recorded {
     /** In place of {@link Locale#getDefault(Locale.Category)}. */
     public static Locale locale(Locale.Category category) {
         Region region = region();
-        return region == null
-                ? Locale.getDefault(category)
-                : category == Locale.Category.FORMAT ? region.format() : region.locale();
+        if (region == null) {
+            return Locale.getDefault(category);
+        }
+        return category == Locale.Category.FORMAT ? region.format() : region.locale();
     }
 
     /** In place of {@link String#format(String, Object...)}. */
@@ -288,17 +291,17 @@ public final class Recorded {
     }
 
     private static @Nullable Region region() {
-        RecordedInputs inputs = CurrentCall.moment();
+        RecordedInputs inputs = CurrentCall.inputsOfThread();
         return inputs == null ? null : inputs.region();
     }
 
     private static Clock clockIn(ZoneId zone) {
-        RecordedInputs inputs = CurrentCall.moment();
+        RecordedInputs inputs = CurrentCall.inputsOfThread();
         return inputs == null ? Clock.system(zone) : Clock.fixed(Instant.ofEpochMilli(inputs.millis()), zone);
     }
 
     private static Calendar withRecordedTime(Calendar calendar) {
-        RecordedInputs inputs = CurrentCall.moment();
+        RecordedInputs inputs = CurrentCall.inputsOfThread();
         if (inputs != null) {
             calendar.setTimeInMillis(inputs.millis());
         }

@@ -29,12 +29,14 @@ public final class SameInputs {
      * @param journal the journal of the object; null while the object is being constructed
      */
     public SameInputs(@Nullable Journal journal) {
-        RecordedInputs enclosingInputs = CurrentCall.moment();
+        RecordedInputs enclosingInputs = CurrentCall.inputsOfThread();
         journaled = journal != null && enclosingJournal == journal;
-        // Create inputs, use those of the object's own journaled call, or derive them from another enclosing call.
-        inputs = enclosingInputs == null
-                ? new RecordedInputs(ThreadLocalRandom.current().nextLong())
-                : journaled ? enclosingInputs : enclosingInputs.next();
+        if (enclosingInputs == null) {
+            inputs = new RecordedInputs(ThreadLocalRandom.current().nextLong());
+        } else {
+            // Use the inputs of the object's own journaled call, or derive them from another enclosing call.
+            inputs = journaled ? enclosingInputs : enclosingInputs.next();
+        }
     }
 
     /** Returns whether the call is written to the object's journal. */

@@ -55,7 +55,7 @@ public final class WorkflowBody {
 
     /** Returns whether this thread has read the time since {@link #enter}. */
     public static boolean hasReadTime() {
-        RecordedInputs inputs = CurrentCall.moment();
+        RecordedInputs inputs = CurrentCall.inputsOfThread();
         return inputs != null && inputs.wasTimeRead();
     }
 

@@ -40,6 +40,8 @@ import org.jspecify.annotations.Nullable;
  * enclosing one is rolled back.
  */
 public final class CommandCall extends JournalGate.JournaledCall {
+    private static final int BODY_NOT_BEGUN = -1;
+
     private static final Undo CALL = new CallUndo();
 
     private static final Undo CALL_WITH_OBJECTS = new CallWithObjectsUndo();
@@ -61,9 +63,14 @@ public final class CommandCall extends JournalGate.JournaledCall {
      */
     private final boolean waits;
 
+    /** The call as it is sent to a cluster, all of whose members apply it; null for a local call. */
+    private OrderedCalls.@Nullable Sent clusterCall;
+
+    // The following fields belong to one use of the instance; reset and beginBody set them.
+
     private @Nullable JournaledMethod method;
 
-    /** The call's time and randomness; null for a replayed call. */
+    /** The call's time and randomness; null for a replayed, nested or sent call. */
     private @Nullable RecordedInputs newInputs;
 
     /** The index in the undo log of the first copy that was made when the scope was opened. */
@@ -80,8 +87,8 @@ public final class CommandCall extends JournalGate.JournaledCall {
      */
     private long position;
 
-    /** Where the call's changes begin in the undo log; -1 before its body runs. */
-    private int changesStart = -1;
+    /** Where the call's changes begin in the undo log; set only by a new call or a replay. */
+    private int changesStart = BODY_NOT_BEGUN;
 
     /** The journal's hash before this call. */
     private long hashBefore;
@@ -93,9 +100,6 @@ public final class CommandCall extends JournalGate.JournaledCall {
      * written values.
      */
     private @Nullable WrittenHash writtenHash;
-
-    /** The call as it is sent to a cluster, all of whose members apply it; null for a local call. */
-    private OrderedCalls.@Nullable Sent clusterCall;
 
     /** Creates a call that has neither a journal nor inputs. */
     private CommandCall(Scope scope) {
@@ -118,6 +122,8 @@ public final class CommandCall extends JournalGate.JournaledCall {
         this.waits = waits;
     }
 
+    // ---- opening
+
     /** Opens a call in the given scope. The scope's entries in the undo log begin at index {@code from}. */
     public static CommandCall open(
             JournalOwner owner, JournaledMethod method, Scope scope, UndoLog log, int from, boolean waits) {
@@ -129,7 +135,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
             // Nested in another call on this object, whose entry covers it.
             return new CommandCall(scope);
         }
-        if (newInputs != null && current.isFollowedBy(journal)) {
+        if (newInputs != null && current.isOnStandby(journal)) {
             current.enter(journal, newInputs);
             // A standby replica repeats the primary's call with the same inputs, and writes no entry.
             return new CommandCall(scope, /* log= */ null, /* owner= */ null, newInputs, current, waits);
@@ -186,9 +192,11 @@ public final class CommandCall extends JournalGate.JournaledCall {
         }
         copiesStart = from;
         position = 0;
-        changesStart = -1;
+        changesStart = BODY_NOT_BEGUN;
         hashAfter = 0;
     }
+
+    // ---- before the body
 
     @Override
     public @Nullable StateWriter arguments() {
@@ -217,16 +225,6 @@ public final class CommandCall extends JournalGate.JournaledCall {
         beginBody();
     }
 
-    @Override
-    public boolean isAnswered() {
-        return clusterCall != null;
-    }
-
-    @Override
-    public @Nullable Object answer() throws Throwable {
-        return Objects.requireNonNull(clusterCall).answer();
-    }
-
     /** Adds an undo entry that cancels the call if any scope rolls it back, and starts to hash the written values. */
     private void beginBody() {
         UndoLog log = Objects.requireNonNull(this.log);
@@ -246,9 +244,16 @@ public final class CommandCall extends JournalGate.JournaledCall {
     }
 
     @Override
-    public void forEach(Consumer<Object> to) {
-        argumentObjects.forEach(to);
+    public boolean isAnswered() {
+        return clusterCall != null;
     }
+
+    @Override
+    public @Nullable Object answer() throws Throwable {
+        return Objects.requireNonNull(clusterCall).answer();
+    }
+
+    // ---- after the body
 
     @Override
     public void failed(Throwable failure) {
@@ -265,16 +270,19 @@ public final class CommandCall extends JournalGate.JournaledCall {
     @Override
     public void succeeded(@Nullable Object result) {
         leave();
-        if (changesStart >= 0) {
+        if (changesStart != BODY_NOT_BEGUN) {
             write(result);
         }
         // Copy the fields first: once the scope has ended, another call may reuse this instance.
         long entry = position;
         JournaledMethod called = method;
         scope().succeeded(result);
-        if (entry != 0 && waits) {
+        if (entry == 0) {
+            return;
+        }
+        if (waits) {
             Objects.requireNonNull(journal).awaitCall(entry, Objects.requireNonNull(called));
-        } else if (entry != 0) {
+        } else {
             awaitLater(() -> Objects.requireNonNull(journal).awaitCall(entry, Objects.requireNonNull(called)));
         }
     }
@@ -292,9 +300,10 @@ public final class CommandCall extends JournalGate.JournaledCall {
     /** Hashes the call's effects, and appends its entry unless it is replayed. A failure rolls the call back. */
     private void write(@Nullable Object result) {
         Journal journal = Objects.requireNonNull(this.journal);
+        boolean isReplay = newInputs == null;
         try {
             long resultHash = Digest.of(result);
-            if (newInputs != null && CopyRules.isCopied(result)) {
+            if (!isReplay && CopyRules.isCopied(result)) {
                 // The result is untracked, and may be a part of the state that the caller can now change.
                 Objects.requireNonNull(owner).handedOut(Objects.requireNonNull(result));
             }
@@ -304,7 +313,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
                 done.digestAsFirstVersion(log, changesStart, hashBefore, resultHash);
             } else {
                 done.digest(log, copiesStart, changesStart, hashBefore, resultHash, comparableHash());
-                if (newInputs != null && log.hasChangedTouchedCollection()) {
+                if (!isReplay && log.hasChangedTouchedCollection()) {
                     done.forgetCollections();
                 }
             }
@@ -343,6 +352,8 @@ public final class CommandCall extends JournalGate.JournaledCall {
         return writtenHash;
     }
 
+    // ---- rollback
+
     /**
      * Takes the call out of the object's hash, unless it was never added or another call has built on it since. Then
      * cancels its entry if one was appended, or tells the replay that there is nothing to compare.
@@ -352,7 +363,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
         if (journal.hash() == hashAfter) {
             journal.hash(hashBefore);
         }
-        if (newInputs == null) {
+        if (newInputs == null) { // A replay.
             journal.takenBack();
         } else if (position != 0) {
             abort(journal);
@@ -380,6 +391,12 @@ public final class CommandCall extends JournalGate.JournaledCall {
         } catch (StoreException storeFailed) {
             // The store has already reported the failure.
         }
+    }
+
+    /** Enumerates the objects that the call's entry in the undo log covers. */
+    @Override
+    public void forEach(Consumer<Object> to) {
+        argumentObjects.forEach(to);
     }
 
     /** The undo entry that calls {@link CommandCall#rolledBack}. */

@@ -6,36 +6,45 @@ import dev.reknit.runtime.journal.SameInputs;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@linkplain dev.reknit.runtime.durable command} that a thread is running, with its <i>inputs</i>: the recorded
- * time and randomness. Each thread has one instance.
+ * The thread-local state of {@linkplain dev.reknit.runtime.durable command} logging: the journal of the command that a
+ * thread is running, and the thread's <i>inputs</i>. Those are the recorded time and randomness that woven code reads
+ * in place of the JDK's, so that a replay gets the same values.
  *
- * <p>The state is set at two levels. {@link #enter} and {@link #leave} enclose one command, whether new or replayed.
- * They need no stack, since a nested call on the same object does not enter, and one on another object is rejected.
- * {@link #repeat} encloses code that must see the same inputs each time it runs: a call on each replica of an object,
- * or the body of a workflow. It can nest. A command that begins within it derives its inputs from these <i>shared</i>
- * ones, and the thread returns to them when the command leaves.
+ * <p>Two kinds of section set this state:
+ *
+ * <ul>
+ *   <li>A <i>command</i>, new or replayed, runs between {@link #enter} and {@link #leave}. Commands need no stack: a
+ *       nested call on the same object does not enter, and one on another object is rejected.
+ *   <li>A <i>repetition</i> is code that must see the same inputs each time it runs: a call or constructor on each
+ *       replica of an object, or the body of a workflow. It runs from {@link #repeat} until the result is closed.
+ *       Repetitions can nest.
+ * </ul>
+ *
+ * <p>A command that begins within a repetition derives its inputs from those of the repetition. The thread returns to
+ * the latter when the command leaves.
  */
 public final class CurrentCall {
     private static final ThreadLocal<CurrentCall> THREADS = Unloading.threadLocal(CurrentCall::new);
 
-    /** Whether this process has ever run a command. Not volatile, since a thread needs to see only its own write. */
+    /**
+     * Whether any section has begun in this process. If not, the static queries skip the thread-local lookup. Not
+     * volatile, since a thread needs to see only its own write.
+     */
     private static boolean used;
 
+    /** The journal of the running command; null outside of commands. */
     private @Nullable Journal journal;
 
     /**
-     * The inputs of the call. Left null if they are {@link Journal#inputs}, to save a reference store, which costs a
-     * memory fence with the G1 collector.
+     * The inputs of the innermost section; null outside of sections. Also left null in a command whose inputs are
+     * {@link Journal#inputs}, to save a reference store, which costs a memory fence with the G1 collector.
      */
-    private @Nullable RecordedInputs callInputs;
+    private @Nullable RecordedInputs inputs;
 
-    /** The inputs of a call that all replicas make, which need not be journaled; null if there is none. */
-    private @Nullable RecordedInputs shared;
+    /** The inputs of the innermost repetition; null outside of repetitions. */
+    private @Nullable RecordedInputs repetitionInputs;
 
-    /**
-     * The journal of the standby that is executing the replicated call, to which nothing is appended; null while the
-     * primary executes the call.
-     */
+    /** The journal of the standby replica on which that repetition runs; null if it runs on none. */
     private @Nullable Journal standbyJournal;
 
     private CurrentCall() {}
@@ -44,74 +53,87 @@ public final class CurrentCall {
         return THREADS.get();
     }
 
-    /** Returns the time and randomness of this thread's call; null if the thread is not in a call that records them. */
-    public static @Nullable RecordedInputs moment() {
-        return used ? THREADS.get().inputs() : null;
+    /** Returns the time and randomness that this thread has to use; null if it is to use the JDK's. */
+    public static @Nullable RecordedInputs inputsOfThread() {
+        return used ? THREADS.get().effectiveInputs() : null;
     }
 
-    private @Nullable RecordedInputs inputs() {
-        return callInputs == null && journal != null ? journal.inputs() : callInputs;
+    private @Nullable RecordedInputs effectiveInputs() {
+        return inputs == null && journal != null ? journal.inputs() : inputs;
     }
 
-    /** Returns the journal of the command; null if there is none. */
+    // ---- commands
+
+    /** Begins a command, whose body reads the given inputs. */
+    public void enter(Journal journal, RecordedInputs commandInputs) {
+        used = true;
+        this.journal = journal;
+        inputs = commandInputs == journal.inputs() ? null : commandInputs;
+    }
+
+    /** Ends the command, and returns to the inputs of the enclosing repetition, if any. */
+    public void leave() {
+        journal = null;
+        inputs = repetitionInputs;
+    }
+
+    /** Returns the journal of the running command; null if there is none. */
     public @Nullable Journal journal() {
         return journal;
     }
 
-    /** Returns the journal of the command that this thread runs, or null. */
+    /** As {@link #journal()}, for the current thread. */
     public static @Nullable Journal journalOfThread() {
         return used ? THREADS.get().journal : null;
     }
 
-    public void enter(Journal journal, RecordedInputs callInputs) {
-        used = true;
-        this.journal = journal;
-        this.callInputs = callInputs == journal.inputs() ? null : callInputs;
-    }
-
-    public void leave() {
-        journal = null;
-        callInputs = shared;
-    }
-
-    public @Nullable RecordedInputs shared() {
-        return shared;
-    }
-
-    /** Returns whether this thread is repeating a call on the standby replica that has the given journal. */
-    public boolean isFollowedBy(Journal standby) {
-        return standbyJournal == standby;
-    }
-
-    /** Sets the inputs for the call of one replica. Closing the result restores the previous ones. */
-    public SameInputs.Use repeat(@Nullable Journal within, RecordedInputs inputs, @Nullable Journal standby) {
-        Journal journalBefore = journal;
-        Journal standbyBefore = standbyJournal;
-        RecordedInputs inputsBefore = callInputs;
-        RecordedInputs sharedBefore = shared;
-        used = true;
-        journal = within;
-        standbyJournal = standby;
-        callInputs = inputs;
-        shared = inputs;
-        return () -> {
-            journal = journalBefore;
-            standbyJournal = standbyBefore;
-            callInputs = inputsBefore;
-            shared = sharedBefore;
-        };
-    }
-
-    /** Runs a task as if this thread were in no journaled call. */
+    /** Runs a task as if the running command, if any, had ended, and then returns to that command. */
     void runOutsideOfCall(Runnable task) {
         Journal journalBefore = journal;
-        RecordedInputs inputsBefore = callInputs;
+        RecordedInputs inputsBefore = inputs;
         leave();
         try {
             task.run();
         } finally {
             journal = journalBefore;
-            callInputs = inputsBefore;
+            inputs = inputsBefore;
         }
+    }
+
+    // ---- repetitions
+
+    /**
+     * Begins a repetition. Closing the result restores the previous state.
+     *
+     * @param within the journal whose command the repeated code counts as part of; null for none
+     * @param standby the journal of the standby replica that runs the code; null for a primary, a constructor or a
+     *     workflow
+     */
+    public SameInputs.Use repeat(@Nullable Journal within, RecordedInputs repeated, @Nullable Journal standby) {
+        Journal journalBefore = journal;
+        Journal standbyBefore = standbyJournal;
+        RecordedInputs inputsBefore = inputs;
+        RecordedInputs repetitionBefore = repetitionInputs;
+        used = true;
+        journal = within;
+        standbyJournal = standby;
+        inputs = repeated;
+        repetitionInputs = repeated;
+        return () -> {
+            journal = journalBefore;
+            standbyJournal = standbyBefore;
+            inputs = inputsBefore;
+            repetitionInputs = repetitionBefore;
+        };
+    }
+
+    /** Returns the inputs from which a new command derives its own; null outside of repetitions. */
+    public @Nullable RecordedInputs repetitionInputs() {
+        return repetitionInputs;
+    }
+
+    /** Returns whether this thread repeats a call on the standby replica with the given journal, and so logs nothing. */
+    public boolean isOnStandby(Journal standby) {
+        return standbyJournal == standby;
     }
 }

@@ -47,7 +47,7 @@ public final class RecordedSecureRandom extends SecureRandom {
     }
 
     private static boolean drawRecorded(byte[] bytes) {
-        RecordedInputs inputs = CurrentCall.moment();
+        RecordedInputs inputs = CurrentCall.inputsOfThread();
         return inputs != null && inputs.nextSecureBytes(bytes);
     }
 
