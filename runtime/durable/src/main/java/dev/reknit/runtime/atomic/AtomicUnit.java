@@ -45,19 +45,19 @@ public final class AtomicUnit extends HeldLocks {
     private final AtomicMeters meters;
     private final BiConsumer<AtomicUnit, UndoLog> enlistStores;
 
+    // The commit and its outcome.
+
     /** The first participant decides, and the others prepare. */
     private final List<Participant> participants = new ArrayList<>(2);
+
+    /** The database transaction that the unit includes, if any. It joins the participants only if it decides. */
+    private @Nullable OuterTransaction outer;
 
     /** The changes to make just before the commit; see {@link #defer}. */
     private List<Runnable> deferred = List.of();
 
+    /** Chosen during the commit; stays {@link #NO_ID} with a single participant. */
     private UUID id = NO_ID;
-    private String changedIdentities = "";
-
-    /** The name that {@link #nameAfter} has set; null to use that of {@link #site}. */
-    private @Nullable String name;
-
-    private int objectsChanged;
 
     /** Whether {@link #takeBack} has rolled this unit back. */
     private boolean aborted;
@@ -68,8 +68,7 @@ public final class AtomicUnit extends HeldLocks {
     /** The failure that has left the outcome unknown. */
     private @Nullable RuntimeException unknownOutcome;
 
-    /** The transaction that decides, if there is one. */
-    private @Nullable OuterTransaction outer;
+    // The calls within the unit.
 
     /** The number of running atomic calls. */
     private int runningCalls;
@@ -94,6 +93,14 @@ public final class AtomicUnit extends HeldLocks {
      */
     private @Nullable Site failedHalfway;
 
+    // For meters, events and messages.
+
+    private int objectsChanged;
+    private String changedIdentities = "";
+
+    /** The name that {@link #nameAfter} has set; null to use that of {@link #site}. */
+    private @Nullable String name;
+
     /**
      * Creates a unit without participants.
      *
@@ -112,6 +119,8 @@ public final class AtomicUnit extends HeldLocks {
     public static @Nullable AtomicUnit current() {
         return HeldLocks.current() instanceof AtomicUnit unit ? unit : null;
     }
+
+    // ---- Participants
 
     /**
      * Adds a participant of the application, unless an equal participant has joined.
@@ -150,6 +159,15 @@ public final class AtomicUnit extends HeldLocks {
     public void decidedBy(OuterTransaction transaction) {
         assert outer == null || outer == transaction : "only one transaction decides";
         outer = transaction;
+    }
+
+    /**
+     * Replaces the deciding transaction, which has only read, by one that writes.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public void replaceOuter(OuterTransaction writer) {
+        outer = writer;
     }
 
     /**
@@ -201,6 +219,24 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
+     * Returns whether an atomic call is running.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public boolean isCalling() {
+        return runningCalls > 0;
+    }
+
+    /**
+     * Returns the number of running atomic calls.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public int depth() {
+        return runningCalls;
+    }
+
+    /**
      * Counts a nested call whose changes stay in the unit.
      *
      * @hidden Internal; not part of the API.
@@ -218,45 +254,25 @@ public final class AtomicUnit extends HeldLocks {
         return keptCalls;
     }
 
-    /**
-     * Marks this unit so that its commit fails and rolls back.
-     *
-     * @param why the reason and the remedy
-     */
-    public void setRollbackOnly(String why) {
-        rollbackOnlyReason = why;
-    }
-
-    /**
-     * Returns whether an atomic call is running.
-     *
-     * @hidden Internal; not part of the API.
-     */
-    public boolean isCalling() {
-        return runningCalls > 0;
-    }
-
-    /**
-     * Records a nested call that has failed after updating rows. Neither its objects nor its rows are rolled back.
-     *
-     * @hidden Internal; not part of the API.
-     */
-    public void failedHalfway(Site method) {
-        failedHalfway = method;
+    /** Counts a nested call that has changed an object of a store with {@code joinTransactions}. */
+    @Internal
+    @Override
+    protected void joinedCallChanged() {
         keptCall();
+        joinedChanges++;
     }
 
     /**
-     * Returns a task to run after rows and objects were rolled back to this moment. It forgets the calls that have
-     * {@linkplain #failedHalfway failed} since.
+     * Returns the number of calls that have changed an object of a store with {@code joinTransactions}.
      *
      * @hidden Internal; not part of the API.
      */
     @Internal
-    public Runnable savepoint() {
-        Site failed = failedHalfway;
-        return () -> failedHalfway = failed;
+    public long joinedChanges() {
+        return joinedChanges;
     }
+
+    // ---- Failures within the unit
 
     /**
      * Returns the number of updates in the deciding transaction.
@@ -282,30 +298,34 @@ public final class AtomicUnit extends HeldLocks {
     }
 
     /**
-     * Replaces the deciding transaction, which has only read, by one that writes.
+     * Records a nested call that has failed after updating rows. Neither its objects nor its rows are rolled back.
      *
      * @hidden Internal; not part of the API.
      */
-    public void replaceOuter(OuterTransaction writer) {
-        outer = writer;
+    public void failedHalfway(Site method) {
+        failedHalfway = method;
+        keptCall();
     }
 
     /**
-     * Returns the number of running atomic calls.
+     * Returns a task to run after rows and objects were rolled back to this moment. It forgets the calls that have
+     * {@linkplain #failedHalfway failed} since.
      *
      * @hidden Internal; not part of the API.
      */
-    public int depth() {
-        return runningCalls;
+    @Internal
+    public Runnable savepoint() {
+        Site failed = failedHalfway;
+        return () -> failedHalfway = failed;
     }
 
     /**
-     * Returns whether this unit has ended with an unknown outcome.
+     * Marks this unit so that its commit fails and rolls back.
      *
-     * @hidden Internal; not part of the API.
+     * @param why the reason and the remedy
      */
-    public boolean isInDoubt() {
-        return unknownOutcome != null;
+    public void setRollbackOnly(String why) {
+        rollbackOnlyReason = why;
     }
 
     /**
@@ -352,30 +372,6 @@ public final class AtomicUnit extends HeldLocks {
         }
     }
 
-    /** Throws if the unit must roll back. Otherwise makes the outer transaction the decider, if it has written. */
-    private void beginOuterCommit() {
-        if (rollbackOnlyReason != null) {
-            throw new RefusedCallException(site + " was rolled back: " + rollbackOnlyReason);
-        }
-        if (outer != null) {
-            // An atomic call must not commit half of a nested one. If no call is running, the application itself
-            // commits the surrounding transaction, which decides for rows and objects alike.
-            if (failedHalfway != null && runningCalls > 0) {
-                throw new RefusedCallException(site + " was rolled back: " + failedHalfway
-                        + " had failed within it after it had changed the database, and the exception was"
-                        + " caught. Let the exception propagate");
-            }
-            // If the call has used several databases, one of their transactions is chosen to decide.
-            outer = outer.elect(this);
-            id = participants.isEmpty() ? NO_ID : UUID.randomUUID();
-            if (outer.begin(this, participants)) {
-                participants.add(0, outer);
-            } else {
-                id = NO_ID;
-            }
-        }
-    }
-
     // Enlists the changed stores, prepares all participants but the first, and lets that one decide. A failure up to
     // the decision rolls all of them back. A sole participant leaves the wait for its fsync until the locks are
     // released.
@@ -383,6 +379,7 @@ public final class AtomicUnit extends HeldLocks {
     protected void commit(UndoLog log) {
         try {
             enlistStores.accept(this, log);
+            checkCommittable();
             beginOuterCommit();
             if (participants.isEmpty()) {
                 return;
@@ -399,18 +396,41 @@ public final class AtomicUnit extends HeldLocks {
         }
     }
 
-    private Participant decider() {
-        return participants.get(0);
+    /** Throws if the unit can only be rolled back. */
+    private void checkCommittable() {
+        if (rollbackOnlyReason != null) {
+            throw new RefusedCallException(site + " was rolled back: " + rollbackOnlyReason);
+        }
+        // An atomic call must not commit half of a nested one. If no call is running, the application itself commits
+        // the surrounding transaction, which decides for rows and objects alike.
+        if (outer != null && failedHalfway != null && runningCalls > 0) {
+            throw new RefusedCallException(site + " was rolled back: " + failedHalfway
+                    + " had failed within it after it had changed the database, and the exception was"
+                    + " caught. Let the exception propagate");
+        }
     }
 
-    private List<Participant> others() {
-        return participants.subList(1, participants.size());
+    /** Makes the outer transaction the decider, if there is one and it has written. */
+    private void beginOuterCommit() {
+        if (outer == null) {
+            return;
+        }
+        // If the call has used several databases, one of their transactions is chosen to decide.
+        outer = outer.elect(this);
+        id = participants.isEmpty() ? NO_ID : UUID.randomUUID();
+        if (outer.begin(this, participants)) {
+            participants.add(0, outer);
+        } else {
+            id = NO_ID;
+        }
     }
 
     /** Phase one, if there are several participants. All prepares begin before any is awaited, so they overlap. */
     private void prepare() {
         if (participants.size() > 1) {
-            id = id.equals(NO_ID) ? UUID.randomUUID() : id;
+            if (id.equals(NO_ID)) {
+                id = UUID.randomUUID();
+            }
             others().forEach(each -> each.prepare(this, decider()));
             if (outer == decider()) {
                 outer.announce(this, others());
@@ -428,11 +448,14 @@ public final class AtomicUnit extends HeldLocks {
             notYetDurable = null;
         } catch (RuntimeException unknown) {
             unknownOutcome = unknown;
-            // A store can find out the outcome later. If it needs a rollback in memory meanwhile, throwing causes one.
-            if (!(others().get(0) instanceof LogParticipant first)) {
+            // A store can find out the outcome later. Any other participant stays in doubt.
+            if (others().get(0) instanceof LogParticipant store) {
+                boolean needsRollbackInMemory = store.resolveLater(this, decider(), others());
+                if (needsRollbackInMemory) {
+                    throw unknown; // Makes the scope restore the objects.
+                }
+            } else {
                 others().forEach(each -> each.doubt(this));
-            } else if (first.resolveLater(this, decider(), others())) {
-                throw unknown;
             }
             return;
         }
@@ -440,6 +463,14 @@ public final class AtomicUnit extends HeldLocks {
         if (outer == decider()) {
             outer.finished(this, others());
         }
+    }
+
+    private Participant decider() {
+        return participants.get(0);
+    }
+
+    private List<Participant> others() {
+        return participants.subList(1, participants.size());
     }
 
     /**
@@ -455,6 +486,15 @@ public final class AtomicUnit extends HeldLocks {
         if (notYetDurable != null) {
             notYetDurable.awaitDecision(this);
         }
+    }
+
+    /**
+     * Returns whether this unit has ended with an unknown outcome.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public boolean isInDoubt() {
+        return unknownOutcome != null;
     }
 
     /**
@@ -476,14 +516,6 @@ public final class AtomicUnit extends HeldLocks {
 
     // ---- Callbacks of the locks, meters and descriptions
 
-    /** Counts a nested call that has changed an object of a store with {@code joinTransactions}. */
-    @Internal
-    @Override
-    protected void joinedCallChanged() {
-        keptCall();
-        joinedChanges++;
-    }
-
     @Internal
     @Override
     protected boolean isSuspended() {
@@ -494,16 +526,6 @@ public final class AtomicUnit extends HeldLocks {
     @Override
     protected @Nullable String innerTransactionRefusal() {
         return outer == null ? null : outer.innerTransactionRefusal();
-    }
-
-    /**
-     * Returns the number of calls that have changed an object of a store with {@code joinTransactions}.
-     *
-     * @hidden Internal; not part of the API.
-     */
-    @Internal
-    public long joinedChanges() {
-        return joinedChanges;
     }
 
     @Override

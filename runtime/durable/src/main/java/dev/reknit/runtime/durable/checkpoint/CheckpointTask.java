@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #run} takes the object's lock, unless nothing has changed.
  *   <li>{@link #encodeAndUnlock} takes the pending changes from the state, and encodes them. For a small keyed object,
  *       it may append them to the journal instead, and no file follows.
- *   <li>{@link #write} fills the file.
+ *   <li>{@link #writeFile} writes the file.
  *   <li>{@link #registerFile} makes it the base of the next file, prunes and merges older ones, and lists it in the
  *       journal.
  * </ol>
@@ -128,11 +128,7 @@ final class CheckpointTask {
         if (!object.isReady()) {
             throw notReady();
         }
-        // The cheap tests come first. The audit compares parts, to find writes by reflection.
-        if (!evenIfUnchanged
-                && object.measures().changes() == 0
-                && !unsaved.mayHaveChanged()
-                && !unsaved.auditFindsChanges(isFinalCheckpoint())) {
+        if (!evenIfUnchanged && isKnownToBeUnchanged()) {
             return;
         }
         long start = clock.nanoTime();
@@ -145,16 +141,9 @@ final class CheckpointTask {
         }
         try {
             if (encodeAndUnlock()) {
-                Snapshot snapshot = store.storage().writeSnapshot(position, this::write);
-                registerFile(snapshot, clock.nanoTime() - start);
-                if (reason != CheckpointReason.SHUTDOWN) {
-                    verifyLater(journal);
-                    object.extensions().forEach(ObjectExtension::checkpointed);
-                }
-            } else if (isLogged && (reason == CheckpointReason.ASKED || reason == CheckpointReason.RELEASED)) {
-                journal.awaitDurable(); // The requester relies on a durable state.
+                writeFile(start);
             } else if (isLogged) {
-                store.storage().hasten(object.log().last()); // Starts the fsync without waiting.
+                syncLoggedCheckpoint();
             }
         } catch (ConcurrentModificationException busy) {
             restoreChanges();
@@ -168,13 +157,16 @@ final class CheckpointTask {
         }
     }
 
+    /** The cheap tests come first. The audit compares parts, to find writes by reflection. */
+    private boolean isKnownToBeUnchanged() {
+        return object.measures().changes() == 0
+                && !unsaved.mayHaveChanged()
+                && !unsaved.auditFindsChanges(isFinalCheckpoint());
+    }
+
     /** Returns whether the checkpoint is the last one before a shutdown, or before the object is released. */
     private boolean isFinalCheckpoint() {
         return reason == CheckpointReason.SHUTDOWN || reason == CheckpointReason.RELEASED;
-    }
-
-    private IllegalStateException notReady() {
-        return new IllegalStateException("No checkpoint of " + object + " is written: " + object.ending());
     }
 
     /**
@@ -190,47 +182,6 @@ final class CheckpointTask {
         } catch (InterruptedException impossible) {
             throw new AssertionError("the thread that writes checkpoints was interrupted", impossible);
         }
-    }
-
-    /**
-     * Returns the exception for a lock timeout. Only a timeout at shutdown is logged; otherwise the requester receives
-     * the exception, or a trigger tries again.
-     */
-    private RuntimeException lockTimeout() {
-        if (reason != CheckpointReason.SHUTDOWN) {
-            return new LockTimeoutException("No checkpoint of " + object
-                    + " is written: an @Atomic method that holds it has not finished in time. Do not wait for a"
-                    + " checkpoint in it; if it needs the time, raise its lockTimeout");
-        }
-        IllegalStateException busy = new IllegalStateException(
-                "No checkpoint of " + object + " is written at shutdown: a call on it is still running after "
-                        + MAX_SHUTDOWN_WAIT_SECONDS + " s. Journaled calls are durable");
-        store.failed(object, busy);
-        return busy;
-    }
-
-    /**
-     * Handles an encoding that failed because another thread changed a collection without the lock. That thread may
-     * have finished by now, so a retry can succeed.
-     */
-    private void retry(ConcurrentModificationException busy) {
-        if (attempt < MAX_ATTEMPTS) {
-            CheckpointTask next = new CheckpointTask(journal, triggers, pin, files, reason, evenIfUnchanged);
-            next.attempt = attempt + 1;
-            next.run();
-            return;
-        }
-        StateCaptureException failure = new StateCaptureException(
-                "No checkpoint of " + object
-                        + " is written: another thread keeps changing a collection of its state. Change it in a"
-                        + " @Checkpointed or @Journaled method, which a checkpoint waits for, or use one of"
-                        + " java.util.concurrent",
-                busy);
-        object.measures().failed(/* unwritten= */ 0);
-        if (reason != CheckpointReason.LEFT_ALONE) { // The object was not idle after all; the pin tries again.
-            store.failed(object, failure);
-        }
-        throw failure;
     }
 
     // ---- while calls wait
@@ -259,41 +210,72 @@ final class CheckpointTask {
         ObjectLog log = object.log();
         store.storage().hasten(log.last()); // Overlaps the journal write with encoding the state.
         boolean logsFirst = journal.backsFiles() && store.storage().failure() == null;
-        if (!unsaved.findChanges(isFinalCheckpoint(), logsFirst)
-                && !evenIfUnchanged
-                && object.measures().changes() == 0) {
+        boolean hasChanges = unsaved.findChanges(isFinalCheckpoint(), logsFirst);
+        if (!hasChanges && !evenIfUnchanged && object.measures().changes() == 0) {
             return false;
         }
         if (logsFirst) {
             position = journal.commitBeforeFile();
         }
-        // Take the changes. From here on, a failure has to put them back.
+        EncodedCheckpoint file = encodeChanges(self, takeChanges(), logsFirst);
+        if (!logsFirst) {
+            avoidPositionZero(log);
+            // An archived journal must contain every change, so it gets a copy of the file.
+            boolean needsCopy = store.storage().isArchived() && store.storage().failure() == null;
+            position = needsCopy
+                    ? CheckpointAppender.appendCopy(object, file)
+                    : Math.max(log.last(), store.storage().durable());
+        }
+        header = createHeader(log, file);
+        log.cut(); // The earlier records may be pruned, so the object has to be declared again.
+        return true;
+    }
+
+    /** Takes the pending changes from the state. From here on, a failure has to put them back. */
+    private ChangedParts takeChanges() {
         changeCount = object.measures().takeChanges();
         ChangedParts parts = unsaved.takeForFile();
         takenChanges = parts;
         mayPrune = object.isSettled();
         triggers.reset();
+        return parts;
+    }
+
+    /** Encodes an increment or, without a base, the whole state. */
+    private EncodedCheckpoint encodeChanges(Object self, ChangedParts parts, boolean isInJournal) {
         journal.beforeEncoding();
-        // Encode an increment or, without a base, the whole state.
         base = chooseBase(parts);
-        EncodedCheckpoint file = unsaved.beginFile(base == null);
+        EncodedCheckpoint file = unsaved.beginFile(/* whole= */ base == null);
         encoded = file;
-        unsaved.encodeFile(file, self, base == null ? null : parts, base == null ? 0 : base.position(), logsFirst);
+        if (base == null) {
+            unsaved.encodeFile(file, self, /* changes= */ null, /* base= */ 0, isInJournal);
+        } else {
+            unsaved.encodeFile(file, self, parts, base.position(), isInJournal);
+        }
         Takeovers.reportShared(journal.forCommit());
         journal.referred().save(/* inOrder= */ false); // The never-saved durable objects that this state refers to.
-        if (!logsFirst) {
-            if (log.last() == 0
-                    && store.storage().durable() == 0
-                    && store.storage().failure() == null) {
-                // No record can build on a file at position 0, because a base of 0 marks a whole state.
-                long unused = log.declared(); // Appends a declaration, which advances the position.
-            }
-            // An archived journal must contain every change, so it gets a copy of the file.
-            position = store.storage().isArchived() && store.storage().failure() == null
-                    ? CheckpointAppender.appendCopy(object, file)
-                    : Math.max(log.last(), store.storage().durable());
+        return file;
+    }
+
+    /** Returns the file that an increment can build on; null if a full checkpoint is needed. */
+    private @Nullable StoredCheckpoint chooseBase(ChangedParts parts) {
+        StoredCheckpoint newest = journal.newestFile();
+        if (newest == null || !parts.isKnown()) {
+            return null;
         }
-        header = new CheckpointHeader(
+        List<StoredCheckpoint> chain = store.checkpointIndex().chain(newest);
+        return chain == null || chain.size() > MAX_INCREMENTS ? null : newest;
+    }
+
+    /** Advances an empty journal. No record can build on a file at position 0, since a base of 0 marks a whole state. */
+    private void avoidPositionZero(ObjectLog log) {
+        if (log.last() == 0 && store.storage().durable() == 0 && store.storage().failure() == null) {
+            long unused = log.declared(); // Appends a declaration.
+        }
+    }
+
+    private CheckpointHeader createHeader(ObjectLog log, EncodedCheckpoint file) {
+        return new CheckpointHeader(
                 object.identity(),
                 log.number(),
                 log.hash(),
@@ -302,20 +284,18 @@ final class CheckpointTask {
                 reason == CheckpointReason.SHUTDOWN,
                 store.failureHistory().failures(),
                 store.failureHistory().millis());
-        log.cut(); // The earlier records may be pruned, so the object has to be declared again.
-        return true;
-    }
-
-    /** Returns the file that an increment can build on; null if a full checkpoint is needed. */
-    private @Nullable StoredCheckpoint chooseBase(ChangedParts parts) {
-        StoredCheckpoint newest = journal.newestFile();
-        List<StoredCheckpoint> chain = newest == null || !parts.isKnown()
-                ? null
-                : store.checkpointIndex().chain(newest);
-        return chain == null || chain.size() > MAX_INCREMENTS ? null : newest;
     }
 
     // ---- while calls continue
+
+    private void writeFile(long startNanos) {
+        Snapshot snapshot = store.storage().writeSnapshot(position, this::write);
+        registerFile(snapshot, clock.nanoTime() - startNanos);
+        if (reason != CheckpointReason.SHUTDOWN) {
+            verifyLater(journal);
+            object.extensions().forEach(ObjectExtension::checkpointed);
+        }
+    }
 
     private void write(SnapshotOutput output) {
         output.add(CheckpointHeader.TYPE, Objects.requireNonNull(header)::write);
@@ -395,6 +375,40 @@ final class CheckpointTask {
         });
     }
 
+    private void syncLoggedCheckpoint() {
+        if (reason == CheckpointReason.ASKED || reason == CheckpointReason.RELEASED) {
+            journal.awaitDurable(); // The requester relies on a durable state.
+        } else {
+            store.storage().hasten(object.log().last()); // Starts the fsync without waiting.
+        }
+    }
+
+    // ---- failures
+
+    /**
+     * Handles an encoding that failed because another thread changed a collection without the lock. That thread may
+     * have finished by now, so a retry can succeed.
+     */
+    private void retry(ConcurrentModificationException busy) {
+        if (attempt < MAX_ATTEMPTS) {
+            CheckpointTask next = new CheckpointTask(journal, triggers, pin, files, reason, evenIfUnchanged);
+            next.attempt = attempt + 1;
+            next.run();
+            return;
+        }
+        StateCaptureException failure = new StateCaptureException(
+                "No checkpoint of " + object
+                        + " is written: another thread keeps changing a collection of its state. Change it in a"
+                        + " @Checkpointed or @Journaled method, which a checkpoint waits for, or use one of"
+                        + " java.util.concurrent",
+                busy);
+        object.measures().failed(/* unwritten= */ 0);
+        if (reason != CheckpointReason.LEFT_ALONE) { // The object was not idle after all; the pin tries again.
+            store.failed(object, failure);
+        }
+        throw failure;
+    }
+
     /**
      * Leaves the changes for the next checkpoint. At shutdown a running call may never end, in which case no further
      * checkpoint is written.
@@ -416,5 +430,26 @@ final class CheckpointTask {
         } finally {
             object.lock().unlock();
         }
+    }
+
+    /**
+     * Returns the exception for a lock timeout. Only a timeout at shutdown is logged; otherwise the requester receives
+     * the exception, or a trigger tries again.
+     */
+    private RuntimeException lockTimeout() {
+        if (reason != CheckpointReason.SHUTDOWN) {
+            return new LockTimeoutException("No checkpoint of " + object
+                    + " is written: an @Atomic method that holds it has not finished in time. Do not wait for a"
+                    + " checkpoint in it; if it needs the time, raise its lockTimeout");
+        }
+        IllegalStateException busy = new IllegalStateException(
+                "No checkpoint of " + object + " is written at shutdown: a call on it is still running after "
+                        + MAX_SHUTDOWN_WAIT_SECONDS + " s. Journaled calls are durable");
+        store.failed(object, busy);
+        return busy;
+    }
+
+    private IllegalStateException notReady() {
+        return new IllegalStateException("No checkpoint of " + object + " is written: " + object.ending());
     }
 }

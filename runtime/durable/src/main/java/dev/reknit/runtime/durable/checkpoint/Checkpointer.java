@@ -213,14 +213,18 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
     public void saveForRelease() {
         if (tryLogNow()) {
             journal.awaitDurable();
-        } else if (object.isReady()
-                && (pin.isPinned()
-                        || journal.forCheckpoint().mayHaveChanged()
-                        || isFarBehind()
-                        || isRequested()
-                        || journal.forCheckpoint().auditFindsChanges(/* last= */ true))) {
+        } else if (object.isReady() && needsFinalCheckpoint()) {
             CheckpointWriter.join(request(CheckpointReason.RELEASED, /* evenIfUnchanged= */ false));
         }
+    }
+
+    /** The audit, which compares all parts, comes last because it is the most expensive test. */
+    private boolean needsFinalCheckpoint() {
+        return pin.isPinned()
+                || journal.forCheckpoint().mayHaveChanged()
+                || isFarBehind()
+                || isRequested()
+                || journal.forCheckpoint().auditFindsChanges(/* last= */ true);
     }
 
     /** Returns whether recovering this object again would have to read a large part of the journal. */
@@ -252,10 +256,7 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
      * @param endsComparisons whether the parts that were handed out are compared for the last time
      */
     public void saveEarly(boolean endsComparisons) {
-        // If a checkpoint was requested, the lock may be held by its task, and not by a call.
-        if (!object.saves()
-                || object.lock().isLocked() && !isRequested()
-                || object.store().writer().isThisThread()) {
+        if (!object.saves() || isCallRunning() || object.store().writer().isThisThread()) {
             return;
         }
         boolean wasWatched = endsComparisons && pin.cancelComparisons();
@@ -273,6 +274,11 @@ public final class Checkpointer implements ChangeListener, CheckpointRequests {
                 pin.partWatched();
             }
         }
+    }
+
+    /** If a checkpoint was requested, the lock may be held by its task, and not by a call. */
+    private boolean isCallRunning() {
+        return object.lock().isLocked() && !isRequested();
     }
 
     /** Cancels all timers, and unpins the object, which is not saved from now on. */

@@ -84,6 +84,8 @@ final class UnsavedPin {
         this.requests = requests;
     }
 
+    // ---- pinning
+
     /** Pins the object because it has a change that is not in the journal. Does not block. */
     void changed() {
         if (pinned == null || isPinnedOnlyForWatch) {
@@ -126,12 +128,12 @@ final class UnsavedPin {
         }
     }
 
+    // ---- the timer
+
     /** Starts the timer of a pinned object, unless nothing is left to compare and its interval will save it. */
     @GuardedBy("this")
     private void scheduleIfDue(long minNanos) {
-        if (pinned == null
-                || timer != null
-                || (comparisonsLeft == 0 && object.type().intervalNanos() != 0)) {
+        if (pinned == null || timer != null || (comparisonsLeft == 0 && hasInterval())) {
             return;
         }
         CheckpointStatus.Written last = object.measures().last();
@@ -177,6 +179,14 @@ final class UnsavedPin {
         });
     }
 
+    /** Compares the watched parts. Always returns true, so that false from {@code betweenCalls} means a busy lock. */
+    private boolean compareWatched() {
+        if (object.isReady()) {
+            journal.forCheckpoint().compareWhileIdle();
+        }
+        return true;
+    }
+
     /** Compares the parts that the watch list has evicted. Returns false if calls have kept the lock busy. */
     private boolean compareEvicted() {
         boolean[] isDone = {false};
@@ -188,18 +198,11 @@ final class UnsavedPin {
         return isDone[0];
     }
 
-    /** Compares the watched parts. Always returns true, so that false from {@code betweenCalls} means a busy lock. */
-    private boolean compareWatched() {
-        if (object.isReady()) {
-            journal.forCheckpoint().compareWhileIdle();
-        }
-        return true;
-    }
-
     private void unpinOrSave(boolean idle) {
         synchronized (this) {
             unpinUnless(this::hasUnlogged); // A journaled call may have committed the changes.
-            if (pinned == null || !idle || !hasUnlogged() || object.type().intervalNanos() != 0) {
+            boolean needsCheckpoint = pinned != null && idle && hasUnlogged() && !hasInterval();
+            if (!needsCheckpoint) {
                 scheduleIfDue(IDLE_NANOS);
                 return;
             }
@@ -212,11 +215,18 @@ final class UnsavedPin {
         return journal.forCheckpoint().pending().hasUnlogged();
     }
 
+    /** Returns whether the class has a checkpoint interval, so that the {@link Triggers} save the object. */
+    private boolean hasInterval() {
+        return object.type().intervalNanos() != 0;
+    }
+
     /** Updates the pin after a checkpoint was written, or its failure was reported. */
     private synchronized void afterCheckpointAttempt() {
         saved();
         scheduleIfDue(comparisonsLeft > 0 ? IDLE_NANOS : 2 * IDLE_NANOS);
     }
+
+    // ---- unpinning
 
     /** Unpins the object if the checkpoint that was just written has all changes. */
     void saved() {

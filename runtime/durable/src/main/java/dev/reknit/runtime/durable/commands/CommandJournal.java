@@ -131,15 +131,19 @@ public final class CommandJournal extends CallJournal {
         }
         state.adoptWrittenFile();
         PendingChanges pending = state.pending();
-        // A command can refer to a part by its number only once the store has that part. If it lacks the part, log the
-        // pending changes; without any, the argument cannot have become a part.
-        if ((!state.table().isSaved(argument) || pending.underWay().has(argument))
-                && (!state.hasCheckpoint()
-                        || !pending.changed().isEmpty()
-                        || !pending.underWay().isEmpty())) {
+        // A command can refer to a part by its number only once the store has that part.
+        boolean isMissingInStore =
+                !state.table().isSaved(argument) || pending.underWay().has(argument);
+        if (isMissingInStore && hasChangesToLog(state, pending)) { // Without any, it cannot have become a part.
             logChanges(log, /* savesReferred= */ true);
         }
         return state.table().refer(argument);
+    }
+
+    private static boolean hasChangesToLog(UnsavedState state, PendingChanges pending) {
+        return !state.hasCheckpoint()
+                || !pending.changed().isEmpty()
+                || !pending.underWay().isEmpty();
     }
 
     @Override
@@ -147,11 +151,8 @@ public final class CommandJournal extends CallJournal {
         UnsavedState state = unsaved();
         boolean journaled = countAtLastCall != count();
         countAtLastCall = count();
-        // If only the constructed state is saved after so many calls, stop listing the changed parts.
-        if (countAtLastCall == MAX_FIRST_CALLS
-                && state.baseline().position() == constructedAt
-                && newestFile() == null) {
-            state.pending().changedAnything();
+        if (countAtLastCall == MAX_FIRST_CALLS && isOnlyConstructedStateSaved(state)) {
+            state.pending().changedAnything(); // Stops listing the changed parts.
         }
         boolean hasChanges = journaled
                 ? risks.readOutermost(state, log, from)
@@ -165,6 +166,10 @@ public final class CommandJournal extends CallJournal {
             logIfRisky(log, settled);
         }
         return hasChanges || journaled;
+    }
+
+    private boolean isOnlyConstructedStateSaved(UnsavedState state) {
+        return state.baseline().position() == constructedAt && newestFile() == null;
     }
 
     @Override

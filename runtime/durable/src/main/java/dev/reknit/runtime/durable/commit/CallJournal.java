@@ -133,18 +133,22 @@ public abstract class CallJournal implements JournalMode {
      */
     final boolean trySaveConstructed() {
         MovableObject movable = MovableObject.of(object.lock());
+        if (!isOnlyConstructed()) {
+            return true;
+        }
         if (movable != null) {
-            return !isOnlyConstructed() || movable.trySaveConstructed();
+            return movable.trySaveConstructed();
         }
         // If this thread holds the lock, it is within a call on the object, whose state may be inconsistent.
-        return !isOnlyConstructed()
-                || (!object.lock().isHeldByCurrentThread()
-                        && betweenCalls(() -> {
-                            if (object.isSettled() && isOnlyConstructed()) {
-                                saveConstructed(this::flush);
-                            }
-                            return object.isSettled();
-                        }));
+        return !object.lock().isHeldByCurrentThread() && betweenCalls(this::saveConstructedIfSettled);
+    }
+
+    /** Returns whether the object is settled: no enclosing call on another object can roll its changes back. */
+    private boolean saveConstructedIfSettled() {
+        if (object.isSettled() && isOnlyConstructed()) {
+            saveConstructed(this::flush);
+        }
+        return object.isSettled();
     }
 
     /**

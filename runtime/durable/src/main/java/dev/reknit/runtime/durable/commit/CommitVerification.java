@@ -38,7 +38,9 @@ final class CommitVerification {
     /** The position up to which the stored records have to reach. */
     private final long requiredPosition;
 
+    /** The encoded state that recovery would read, and the number of the durable object within it. */
     private final List<Chunk> chunks = new ArrayList<>();
+
     private long root;
 
     private record Chunk(int type, byte[] bytes) {}
@@ -65,19 +67,16 @@ final class CommitVerification {
         CommitVerification stored =
                 new CommitVerification(object, state.pending().baseline().position());
         try {
-            // A record with the base 0 has the whole state, so nothing stored is needed.
-            if ((pending != null && pending.base() == 0) || stored.read()) {
-                if (pending != null) {
-                    pending.records().forEach(stored::add);
-                    stored.root = pending.root();
-                }
-                Verification.checkCommit(
-                        call,
-                        self,
-                        state.table()::number,
-                        unset,
-                        referredObjects -> stored.decode(self, referredObjects));
+            boolean isWholeState = pending != null && pending.base() == 0; // Then nothing stored is needed.
+            if (!isWholeState && !stored.read()) {
+                return;
             }
+            if (pending != null) {
+                pending.records().forEach(stored::add);
+                stored.root = pending.root();
+            }
+            Verification.checkCommit(
+                    call, self, state.table()::number, unset, referredObjects -> stored.decode(self, referredObjects));
         } catch (StateReadException unreadable) {
             String path = self.getClass().getSimpleName();
             throw Verification.failure(
@@ -107,8 +106,9 @@ final class CommitVerification {
         chunks.clear();
         LoggedCheckpoints log = new LoggedCheckpoints(source.logged(), readBase(source), chunks::clear, this::add);
         log.read(source, object.store().storage());
-        root = log.isAny() ? log.root() : root;
-
+        if (log.isAny()) {
+            root = log.root();
+        }
         if (log.gap() != 0 || log.position() < requiredPosition) {
             throw new StateReadException(
                     "its records end at position " + log.position() + " instead of " + requiredPosition);
@@ -119,7 +119,9 @@ final class CommitVerification {
     private RecoveryRule.Base readBase(ObjectSource source) {
         RecoveryRule.Base base = source.base();
         source.read(base, this::add);
-        root = base.hasState() ? base.root() : root;
+        if (base.hasState()) {
+            root = base.root();
+        }
         return base;
     }
 

@@ -33,21 +33,23 @@ public final class EarlyReads {
      */
     private final AtomicLong awaited = new AtomicLong();
 
-    /** Whether the holder of the lock has appended the record at the {@code awaited} position. */
+    // The next three fields describe the call that holds the lock. The method leaving() clears them.
+
+    /** Whether the call has appended the record at the {@code awaited} position. */
     private boolean holderAwaits;
 
+    /** Whether the call has changed the object. */
     private boolean holderChanged;
 
-    /** Whether an early read has been reported. Need not be volatile, since the store drops repeated reports. */
-    private boolean reported;
-
-    private boolean reportedOverlap;
-
     /**
-     * Whether the holder of the lock is in a journaled call that will wait for its record. Readers check this without
-     * the lock, and may miss a short call.
+     * Whether it is a journaled call that will wait for its record. Readers check this without the lock, and may miss a
+     * short call.
      */
     private boolean inAwaitedCall;
+
+    // Whether each kind of read has been reported. They need not be volatile, since the store drops repeated reports.
+    private boolean reportedEarlyRead;
+    private boolean reportedOverlap;
 
     EarlyReads(ObjectContext object) {
         this.object = object;
@@ -79,7 +81,7 @@ public final class EarlyReads {
         inAwaitedCall = false;
         if (countsAsRead && answer == Answer.SAFE && isFsyncPending()) {
             UndoLog.afterScopes(await);
-        } else if (countsAsRead && !reported && isFsyncPending()) {
+        } else if (countsAsRead && !reportedEarlyRead && isFsyncPending()) {
             UndoLog.afterScopes(() -> reportEarlyRead(site));
         }
     }
@@ -87,18 +89,22 @@ public final class EarlyReads {
     /** Notes that a method is about to read an object without its lock; {@code gate} is the class that calls this. */
     public static void reading(Object self, Class<?> gate) {
         InstanceLock lock = InstanceLock.of(self);
-        if (lock.listener() instanceof CommitTarget target) {
-            EarlyReads reads = target.calls().earlyReads();
-            if (!lock.isLocked()) {
-                if (!reads.reported && reads.isFsyncPending()) {
-                    reads.reportEarlyRead(reader(gate));
-                }
-            } else if (!reads.reportedOverlap
-                    && !lock.isHeldByCurrentThread()
-                    && (reads.inAwaitedCall || lock.isHeldByUnit() || reads.isFsyncPending())) {
+        if (!(lock.listener() instanceof CommitTarget target)) {
+            return;
+        }
+        EarlyReads reads = target.calls().earlyReads();
+        if (lock.isLocked()) {
+            if (!reads.reportedOverlap && reads.overlapsDurableCall(lock)) {
                 reads.reportOverlap(reader(gate));
             }
+        } else if (!reads.reportedEarlyRead && reads.isFsyncPending()) {
+            reads.reportEarlyRead(reader(gate));
         }
+    }
+
+    /** Returns whether another thread holds the lock, while a call that promises durability has yet to achieve it. */
+    private boolean overlapsDurableCall(InstanceLock lock) {
+        return !lock.isHeldByCurrentThread() && (inAwaitedCall || lock.isHeldByUnit() || isFsyncPending());
     }
 
     /**
@@ -121,7 +127,7 @@ public final class EarlyReads {
     }
 
     private void reportEarlyRead(@Nullable Site reader) {
-        reported = true;
+        reportedEarlyRead = true;
         report(StoreCode.READ_BEFORE_DURABLE, reader);
     }
 

@@ -28,8 +28,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The undo log ends with the call. So if a database decides, the objects are rolled back at once, and get their new
  * state from an in-memory copy if the unit turns out to have committed. A deciding store has applied its own changes,
- * and commits it as soon as the store resumes, so the objects of that store keep their new state. Used by one thread at
- * a time.
+ * and commits them as soon as it resumes, so the objects keep their new state.
+ *
+ * <p>{@link #suspend} starts a timer. At each expiry, {@link #resolve} asks the decider. Once that has answered,
+ * {@link #apply} records the outcome in each store, and resumes the objects. Used by one thread at a time.
  */
 public final class InDoubtUnit {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -50,6 +52,8 @@ public final class InDoubtUnit {
     /**
      * An object of the in-doubt unit. This record keeps the object reachable, so that it is not recovered again from a
      * journal that lacks the unit's outcome.
+     *
+     * @param committed the state to restore if the unit has committed; null if the object has not been rolled back
      */
     private record Suspended(
             CommitTarget target, Object self, @Nullable StateImage committed) {
@@ -109,7 +113,8 @@ public final class InDoubtUnit {
                 return false;
             }
         }
-        return stores.add(store);
+        stores.add(store);
+        return true;
     }
 
     private boolean isResolvable() {
@@ -143,19 +148,6 @@ public final class InDoubtUnit {
         }
     }
 
-    private void apply(boolean isCommitted) {
-        for (; recordedStores < stores.size(); recordedStores++) {
-            stores.get(recordedStores).appendOutcome(isCommitted ? Kind.FINISHED : Kind.DROPPED);
-        }
-        while (resumedObjects < objects.size()) {
-            resume(objects.get(resumedObjects), isCommitted);
-        }
-        for (; reportedStores < stores.size(); reportedStores++) {
-            String store = stores.get(reportedStores).name();
-            environment.publish(new AtomicEvent.Settled(store, unit.toString(), decider.name(), isCommitted));
-        }
-    }
-
     private boolean askWhetherCommitted() {
         for (StoreParticipant each : stores) {
             if (!each.isClosed()) {
@@ -163,10 +155,24 @@ public final class InDoubtUnit {
             }
         }
         Decider database = Deciders.of(environment).find(decider.name());
-        if (database == null) { // A store decides: the unit has committed once its record is durable.
-            decider.awaitDecision(unit);
+        if (database != null) {
+            return database.isKept(unit.id());
         }
-        return database == null || database.isKept(unit.id());
+        decider.awaitDecision(unit); // A store decides: the unit has committed once its record is durable.
+        return true;
+    }
+
+    private void apply(boolean isCommitted) {
+        for (; recordedStores < stores.size(); recordedStores++) {
+            stores.get(recordedStores).appendOutcome(isCommitted ? Kind.FINISHED : Kind.DROPPED);
+        }
+        while (resumedObjects < objects.size()) {
+            resume(objects.get(resumedObjects), isCommitted); // Counts the object once it has the lock.
+        }
+        for (; reportedStores < stores.size(); reportedStores++) {
+            String store = stores.get(reportedStores).name();
+            environment.publish(new AtomicEvent.Settled(store, unit.toString(), decider.name(), isCommitted));
+        }
     }
 
     private void resume(Suspended suspended, boolean isCommitted) {

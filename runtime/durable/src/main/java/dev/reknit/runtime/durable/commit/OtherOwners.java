@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Saves the changes that a call has made to the {@linkplain dev.reknit.runtime.durable parts} of another durable object
@@ -56,29 +57,38 @@ final class OtherOwners {
      * @throws dev.reknit.RefusedCallException if an owner has other copies, which may have changed meanwhile
      */
     static List<Object> lock(AtomicUnit unit, UndoLog log) {
-        OtherOwners busy = new OtherOwners(
+        OtherOwners owners = new OtherOwners(
                 log, each -> each.store().storage().awaitDurable(each.log().last()));
         List<Object> savedSeparately = new ArrayList<>();
         for (Object part : WrittenObjects.since(log, 0)) {
             for (Object root : StateParts.unlockedOwners(part)) {
-                if (InstanceLock.listenerOf(root) instanceof CommitTarget target
-                        && target.calls().object().saves()) {
-                    ObjectContext owner = target.calls().object();
-                    if (isOnlyCopy(owner)) {
-                        if (!unit.lockIfIdle(root, IoThread.class::isInstance, owner)) {
-                            busy.defer(target, part);
-                            savedSeparately.add(part);
-                        }
-                    } else if (StateParts.isUsedByAnother(part, log)) {
-                        savedSeparately.add(part); // The unit may only have read the part, and could not roll it back.
-                    } else if (target.calls()
-                            .betweenCalls(() -> target.calls().forCommit().has(part))) {
-                        throw UnitChanges.notLocked(unit, part, owner);
-                    }
+                CommitTarget target = savingTarget(root);
+                if (target != null && owners.lockOrLeaveToOwner(unit, root, target, part)) {
+                    savedSeparately.add(part);
                 }
             }
         }
         return savedSeparately;
+    }
+
+    /** Handles one owner of a part that a unit has changed. Returns whether the part is saved apart from the unit. */
+    private boolean lockOrLeaveToOwner(AtomicUnit unit, Object root, CommitTarget target, Object part) {
+        CallJournal journal = target.calls();
+        ObjectContext owner = journal.object();
+        if (isOnlyCopy(owner)) {
+            boolean isBusy = !unit.lockIfIdle(root, IoThread.class::isInstance, owner);
+            if (isBusy) {
+                defer(target, part);
+            }
+            return isBusy;
+        }
+        if (StateParts.isUsedByAnother(part, log)) {
+            return true; // The unit may only have read the part, and could not roll it back.
+        }
+        if (journal.betweenCalls(() -> journal.forCommit().has(part))) {
+            throw UnitChanges.notLocked(unit, part, owner);
+        }
+        return false;
     }
 
     /** Makes other owners commit the parts that a journaled call has changed, once it has released its lock. */
@@ -86,18 +96,28 @@ final class OtherOwners {
         OtherOwners owners =
                 new OtherOwners(log, each -> each.log().awaitCall(each.log().last(), method));
         for (Object part : WrittenObjects.since(log, from)) {
-            for (Object root : own.table().isKnown(part) ? List.of() : ownersOf(part)) {
-                if (InstanceLock.listenerOf(root) instanceof CommitTarget target
-                        && target.calls().object().saves()
-                        && !isLeftToOwnCall(target.calls().object(), part)
-                        && !target.calls().object().lock().isHeldByCurrentThread()) {
-                    if (isOnlyCopy(target.calls().object())) {
-                        owners.defer(target, part);
-                    } else if (!(part instanceof Marked) && !StateParts.isUsedByAnother(part, log)) {
-                        target.calls().forCommit().written(part);
-                    }
+            if (own.table().isKnown(part)) {
+                continue;
+            }
+            for (Object root : ownersOf(part)) {
+                CommitTarget target = savingTarget(root);
+                if (target != null) {
+                    owners.deferOrReport(target, part);
                 }
             }
+        }
+    }
+
+    /** Handles one owner of a part that a journaled call has changed. */
+    private void deferOrReport(CommitTarget target, Object part) {
+        ObjectContext owner = target.calls().object();
+        if (isLeftToOwnCall(owner, part) || owner.lock().isHeldByCurrentThread()) {
+            return;
+        }
+        if (isOnlyCopy(owner)) {
+            defer(target, part);
+        } else if (!(part instanceof Marked) && !StateParts.isUsedByAnother(part, log)) {
+            target.calls().forCommit().written(part); // As a write outside of calls.
         }
     }
 
@@ -114,13 +134,7 @@ final class OtherOwners {
                         || owner.type().methods().isEmpty());
     }
 
-    private void defer(CommitTarget target, Object part) {
-        if (deferred.isEmpty()) {
-            log.afterwards(() -> deferred.forEach(this::commit));
-        }
-        deferred.computeIfAbsent(target, any -> new ArrayList<>()).add(part);
-    }
-
+    /** Returns the durable object that a part's mark leads to, or else its registered owners that are not locked. */
     private static List<Object> ownersOf(Object part) {
         Keeper keeper = Keeper.of(part);
         CommitView state = keeper == null ? null : CommitView.of(keeper);
@@ -128,9 +142,26 @@ final class OtherOwners {
         return root == null ? StateParts.unlockedOwners(part) : List.of(root);
     }
 
+    /** Returns the commit target of a durable object; null if it has none, or its changes are not saved. */
+    private static @Nullable CommitTarget savingTarget(Object root) {
+        return InstanceLock.listenerOf(root) instanceof CommitTarget target
+                        && target.calls().object().saves()
+                ? target
+                : null;
+    }
+
     /** Returns whether an object has neither copies in other processes nor replicas. */
     private static boolean isOnlyCopy(ObjectContext owner) {
         return !owner.isMovable() && !owner.hasReplicas();
+    }
+
+    // ---- committing after the call
+
+    private void defer(CommitTarget target, Object part) {
+        if (deferred.isEmpty()) {
+            log.afterwards(() -> deferred.forEach(this::commit));
+        }
+        deferred.computeIfAbsent(target, any -> new ArrayList<>()).add(part);
     }
 
     private void commit(CommitTarget target, List<Object> parts) {

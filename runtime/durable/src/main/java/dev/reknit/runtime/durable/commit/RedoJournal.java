@@ -239,11 +239,10 @@ public final class RedoJournal extends CallJournal implements EffectLogging {
         save();
         StoredCheckpoint previous = newestFile();
         long baselinePosition = unsaved().baseline().position();
-        // The file needs a new position unless the baseline is the object's last record and no file has that position.
-        // An archived journal always gets the record.
-        if (baselinePosition != objectLog.last()
-                || (previous != null && previous.position() >= baselinePosition)
-                || object().store().storage().isArchived()) {
+        boolean needsNewPosition = baselinePosition != objectLog.last() // The baseline is not the last record.
+                || (previous != null && previous.position() >= baselinePosition); // A file has that position already.
+        if (needsNewPosition
+                || object().store().storage().isArchived()) { // An archived journal always gets the record.
             // The flag forces a record even without changes, which gives the file a position of its own.
             write(CommitRecord.BEFORE_FILE, Commit.NONE, Commit.NONE, /* savesReferred= */ true);
         }

@@ -70,20 +70,27 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
         commit.add(target.calls());
     }
 
+    // ---- the steps of each role
+
     @Override
-    public String name() {
-        return store.toString();
+    public void decide(AtomicUnit unit, List<Participant> prepared) {
+        if (!prepared.isEmpty()) {
+            checkNotInSharedStore(unit);
+        }
+        List<String> others = new ArrayList<>(prepared.size());
+        prepared.forEach(each -> others.add(each.name()));
+        writeChanges(unit, Kind.DECIDED, others);
+        committed();
+        objects.forEach(each -> each.calls().earlyReads().willAwait(position));
     }
 
-    /**
-     * Rejects a two-phase commit for an object of a shared store. If a process fails, the process that takes over its
-     * objects could not ask the other participants for the outcome.
-     */
-    private void checkNotInSharedStore(AtomicUnit unit) {
-        if (store.isOfOneObject()) {
-            throw new RefusedCallException(unit + " was rolled back: it has changed " + store
-                    + ", which was constructed with new in a shared store, together with other objects. Obtain all of"
-                    + " them by Checkpoints.get, or change it in a separate call");
+    @Override
+    public void awaitDecision(AtomicUnit unit) {
+        try {
+            store.storage().awaitDurable(position);
+        } catch (StoreException notDurable) {
+            throw ObjectLog.withContext(
+                    unit + " was executed, but it is not known whether it is durable: ", notDurable);
         }
     }
 
@@ -98,23 +105,8 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     }
 
     @Override
-    public Store log() {
-        return store.storage();
-    }
-
-    @Override
-    public long position() {
-        return position;
-    }
-
-    @Override
     public void commitsWithDecision() {
         isCommittedByDecider = true;
-    }
-
-    @Override
-    public boolean isClosed() {
-        return store.isClosed() || store.storage().failure() != null;
     }
 
     @Override
@@ -130,21 +122,43 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
     }
 
     @Override
-    public void decide(AtomicUnit unit, List<Participant> prepared) {
-        if (!prepared.isEmpty()) {
-            checkNotInSharedStore(unit);
-        }
-        List<String> others = new ArrayList<>(prepared.size());
-        prepared.forEach(each -> others.add(each.name()));
-        writeChanges(unit, Kind.DECIDED, others);
-        committed();
-        objects.forEach(each -> each.calls().earlyReads().willAwait(position));
-    }
-
-    @Override
     public void stage(AtomicUnit unit) {
         writeChanges(unit, Kind.DECIDED, List.of());
     }
+
+    @Override
+    public void finish(AtomicUnit unit) {
+        appendOutcome(Kind.FINISHED);
+        committed();
+    }
+
+    @Override
+    public void takeBack(AtomicUnit unit) {
+        commit.abandon();
+        if (lastRecord != null && lastRecord.kind() == Kind.PREPARED) {
+            appendOutcome(Kind.DROPPED);
+        }
+    }
+
+    /**
+     * Rejects a two-phase commit for an object of a shared store. If a process fails, the process that takes over its
+     * objects could not ask the other participants for the outcome.
+     */
+    private void checkNotInSharedStore(AtomicUnit unit) {
+        if (store.isOfOneObject()) {
+            throw new RefusedCallException(unit + " was rolled back: it has changed " + store
+                    + ", which was constructed with new in a shared store, together with other objects. Obtain all of"
+                    + " them by Checkpoints.get, or change it in a separate call");
+        }
+    }
+
+    /** Notifies the objects that their changes are in the journal and committed. */
+    private void committed() {
+        commit.appended();
+        objects.forEach(CommitTarget::changedByUnit);
+    }
+
+    // ---- records
 
     /**
      * Encodes and appends the changes. {@code otherParticipants} names the decider in a prepare record, and the
@@ -205,7 +219,10 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
 
     /** Returns whether the journal has to record a removal. A shared store deletes the object's rows instead. */
     private boolean removesAny() {
-        for (int i = 0; i < objects.size() && !store.isOfOneObject(); i++) {
+        if (store.isOfOneObject()) {
+            return false;
+        }
+        for (int i = 0; i < objects.size(); i++) {
             if (objects.get(i).calls().object().isRemovedInUnit()) {
                 return true;
             }
@@ -219,45 +236,6 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
                 .filter(ObjectContext::isRemovedInUnit)
                 .map(each -> each.log().number())
                 .toList();
-    }
-
-    private void append(UnitRecord record) {
-        position = store.storage().append(RecordType.UNIT, record::write, Durability.ASYNC);
-        lastRecord = record;
-        store.index().unit(position, record);
-    }
-
-    private static StoreException noEffectFailure(AtomicUnit unit, StoreException why) {
-        return ObjectLog.withContext(unit + " had no effect, since it cannot be written to the journal: ", why);
-    }
-
-    /** Notifies the objects that their changes are in the journal and committed. */
-    private void committed() {
-        commit.appended();
-        objects.forEach(CommitTarget::changedByUnit);
-    }
-
-    @Override
-    public void awaitDecision(AtomicUnit unit) {
-        try {
-            store.storage().awaitDurable(position);
-        } catch (StoreException notDurable) {
-            throw ObjectLog.withContext(
-                    unit + " was executed, but it is not known whether it is durable: ", notDurable);
-        }
-    }
-
-    @Override
-    public void finish(AtomicUnit unit) {
-        appendOutcome(Kind.FINISHED);
-        committed();
-    }
-
-    @Override
-    public boolean isSettled() {
-        return lastRecord != null
-                && lastRecord.kind() == Kind.FINISHED
-                && position <= store.storage().durable();
     }
 
     /**
@@ -275,13 +253,17 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
         }
     }
 
-    @Override
-    public void takeBack(AtomicUnit unit) {
-        commit.abandon();
-        if (lastRecord != null && lastRecord.kind() == Kind.PREPARED) {
-            appendOutcome(Kind.DROPPED);
-        }
+    private void append(UnitRecord record) {
+        position = store.storage().append(RecordType.UNIT, record::write, Durability.ASYNC);
+        lastRecord = record;
+        store.index().unit(position, record);
     }
+
+    private static StoreException noEffectFailure(AtomicUnit unit, StoreException why) {
+        return ObjectLog.withContext(unit + " had no effect, since it cannot be written to the journal: ", why);
+    }
+
+    // ---- an unknown outcome
 
     /** Closes the objects, because the outcome of the unit stays unknown until a restart. */
     @Override
@@ -300,13 +282,42 @@ final class StoreParticipant implements LogParticipant, StagedParticipant {
         return InDoubtUnit.suspend(unit, decider, prepared);
     }
 
-    List<CommitTarget> objects() {
-        return objects;
-    }
-
     /** Forgets the encoded changes, without recording an outcome. */
     void abandon() {
         commit.abandon();
+    }
+
+    // ---- queries
+
+    @Override
+    public String name() {
+        return store.toString();
+    }
+
+    @Override
+    public Store log() {
+        return store.storage();
+    }
+
+    @Override
+    public long position() {
+        return position;
+    }
+
+    @Override
+    public boolean isClosed() {
+        return store.isClosed() || store.storage().failure() != null;
+    }
+
+    @Override
+    public boolean isSettled() {
+        return lastRecord != null
+                && lastRecord.kind() == Kind.FINISHED
+                && position <= store.storage().durable();
+    }
+
+    List<CommitTarget> objects() {
+        return objects;
     }
 
     @Override

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link UnlockedParts} checks the changes to parts of the objects that are not locked.
  *   <li>The undo log passes its entries to the overridden methods. They add each part to its owner's pending changes,
  *       and the owner to the set {@code changed}.
- *   <li>The {@code add} methods extend that set by the objects whose changes the undo log does not show.
+ *   <li>Four further searches extend that set by the objects whose changes the undo log does not show.
  *   <li>Each object in the set is added to the {@link StoreParticipant} of its store, which writes the changes later.
  * </ol>
  */
@@ -90,23 +90,21 @@ public final class UnitChanges implements ChangedObjects {
         found.addAudited();
         found.addRemoved();
         found.addConstructed();
-        for (CommitTarget each : found.targets) {
-            if (found.changed.contains(each.calls())) {
-                found.enlistChanged(each);
-            }
-        }
-        if (found.mayHaveChangedPart) {
-            found.enlistWithUnsavedParts();
-        }
+        found.enlistStores();
         if (Verification.isOn()) {
             found.verifyUnchanged();
         }
-        unit.changed(found.changed.size());
-        if (Environment.current().wants(AtomicEvent.Committed.class)) {
-            unit.describe(found.locked.stream()
-                    .filter(found.changed::contains)
-                    .map(CallJournal::toString)
-                    .collect(Collectors.joining(", ")));
+        found.describeToUnit();
+    }
+
+    private void enlistStores() {
+        for (CommitTarget each : targets) {
+            if (changed.contains(each.calls())) {
+                enlistChanged(each);
+            }
+        }
+        if (mayHaveChangedPart) {
+            enlistWithUnsavedParts();
         }
     }
 
@@ -117,6 +115,23 @@ public final class UnitChanges implements ChangedObjects {
                     unit + " was rolled back: it has changed " + object + ", which is not saved: " + object.ending());
         }
         enlist(target);
+    }
+
+    /**
+     * Enlists each object that may have parts which no checkpoint contains yet. For such a part, passed as an argument
+     * of a command, the journal has only its value at the time of the call. The unit may have changed the part since,
+     * so the object has to commit it.
+     */
+    private void enlistWithUnsavedParts() {
+        for (CommitTarget target : targets) {
+            CallJournal each = target.calls();
+            if (!changed.contains(each)
+                    && each.object().isReady()
+                    && canCommitWithOthers(each)
+                    && each.forCommit().pending().mayHaveNewParts()) {
+                enlist(target);
+            }
+        }
     }
 
     private void enlist(CommitTarget target) {
@@ -164,6 +179,17 @@ public final class UnitChanges implements ChangedObjects {
         }
     }
 
+    /** Passes the number of changed objects to the unit's meters, and their names if a listener wants them. */
+    private void describeToUnit() {
+        unit.changed(changed.size());
+        if (Environment.current().wants(AtomicEvent.Committed.class)) {
+            unit.describe(locked.stream()
+                    .filter(changed::contains)
+                    .map(CallJournal::toString)
+                    .collect(Collectors.joining(", ")));
+        }
+    }
+
     // ---- changes that the undo log does not show
 
     /**
@@ -171,15 +197,20 @@ public final class UnitChanges implements ChangedObjects {
      * reference from before the unit, such as one in a field of a service.
      */
     private void addUntracked() {
-        // The comparison adds each changed part. It returns true if the state may also have new parts.
         for (CallJournal each : locked) {
-            if (each.object().saves()
-                    && (locked.size() == 1 || canCommitWithOthers(each))
-                    && each.forCommit()
-                            .compareAfterCall(part ->
-                                    addChanged(each, state -> state.pending().found(part)))) {
-                addChanged(each, /* addParts= */ any -> {});
+            if (each.object().saves() && (locked.size() == 1 || canCommitWithOthers(each))) {
+                compareUntracked(each);
             }
+        }
+    }
+
+    private void compareUntracked(CallJournal journal) {
+        CommitView view = journal.forCommit();
+        Consumer<Object> addPart =
+                part -> addChanged(journal, state -> state.pending().found(part));
+        boolean mayHaveNewParts = view.compareAfterCall(addPart);
+        if (mayHaveNewParts) {
+            addChanged(journal);
         }
     }
 
@@ -190,7 +221,7 @@ public final class UnitChanges implements ChangedObjects {
     private void addAudited() {
         for (CallJournal each : locked) {
             if (each.forCommit().isAlwaysAudited() && each.object().saves() && canCommitWithOthers(each)) {
-                addChanged(each, /* addParts= */ any -> {});
+                addChanged(each);
             }
         }
     }
@@ -201,7 +232,7 @@ public final class UnitChanges implements ChangedObjects {
     private void addRemoved() {
         for (CallJournal each : locked) {
             if (each.object().isRemovedInUnit()) {
-                addChanged(each, /* addParts= */ any -> {});
+                addChanged(each);
             }
         }
     }
@@ -214,25 +245,9 @@ public final class UnitChanges implements ChangedObjects {
         boolean anyChanged = !changed.isEmpty();
         for (CommitTarget target : targets) {
             CallJournal each = target.calls();
-            if ((anyChanged ? each.isOnlyConstructed() : target.isNewInUnit()) && canCommitWithOthers(each)) {
-                addChanged(each, /* addParts= */ any -> {});
-            }
-        }
-    }
-
-    /**
-     * Enlists each object that may have parts which no checkpoint contains yet. For such a part, passed as an argument
-     * of a command, the journal has only its value at the time of the call. The unit may have changed the part since,
-     * so the object has to commit it.
-     */
-    private void enlistWithUnsavedParts() {
-        for (CommitTarget target : targets) {
-            CallJournal each = target.calls();
-            if (!changed.contains(each)
-                    && each.object().isReady()
-                    && canCommitWithOthers(each)
-                    && each.forCommit().pending().mayHaveNewParts()) {
-                enlist(target);
+            boolean needsSaving = anyChanged ? each.isOnlyConstructed() : target.isNewInUnit();
+            if (needsSaving && canCommitWithOthers(each)) {
+                addChanged(each);
             }
         }
     }
@@ -293,6 +308,9 @@ public final class UnitChanges implements ChangedObjects {
     /**
      * Reports a change to the owner of the object. An untracked object has no recorded owner, so the change is reported
      * to every locked state that may contain it.
+     *
+     * @param mayHave tests a state if no owner is found
+     * @param addParts adds the change to a state
      */
     private void reportToOwner(Object object, Predicate<CommitView> mayHave, Consumer<CommitView> addParts) {
         mayHaveChangedPart |= !InstanceLock.isDurable(object);
@@ -325,29 +343,14 @@ public final class UnitChanges implements ChangedObjects {
     private @Nullable CallJournal onlyOwner(Object part, Keeper keeper, List<Keeper> others) {
         List<Keeper> candidates = new ArrayList<>(others);
         candidates.add(keeper);
-        CommitView owner = CommitView.of(keeper);
-        // The unit may be moving the part out of an owner that is closed.
-        boolean isClosed = owner != null && owner.isClosed();
-        // Search the locked candidates. At most one may contain the part.
-        CallJournal lockedOwner = null;
-        for (CallJournal each : locked) {
-            if ((candidates.remove(each.forCommit().table().keeper()) || isClosed)
-                    && each.forCommit().has(part)) {
-                if (lockedOwner != null) {
-                    throw shared(unit, part, lockedOwner.object(), each.object());
-                }
-                lockedOwner = each;
-            }
-        }
+        CallJournal lockedOwner = searchLocked(part, CommitView.of(keeper), candidates);
         // The remaining candidates are not locked, so the unit is rejected if one of them still contains the part. If a
         // locked object commits the change, they are searched only while idle, since waiting could deadlock.
-        boolean hasOwner = lockedOwner != null
-                || byKeeper.containsKey(keeper)
-                || (!others.isEmpty()
-                        && locked.stream().anyMatch(each -> each.forCommit().has(part)));
+        boolean isCommittedByLocked =
+                lockedOwner != null || byKeeper.containsKey(keeper) || (!others.isEmpty() && isInAnyLocked(part));
         for (Keeper each : candidates) {
             CommitView state = CommitView.of(each);
-            if (state != null && UnlockedParts.isIn(state, part, unit, hasOwner)) {
+            if (state != null && UnlockedParts.isIn(state, part, unit, isCommittedByLocked)) {
                 throw lockedOwner == null
                         ? notLocked(unit, part, state.object())
                         : shared(unit, part, state.object(), lockedOwner.object());
@@ -356,7 +359,38 @@ public final class UnitChanges implements ChangedObjects {
         return lockedOwner;
     }
 
-    /** Counts a durable object as changed, and lets {@code addParts} add the changed parts, if any are known. */
+    /**
+     * Returns the locked object that contains a part; null if there is none. Removes the locked objects from the
+     * candidates.
+     *
+     * @throws RefusedCallException if two of them contain the part
+     */
+    private @Nullable CallJournal searchLocked(Object part, @Nullable CommitView lastOwner, List<Keeper> candidates) {
+        // The unit may be moving the part out of an owner that is closed, into any locked object.
+        boolean searchesAll = lastOwner != null && lastOwner.isClosed();
+        CallJournal found = null;
+        for (CallJournal each : locked) {
+            boolean isCandidate = candidates.remove(each.forCommit().table().keeper());
+            if ((isCandidate || searchesAll) && each.forCommit().has(part)) {
+                if (found != null) {
+                    throw shared(unit, part, found.object(), each.object());
+                }
+                found = each;
+            }
+        }
+        return found;
+    }
+
+    private boolean isInAnyLocked(Object part) {
+        return locked.stream().anyMatch(each -> each.forCommit().has(part));
+    }
+
+    /** Counts a durable object as changed, without naming a part. */
+    private void addChanged(CallJournal journal) {
+        addChanged(journal, any -> {});
+    }
+
+    /** Counts a durable object as changed, and lets {@code addParts} add the changed parts to its state. */
     private void addChanged(CallJournal journal, Consumer<CommitView> addParts) {
         if (changed.add(journal)) {
             journal.forCommit().pending().changedInUnit();
