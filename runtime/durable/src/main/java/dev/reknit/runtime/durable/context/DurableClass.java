@@ -58,7 +58,6 @@ public record DurableClass(
         boolean reflects,
         boolean logsEffects,
         JournaledMethods methods,
-
         @Nullable MethodHandle key) {
 
     /** The name of the marker field that the weaver adds for {@link #reflects}. */
@@ -74,6 +73,8 @@ public record DurableClass(
             return new AtomicReference<>();
         }
     };
+
+    // ---- reading the annotations
 
     /**
      * Reads the annotations of a class.
@@ -185,6 +186,24 @@ public record DurableClass(
                 || type == Character.class;
     }
 
+    // ---- settings
+
+    /** Returns whether the interval between checkpoints is computed. */
+    public boolean isAutomatic() {
+        return intervalNanos == Checkpointed.AUTO;
+    }
+
+    /** Resolves {@link #classes} on first use, because that initializes some of them. */
+    public StateTypes types() {
+        AtomicReference<@Nullable StateTypes> cached = TYPES.get(type);
+        StateTypes types = cached.get();
+        if (types == null) {
+            types = StateTypes.ofDurable(type, classes);
+            cached.set(types);
+        }
+        return types;
+    }
+
     /** Returns whether the class is Reknit's own, as for workflows. Such a class decides which calls are atomic. */
     public boolean isOfRuntime() {
         return StoreChoice.class.isAssignableFrom(type);
@@ -194,6 +213,27 @@ public record DurableClass(
     public boolean joinsTransactions(Environment environment) {
         return !isOfRuntime() && Stores.of(environment).joinsTransactions(store);
     }
+
+    /** Returns a copy of these settings with another store name. */
+    public DurableClass in(String other) {
+        return new DurableClass(
+                type,
+                name,
+                formerNames,
+                other,
+                every,
+                intervalNanos,
+                keep,
+                recover,
+                onDivergence,
+                classes,
+                reflects,
+                logsEffects,
+                methods,
+                key);
+    }
+
+    // ---- identities and keys
 
     /**
      * Returns the identity of an object.
@@ -243,22 +283,6 @@ public record DurableClass(
                 .toList();
     }
 
-    /** Resolves {@link #classes} on first use, because that initializes some of them. */
-    public StateTypes types() {
-        AtomicReference<@Nullable StateTypes> cached = TYPES.get(type);
-        StateTypes types = cached.get();
-        if (types == null) {
-            types = StateTypes.ofDurable(type, classes);
-            cached.set(types);
-        }
-        return types;
-    }
-
-    /** Returns whether the interval between checkpoints is computed. */
-    public boolean isAutomatic() {
-        return intervalNanos == Checkpointed.AUTO;
-    }
-
     /** Returns the stored form of a key. */
     public String text(Object value) {
         return requireEncodable(value instanceof Enum<?> constant ? constant.name() : value.toString());
@@ -278,24 +302,5 @@ public record DurableClass(
                     + text + "; allowed: a string that can be encoded as UTF-8");
         }
         return text;
-    }
-
-    /** Returns a copy of these settings with another store name. */
-    public DurableClass in(String other) {
-        return new DurableClass(
-                type,
-                name,
-                formerNames,
-                other,
-                every,
-                intervalNanos,
-                keep,
-                recover,
-                onDivergence,
-                classes,
-                reflects,
-                logsEffects,
-                methods,
-                key);
     }
 }

@@ -207,9 +207,10 @@ public final class ObjectContext {
 
     /** Returns why the object is not ready, as a clause for messages. */
     public String ending() {
-        return state == ObjectState.WAITING
-                ? NOT_RECOVERED_REASON
-                : state == ObjectState.FAILED ? FAILED_REASON : notReadyReason;
+        if (state == ObjectState.WAITING) {
+            return NOT_RECOVERED_REASON;
+        }
+        return state == ObjectState.FAILED ? FAILED_REASON : notReadyReason;
     }
 
     /** Rejects journaled calls until the object is recovered. Does not block. */
@@ -232,11 +233,14 @@ public final class ObjectContext {
 
     /** Suspends the object for the given reason, or resumes the object if the reason is null. */
     public synchronized void setInDoubt(@Nullable String why) {
-        // Only a ready object can be suspended, and only a suspended one resumed.
-        if (state == (why == null ? ObjectState.IN_DOUBT : ObjectState.READY)) {
-            state = why == null ? ObjectState.READY : ObjectState.IN_DOUBT;
-            notReadyReason = why == null ? "" : why;
+        if (why != null && state == ObjectState.READY) {
+            state = ObjectState.IN_DOUBT;
+            notReadyReason = why;
             fence(why);
+        } else if (why == null && state == ObjectState.IN_DOUBT) {
+            state = ObjectState.READY;
+            notReadyReason = "";
+            fence(null);
         }
     }
 

@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
  * {@link #free}. A claim waits meanwhile, so that no new object recovers the state that is being deleted.
  */
 public final class Claims {
-
     private final FormerNameResolver resolver;
     private final Map<Identity, WeakReference<DurableObject>> durables = new ConcurrentHashMap<>();
 
@@ -82,45 +81,70 @@ public final class Claims {
      */
     private @Nullable Identity tryClaim(DurableObject durable) {
         Identity claimed = durable.identity();
-        // The same object may be alive under a former or a newer name.
+        Identity renamed = aliveUnderAnotherName(durable);
+        if (renamed != null) {
+            return renamed;
+        }
+        removeCollectedClaims();
+        Activation activation = Activation.of(claimed);
+        WeakReference<DurableObject> newClaim = new Claim(durable);
+        WeakReference<DurableObject> current =
+                durables.compute(claimed, (identity, other) -> takeOver(other, durable, activation) ? newClaim : other);
+        return current == newClaim ? null : claimed;
+    }
+
+    /** Returns the identity under which the same object is alive with a former or a newer class name; null if none. */
+    private @Nullable Identity aliveUnderAnotherName(DurableObject durable) {
+        Identity claimed = durable.identity();
         for (String each : durable.type().formerNames()) {
             if (alive(claimed.named(each)) != null) {
                 return claimed.named(each);
             }
         }
-        Identity successor = resolver.successor(claimed); // The same object under a newer class name.
-        if (successor != null && alive(successor) != null) {
-            return successor;
-        }
-        // Remove the claims of collected objects.
+        Identity successor = resolver.successor(claimed);
+        return successor != null && alive(successor) != null ? successor : null;
+    }
+
+    private void removeCollectedClaims() {
         for (Object each = collected.poll(); each != null; each = collected.poll()) {
             durables.remove(((Claim) each).identity, each);
         }
-        // Replace the current claim atomically, if it is free. An activation is a construction by the runtime.
-        Activation activation = Activation.of(claimed);
-        WeakReference<DurableObject> newClaim = new Claim(durable);
-        WeakReference<DurableObject> current = durables.compute(claimed, (identity, other) -> {
-            DurableObject holder = other == null || isGone(other) ? null : other.get();
-            Object applicationObject = holder == null ? null : holder.context().front();
-            // The identity is free if the application's object was collected, or if givesWay closes it because it is
-            // provisional: constructed by a container or a recovery, and still unused.
-            boolean isFree = holder == null
-                    || applicationObject == null
-                    || ((activation == null || activation.replacesProvisional())
-                            && holder.origin().givesWay(durable));
-            if (!isFree && activation != null && applicationObject != null && !beingDeleted.containsKey(identity)) {
+    }
+
+    /**
+     * Passes an identity to a new object if it is free, and returns whether it was. Runs atomically, within the update
+     * of the map entry.
+     *
+     * @param activation null if the application constructs the new object, and not the runtime
+     */
+    private boolean takeOver(
+            @Nullable WeakReference<DurableObject> current, DurableObject claimant, @Nullable Activation activation) {
+        DurableObject holder = current == null || isGone(current) ? null : current.get();
+        Object applicationObject = holder == null ? null : holder.context().front(); // Null once it is collected.
+        if (holder != null && applicationObject != null && !closeIfProvisional(holder, claimant, activation)) {
+            if (activation != null && !beingDeleted.containsKey(claimant.identity())) {
                 activation.lostTo(applicationObject); // The runtime reuses the holder instead.
             }
-            if (!isFree || beingDeleted.containsKey(identity)) {
-                return other;
-            }
-            if (holder != null) {
-                holder.context().holdsIdentity(false);
-            }
-            durable.context().holdsIdentity(true);
-            return newClaim;
-        });
-        return current == newClaim ? null : claimed;
+            return false;
+        }
+        if (beingDeleted.containsKey(claimant.identity())) {
+            return false;
+        }
+        if (holder != null) {
+            holder.context().holdsIdentity(false);
+        }
+        claimant.context().holdsIdentity(true);
+        return true;
+    }
+
+    /**
+     * Closes the holder in favour of the claimant if it is provisional: constructed by a container or a recovery, and
+     * still unused. Returns whether it was closed.
+     */
+    private static boolean closeIfProvisional(
+            DurableObject holder, DurableObject claimant, @Nullable Activation activation) {
+        boolean mayReplace = activation == null || activation.replacesProvisional();
+        return mayReplace && holder.origin().givesWay(claimant);
     }
 
     /**
@@ -134,10 +158,11 @@ public final class Claims {
     /** Returns whether the holder is gone, or is now saved and unpinned. Saves nothing during a call. */
     private boolean trySaveAndUnpin(Identity identity) {
         DurableObject durable = alive(identity);
-        return durable == null
-                || UndoLog.current() == null
-                        && !durable.lock().isHeldByCurrentThread()
-                        && durable.checkpointer().unpin();
+        if (durable == null) {
+            return true;
+        }
+        boolean isInCall = UndoLog.current() != null || durable.lock().isHeldByCurrentThread();
+        return !isInCall && durable.checkpointer().unpin();
     }
 
     private static boolean isGone(@Nullable WeakReference<DurableObject> reference) {
@@ -161,6 +186,21 @@ public final class Claims {
         durables.computeIfPresent(
                 durable.identity(), (identity, current) -> current.refersTo(durable) ? null : current);
     }
+
+    /** Returns the live objects. */
+    List<DurableObject> all() {
+        durables.values().removeIf(Claims::isGone);
+        List<DurableObject> all = new ArrayList<>();
+        for (WeakReference<DurableObject> each : durables.values()) {
+            DurableObject durable = each.get();
+            if (durable != null) {
+                all.add(durable);
+            }
+        }
+        return all;
+    }
+
+    // ---- deletions
 
     /**
      * Reserves identities for a deletion, so that they cannot be claimed.
@@ -216,22 +256,5 @@ public final class Claims {
             }
         }
         free.forEach(each -> each.complete(null));
-    }
-
-    /** Returns the live objects. */
-    List<DurableObject> all() {
-        sweep();
-        List<DurableObject> all = new ArrayList<>();
-        for (WeakReference<DurableObject> each : durables.values()) {
-            DurableObject durable = each.get();
-            if (durable != null) {
-                all.add(durable);
-            }
-        }
-        return all;
-    }
-
-    private void sweep() {
-        durables.values().removeIf(Claims::isGone);
     }
 }

@@ -121,13 +121,7 @@ public final class DurableObject {
                 return true;
             });
             if (!context.store().storage().isStandby()) {
-                store.recordFormerNames(context, formerNames);
-                hasInitializedFields = recovery.hasInitializedFields();
-                if (hasInitializedFields || (recovery.hasReplayed() && !calls.replaysCalls())) {
-                    // Committing the whole state ensures that the commands of an earlier journal mode are never
-                    // replayed again, and that the initializers of added fields never run again.
-                    calls.commitWholeState();
-                }
+                recordMigration(recovery);
             }
             context.recovered();
             context.extensions().forEach(each -> each.recovered(recovery.foundAny()));
@@ -136,6 +130,17 @@ public final class DurableObject {
             throw failure;
         } finally {
             context.lock().unlock();
+        }
+    }
+
+    /** Saves whatever recovery has adapted to the current class: its name, its added fields, and its journal mode. */
+    private void recordMigration(Recovery recovery) {
+        store.recordFormerNames(context, formerNames);
+        hasInitializedFields = recovery.hasInitializedFields();
+        // Committing the whole state ensures that the initializers of added fields never run again, and that the
+        // commands of an earlier journal mode are never replayed again.
+        if (hasInitializedFields || (recovery.hasReplayed() && !calls.replaysCalls())) {
+            calls.commitWholeState();
         }
     }
 

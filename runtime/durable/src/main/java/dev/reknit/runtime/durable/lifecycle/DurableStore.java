@@ -173,6 +173,7 @@ public final class DurableStore {
         return opened;
     }
 
+    /** Called from the constructor, before the fields are set. The gauges read them only later. */
     private StoreContext.Monitoring createMeters(String name, Store store, Environment environment) {
         return new StoreContext.Monitoring(new StoreMeters(
                 environment.metrics(),
@@ -181,11 +182,72 @@ public final class DurableStore {
                 () -> !isClosed() && !store.isStandby() && store.failure() != null ? 1 : 0,
                 () -> !isClosed() && store.outage() != null ? 1 : 0,
                 () -> isClosed() ? 0 : durables().size(),
-                () -> isClosed()
-                        ? 0
-                        : durables().stream()
-                                .mapToLong(each -> each.context().measures().changes())
-                                .sum()));
+                () -> isClosed() ? 0 : changesSinceCheckpoints()));
+    }
+
+    private long changesSinceCheckpoints() {
+        return durables().stream()
+                .mapToLong(each -> each.context().measures().changes())
+                .sum();
+    }
+
+    /** Builds the index, checks that no file is missing, and completes what an earlier run has left unfinished. */
+    private void load() {
+        long start = environment.clock().nanoTime();
+        buildIndex();
+        checkFiles();
+        if (!store.isStandby()) { // The remaining steps write.
+            recordOpening();
+            tryFinishDeletions();
+        }
+        loadNanos = environment.clock().nanoTime() - start;
+    }
+
+    /** Builds the index, the failure history and the lifetimes in one pass over the files and the journal. */
+    private void buildIndex() {
+        contents.build(
+                file -> context.failureHistory().take(file.header(), file.position()), (position, type, data) -> {
+                    context.failureHistory().read(position, type, data.duplicate());
+                    lifetimes.read(position, type, data);
+                });
+    }
+
+    /** Throws if a pack is missing. Damaged or missing checkpoint files are only reported. */
+    private void checkFiles() {
+        List<Flaw> missingPacks = contents.finder().missing();
+        if (!missingPacks.isEmpty()) {
+            throw new StoreCorruptException(store.toString(), missingPacks.get(0));
+        }
+        contents.damaged()
+                .forEach((number, why) -> environment.publish(new CheckpointEvent.Damaged(name, number, number, why)));
+        contents.missingCheckpoints().forEach(this::reportMissing);
+    }
+
+    private void reportMissing(MissingCheckpoint missing) {
+        StoreCorruptException why = new StoreCorruptException(store.toString(), missing.flaw());
+        environment.publish(new CheckpointEvent.Damaged(name, missing.newest(), missing.number(), why));
+    }
+
+    /** Appends the files that the journal does not list, the start of this run, and the number of the newest pack. */
+    private void recordOpening() {
+        directory.complete(store, checkpointIndex);
+        // The store of a single object records no run, so that loading and releasing the object write nothing.
+        if (!context.isOfOneObject()) {
+            context.failureHistory().begin(store);
+        }
+        if (contents.finder().isAny()) { // The store has packs. A later reader must notice if the newest is missing.
+            long unused = contents.leases().current().announce(store);
+        }
+    }
+
+    /** Reports that the application has opened the store, and the stored classes that it has not woven. */
+    public void announce(@Nullable ClassLoader loader) {
+        unclaimed.reportUnwoven(loader);
+        lifetimes.begin();
+        if (environment.wants(StoreEvent.Opened.class)) {
+            environment.publish(new StoreEvent.Opened(
+                    name, store.toString(), checkpointIndex.objects(), index.entries(), loadNanos));
+        }
     }
 
     /**
@@ -258,6 +320,19 @@ public final class DurableStore {
         }
     }
 
+    /** Records the former names of a recovered object, before any further record of it is written. */
+    void recordFormerNames(ObjectContext durable, List<String> formerNames) {
+        CheckpointDirectory.Entry entry = directory.find(durable.identity());
+        boolean areRecorded =
+                entry == null ? formerNames.isEmpty() : entry.formerNames().containsAll(formerNames);
+        if (!areRecorded) {
+            CheckpointDirectory.Entry before = resolver.entry(durable.identity());
+            long number = before == null ? durable.log().number() : before.number();
+            long unused = directory.enter(
+                    store, durable.identity(), new CheckpointDirectory.Entry(number, formerNames, List.of()));
+        }
+    }
+
     /**
      * Checkpoints the objects that have changed, and waits until the checkpoints are written. Returns the number of
      * objects that were ready.
@@ -274,8 +349,9 @@ public final class DurableStore {
             try {
                 CheckpointWriter.join(each);
             } catch (RuntimeException one) {
-                failure = failure == null ? one : failure;
-                if (failure != one) {
+                if (failure == null) {
+                    failure = one;
+                } else if (failure != one) {
                     failure.addSuppressed(one);
                 }
             }
@@ -286,63 +362,7 @@ public final class DurableStore {
         return requested.size();
     }
 
-    // ---- loading the index
-
-    /** Reports that the application has opened the store, and the stored classes that it has not woven. */
-    public void announce(@Nullable ClassLoader loader) {
-        unclaimed.reportUnwoven(loader);
-        lifetimes.begin();
-        if (environment.wants(StoreEvent.Opened.class)) {
-            environment.publish(new StoreEvent.Opened(
-                    name, store.toString(), checkpointIndex.objects(), index.entries(), loadNanos));
-        }
-    }
-
-    private void load() {
-        long start = environment.clock().nanoTime();
-        // One pass over the files and the journal builds the index, the failure history and the lifetimes.
-        contents.build(
-                file -> context.failureHistory().take(file.header(), file.position()), (position, type, data) -> {
-                    context.failureHistory().read(position, type, data.duplicate());
-                    lifetimes.read(position, type, data);
-                });
-        // A missing pack fails the opening; damaged or missing checkpoint files are only reported.
-        List<Flaw> missingPacks = contents.finder().missing();
-        if (!missingPacks.isEmpty()) {
-            throw new StoreCorruptException(store.toString(), missingPacks.get(0));
-        }
-        contents.damaged()
-                .forEach((number, why) -> environment.publish(new CheckpointEvent.Damaged(name, number, number, why)));
-        contents.missingCheckpoints().forEach(this::reportMissing);
-        if (!store.isStandby()) { // The remaining steps write.
-            directory.complete(store, checkpointIndex); // Enters the files that the journal does not list.
-            // The store of a single object records no run, so that loading and releasing the object write nothing.
-            if (!context.isOfOneObject()) {
-                context.failureHistory().begin(store);
-            }
-
-            if (contents.finder().isAny()) { // The store has packs.
-                // Record the newest pack, so that a later reader notices if it is missing.
-                long unused = contents.leases().current().announce(store);
-            }
-            tryFinishDeletions();
-        }
-        loadNanos = environment.clock().nanoTime() - start;
-    }
-
-    // ---- deletions and removals
-
-    /**
-     * Completes deletions that an earlier run has begun. After a failure the objects are still gone, and the next
-     * opening tries again.
-     */
-    private void tryFinishDeletions() {
-        try {
-            finishDeletions();
-        } catch (StoreException failure) {
-            environment.publish(StoreCode.STORE_PURGE_FAILED.at(store, name, failure));
-        }
-    }
+    // ---- deletions
 
     /**
      * Deletes objects permanently, and waits until that is complete.
@@ -383,10 +403,26 @@ public final class DurableStore {
         CheckpointWriter.join(deleted);
     }
 
-    private void reportMissing(MissingCheckpoint missing) {
-        StoreCorruptException why = new StoreCorruptException(store.toString(), missing.flaw());
-        environment.publish(new CheckpointEvent.Damaged(name, missing.newest(), missing.number(), why));
+    /**
+     * Completes deletions that an earlier run has begun. After a failure the objects are still gone, and the next
+     * opening tries again.
+     */
+    private void tryFinishDeletions() {
+        try {
+            finishDeletions();
+        } catch (StoreException failure) {
+            environment.publish(StoreCode.STORE_PURGE_FAILED.at(store, name, failure));
+        }
     }
+
+    /** Deletes obsolete files, and completes the erasures that were interrupted. */
+    public void finishDeletions() {
+        Deletion deletion = new Deletion(this);
+        directory.unfinished().forEach(each -> deletion.resume(each.identity(), each.numbers(), each.position()));
+        deletion.end();
+    }
+
+    // ---- removals
 
     /** Keeps an object that a transaction has removed, until the journal has its removal record (tombstone). */
     void awaitsTombstone(DurableObject removed) {
@@ -440,24 +476,6 @@ public final class DurableStore {
                 : pending.stream().map(Identity::of).toList();
     }
 
-    /** Deletes obsolete files, and completes the erasures that were interrupted. */
-    public void finishDeletions() {
-        Deletion deletion = new Deletion(this);
-        directory.unfinished().forEach(each -> deletion.resume(each.identity(), each.numbers(), each.position()));
-        deletion.end();
-    }
-
-    /** Records the former names of a recovered object, before any further record of it is written. */
-    void recordFormerNames(ObjectContext durable, List<String> formerNames) {
-        CheckpointDirectory.Entry entry = directory.find(durable.identity());
-        if (entry == null ? !formerNames.isEmpty() : !entry.formerNames().containsAll(formerNames)) {
-            CheckpointDirectory.Entry before = resolver.entry(durable.identity());
-            long number = before == null ? durable.log().number() : before.number();
-            long unused = directory.enter(
-                    store, durable.identity(), new CheckpointDirectory.Entry(number, formerNames, List.of()));
-        }
-    }
-
     // ---- the checkpoint writer and pruning
 
     /** Runs a task on the thread that writes checkpoints. */
@@ -471,9 +489,11 @@ public final class DurableStore {
 
     /** Prunes the journal that checkpoint files have replaced. Called by the checkpoint writer. */
     void pruneJournal() {
-        // In a store with packs, only the log that the packs replace may be pruned.
-        if (!contents.leases().current().all().isEmpty()
-                || ++unprunedCheckpoints * OBJECTS_PER_CHECKPOINT < index.size() + checkpointIndex.objects()) {
+        if (!contents.leases().current().all().isEmpty()) {
+            return; // In a store with packs, only the log that the packs replace may be pruned.
+        }
+        unprunedCheckpoints++;
+        if (unprunedCheckpoints * OBJECTS_PER_CHECKPOINT < index.size() + checkpointIndex.objects()) {
             return;
         }
         unprunedCheckpoints = 0;
@@ -486,11 +506,6 @@ public final class DurableStore {
         store.prune(directory.carriedBefore(store, needed)); // The directory may carry its entries, or lower the limit.
     }
 
-    private @Nullable StoreContext contextIfOpen(String other) {
-        DurableStore open = otherStores.ifOpen(other);
-        return open == null ? null : open.context();
-    }
-
     /** Prunes the log that packs have replaced, after appending again the records that belong to no object. */
     public void prunePacked(long before) {
         contents.deleteObsolete();
@@ -499,6 +514,11 @@ public final class DurableStore {
         directory.carryPast(store, before);
         context.failureHistory().carry(store);
         store.prune(before);
+    }
+
+    private @Nullable StoreContext contextIfOpen(String other) {
+        DurableStore open = otherStores.ifOpen(other);
+        return open == null ? null : open.context();
     }
 
     /** Returns whether the object with an identity, or its successor under a new name, is in memory. */
@@ -559,14 +579,6 @@ public final class DurableStore {
         }
     }
 
-    /** Records that this run of the application has ended cleanly. */
-    private void endRun(Durability durability) {
-        if (!context.isOfOneObject() && store.failure() == null) {
-            lifetimes.end();
-            context.failureHistory().end(store, durability);
-        }
-    }
-
     /** Checkpoints the changed objects, and returns those that other threads have changed again meanwhile. */
     private static List<DurableObject> saveRound(List<DurableObject> objects) {
         Map<DurableObject, CompletableFuture<Boolean>> succeeded = new LinkedHashMap<>();
@@ -586,6 +598,14 @@ public final class DurableStore {
             }
         });
         return changedAgain;
+    }
+
+    /** Records that this run of the application has ended cleanly. */
+    private void endRun(Durability durability) {
+        if (!context.isOfOneObject() && store.failure() == null) {
+            lifetimes.end();
+            context.failureHistory().end(store, durability);
+        }
     }
 
     // ---- queries and accessors

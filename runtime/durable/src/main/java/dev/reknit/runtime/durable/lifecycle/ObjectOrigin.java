@@ -66,6 +66,8 @@ public final class ObjectOrigin {
         }
     }
 
+    // ---- the kinds of origin
+
     boolean isProvisional() {
         return durable.context().isProvisional();
     }
@@ -74,6 +76,40 @@ public final class ObjectOrigin {
     void obtainedByKey() {
         durable.context().obtainedByKey();
         factoryReturned();
+    }
+
+    /** Returns whether {@code Checkpoints.get} has returned the object, so that the runtime manages its lifetime. */
+    public boolean isObtainedByKey() {
+        return durable.context().isObtainedByKey();
+    }
+
+    /** Notes that the recovery of another object has constructed this one, to resolve a reference. */
+    public void madeForAnother() {
+        durable.context().provisional();
+        factoryReturned();
+    }
+
+    private void factoryReturned() {
+        durable.context().extensions().forEach(ObjectExtension::factoryReturned);
+    }
+
+    /**
+     * Completes the construction of an object by the application. Redirects the references to the replaced provisional
+     * object to this object, and joins the thread's transaction, if any.
+     */
+    public void constructedByApplication(Object self) {
+        referring().forEach(ObjectOrigin::redirectReferences);
+        UndoLog log = UndoLog.current();
+        HeldLocks unit = log == null ? null : log.unit();
+        if (log != null && unit != null) {
+            constructedIn(log, unit, self);
+        }
+    }
+
+    /** Notes that the object got a state which an earlier release saved with another object. */
+    public void tookOver() {
+        hasAdoptedState = true;
+        durable.context().measures().changed();
     }
 
     /** Inherits the origin that the same Java object had before it was reloaded. */
@@ -90,13 +126,13 @@ public final class ObjectOrigin {
         earlier.referring().forEach(this::addReferring);
     }
 
-    private void factoryReturned() {
-        durable.context().extensions().forEach(ObjectExtension::factoryReturned);
-    }
+    // ---- replacing a provisional object
 
-    /** Returns whether {@code Checkpoints.get} has returned the object, so that the runtime manages its lifetime. */
-    public boolean isObtainedByKey() {
-        return durable.context().isObtainedByKey();
+    /** Remembers an object whose reference must be redirected if this provisional object is replaced. */
+    public void referredToBy(DurableObject other) {
+        if (other != durable && isProvisional()) {
+            addReferring(other);
+        }
     }
 
     /**
@@ -122,84 +158,6 @@ public final class ObjectOrigin {
     }
 
     /**
-     * Completes the construction of an object by the application. Redirects the references to the replaced provisional
-     * object to this object, and joins the thread's transaction, if any.
-     */
-    public void constructedByApplication(Object self) {
-        referring().forEach(ObjectOrigin::redirectReferences);
-        UndoLog log = UndoLog.current();
-        HeldLocks unit = log == null ? null : log.unit();
-        if (log != null && unit != null) {
-            constructedIn(log, unit, self);
-        }
-    }
-
-    /** Notes that the recovery of another object has constructed this one, to resolve a reference. */
-    public void madeForAnother() {
-        durable.context().provisional();
-        factoryReturned();
-    }
-
-    /** Notes that the object got a state which an earlier release saved with another object. */
-    public void tookOver() {
-        hasAdoptedState = true;
-        durable.context().measures().changed();
-    }
-
-    /** Remembers an object whose reference must be redirected if this provisional object is replaced. */
-    public void referredToBy(DurableObject other) {
-        if (other != durable && isProvisional()) {
-            addReferring(other);
-        }
-    }
-
-    private synchronized void addReferring(DurableObject other) {
-        if (referring == null) {
-            referring = Collections.newSetFromMap(new WeakHashMap<>(1));
-        }
-        referring.add(other);
-    }
-
-    private synchronized List<DurableObject> referring() {
-        return referring == null ? List.of() : List.copyOf(referring);
-    }
-
-    /** Returns whether a unit has constructed the object, and none of the object's state is saved yet. */
-    public boolean isNewInUnit() {
-        return constructedInUnit && durable.calls().isOnlyConstructed();
-    }
-
-    /** Makes a new object commit with the transaction that constructed it. */
-    private void constructedIn(UndoLog log, HeldLocks unit, Object self) {
-        if (durable.calls().isOnlyConstructed() && unit instanceof AtomicUnit atomic) {
-            constructedInUnit = true;
-            atomic.lock(self, atomic.site());
-        }
-        ConstructedUndo.note(log, durable);
-    }
-
-    /**
-     * Frees the identity after the transaction that constructed the object has failed, so that a retry can construct
-     * the object again.
-     */
-    void constructedInVain() {
-        rolledBack = true;
-        if (durable.context().state() != ObjectState.IN_DOUBT) {
-            resolved();
-        }
-    }
-
-    /** Frees the identity of a rolled-back object, once the journal has the outcome of its transaction. */
-    public void resolved() {
-        if (!rolledBack) {
-            return;
-        }
-        durable.context()
-                .fenceAndClose(durable + " was constructed by an atomic method that failed; construct it again");
-        durable.store().claims().leave(durable);
-    }
-
-    /**
      * Re-encodes and reloads an object, so that its references lead to the application's objects instead of the
      * provisional ones.
      */
@@ -221,5 +179,53 @@ public final class ObjectOrigin {
         } finally {
             durable.lock().unlock();
         }
+    }
+
+    private synchronized void addReferring(DurableObject other) {
+        if (referring == null) {
+            referring = Collections.newSetFromMap(new WeakHashMap<>(1));
+        }
+        referring.add(other);
+    }
+
+    private synchronized List<DurableObject> referring() {
+        return referring == null ? List.of() : List.copyOf(referring);
+    }
+
+    // ---- construction in a transaction
+
+    /** Makes a new object commit with the transaction that constructed it. */
+    private void constructedIn(UndoLog log, HeldLocks unit, Object self) {
+        if (durable.calls().isOnlyConstructed() && unit instanceof AtomicUnit atomic) {
+            constructedInUnit = true;
+            atomic.lock(self, atomic.site());
+        }
+        ConstructedUndo.note(log, durable);
+    }
+
+    /** Returns whether a unit has constructed the object, and none of the object's state is saved yet. */
+    public boolean isNewInUnit() {
+        return constructedInUnit && durable.calls().isOnlyConstructed();
+    }
+
+    /**
+     * Frees the identity after the transaction that constructed the object has failed, so that a retry can construct
+     * the object again.
+     */
+    void constructedInVain() {
+        rolledBack = true;
+        if (durable.context().state() != ObjectState.IN_DOUBT) {
+            resolved();
+        }
+    }
+
+    /** Frees the identity of a rolled-back object, once the journal has the outcome of its transaction. */
+    public void resolved() {
+        if (!rolledBack) {
+            return;
+        }
+        durable.context()
+                .fenceAndClose(durable + " was constructed by an atomic method that failed; construct it again");
+        durable.store().claims().leave(durable);
     }
 }

@@ -60,6 +60,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Recovery implements ReplayListener {
     private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final int CALLS_PER_CLOCK_READING = 1 << 12;
 
     private final CallJournal journal;
     private final ObjectContext object;
@@ -160,10 +161,6 @@ public final class Recovery implements ReplayListener {
         }
     }
 
-    private ObjectSource source(PackLeases.Lease lease) {
-        return store.contents().source(object.identity(), lease.packs());
-    }
-
     /**
      * Performs the second half of a recovery: replays the calls that the object lacks. May be repeated if the journal
      * has been truncated since.
@@ -179,36 +176,43 @@ public final class Recovery implements ReplayListener {
         }
     }
 
+    /** Returns whether the store holds only commands after the object's loaded state. */
+    public boolean lacksOnlyCalls() {
+        try (PackLeases.Lease lease = store.contents().leases().acquire()) {
+            ObjectSource source = source(lease);
+            LoggedObject logged = source.logged();
+            StoredCheckpoint newestFile =
+                    source.files().isEmpty() ? null : source.files().get(0);
+            return Objects.equals(loadedFile, newestFile)
+                    && !isCompactedAway(source)
+                    && (logged == null || (logged.lastCheckpoint() <= position && logged.isTrueAt(position)));
+        }
+    }
+
     /** Returns whether a compaction has merged records after the loaded state into a pack. */
     private boolean isCompactedAway(ObjectSource source) {
         PackedObject packed = source.packed();
         return packed != null && packed.floor() > position;
     }
 
-    private ReplayResult replayFrom(ObjectSource source) {
-        lastProgressNanos = environment.clock().nanoTime();
-        LoggedObject logged = source.logged();
-        PackedObject packed = source.packed();
-        recordsToReplay = (logged == null ? 0 : logged.entries())
-                + (packed == null ? 0 : packed.records().size());
-        ReplayResult result = object.journal()
-                .resume(self, source, source.number(), position, hash, object.types(), partsByNumber, this);
-        position = Math.max(position, object.log().last());
-        hash = object.journal().hash();
-        return result;
+    private ObjectSource source(PackLeases.Lease lease) {
+        return store.contents().source(object.identity(), lease.packs());
     }
 
-    /** Returns whether the store holds only commands after the object's loaded state. */
-    public boolean lacksOnlyCalls() {
-        try (PackLeases.Lease lease = store.contents().leases().acquire()) {
-            ObjectSource source = source(lease);
-            LoggedObject logged = source.logged();
-            return Objects.equals(
-                            loadedFile,
-                            source.files().isEmpty() ? null : source.files().get(0))
-                    && !isCompactedAway(source)
-                    && (logged == null || (logged.lastCheckpoint() <= position && logged.isTrueAt(position)));
-        }
+    /** Returns whether the store had any data of the object. */
+    boolean foundAny() {
+        return foundAny;
+    }
+
+    /** Returns whether commands were replayed. */
+    boolean hasReplayed() {
+        return replayed;
+    }
+
+    /** Returns whether added fields may have got values that have to be saved, also in replayed arguments. */
+    boolean hasInitializedFields() {
+        return (decoding != null && decoding.loader().hasInitializedFields)
+                || (replayed && object.types().initializesAddedFields());
     }
 
     // ---- loading the saved state
@@ -216,7 +220,22 @@ public final class Recovery implements ReplayListener {
     /** Loads the newest saved state into the object. Returns the checkpoint file that the state builds on, or null. */
     private @Nullable StoredCheckpoint loadSavedState(ObjectSource source) {
         foundAny = !source.files().isEmpty() || source.packed() != null || source.logged() != null;
-        // Select the base. Each chain of files is tested by decoding it, so a selected chain is decoded already.
+        RecoveryRule.Base base = decodeBase(source);
+        // Add the states that the journal has after the base, then write the result into the object.
+        LoggedCheckpoints newer = readLog(source, base);
+        if (base.hasState() || newer.isAny()) {
+            long newestBase = Math.max(base.position(), newer.wholePosition());
+            for (ObjectExtension each : object.extensions()) {
+                each.recovering(Objects.requireNonNull(decoding), newestBase, newer.position());
+            }
+            fill(newer, base.file(), base.root(), base.hash());
+        }
+        return base.file();
+    }
+
+    /** Selects the base, and decodes it if it has a state. */
+    private RecoveryRule.Base decodeBase(ObjectSource source) {
+        // Each chain of files is tested by decoding it, so a selected chain is decoded already.
         RecoveryRule.Base base = source.base(chain -> decodeFiles(source, chain));
         if (!source.isRecoverableFrom(base)) {
             throw new StateRecoveryException(
@@ -238,46 +257,7 @@ public final class Recovery implements ReplayListener {
             image.forEach(this::decode);
             journal.unsaved().volume().stateBytes(image.bytes());
         }
-        // Add the states that the journal has after the base, then write the result into the object.
-        LoggedCheckpoints newer = readLog(source, base);
-        if (base.hasState() || newer.isAny()) {
-            long newestBase = Math.max(base.position(), newer.wholePosition());
-            for (ObjectExtension each : object.extensions()) {
-                each.recovering(Objects.requireNonNull(decoding), newestBase, newer.position());
-            }
-            fill(newer, base.file(), base.root(), base.hash());
-        }
-        return base.file();
-    }
-
-    private void restartDecoding() {
-        decoding = new GraphDecoding(object.types());
-    }
-
-    private void decode(int type, byte[] record) {
-        Objects.requireNonNull(decoding).record(type, record);
-    }
-
-    private void decodeFromFile(int type, byte[] record) {
-        if (type == EncodedRecords.CLUSTER_CALL) {
-            long millis = ByteBuffer.wrap(record).getLong();
-            clusterCalls.add(
-                    new ReplicatedStore.TimedCall(0, millis, Arrays.copyOfRange(record, Long.BYTES, record.length)));
-        } else {
-            decode(type, record);
-        }
-    }
-
-    private LoggedCheckpoints readLog(ObjectSource source, RecoveryRule.Base base) {
-        LoggedCheckpoints newer = new LoggedCheckpoints(source.logged(), base, this::restartDecoding, this::decode);
-        newer.read(source, store.storage());
-        checkNoGap(newer);
-        return newer;
-    }
-
-    /** Returns whether the store had any data of the object. */
-    boolean foundAny() {
-        return foundAny;
+        return base;
     }
 
     /** Decodes a chain of checkpoint files. If a file is damaged, reports the damage and returns false. */
@@ -296,6 +276,31 @@ public final class Recovery implements ReplayListener {
         return true;
     }
 
+    private void decodeFromFile(int type, byte[] record) {
+        if (type == EncodedRecords.CLUSTER_CALL) {
+            long millis = ByteBuffer.wrap(record).getLong();
+            clusterCalls.add(
+                    new ReplicatedStore.TimedCall(0, millis, Arrays.copyOfRange(record, Long.BYTES, record.length)));
+        } else {
+            decode(type, record);
+        }
+    }
+
+    private void restartDecoding() {
+        decoding = new GraphDecoding(object.types());
+    }
+
+    private void decode(int type, byte[] record) {
+        Objects.requireNonNull(decoding).record(type, record);
+    }
+
+    private LoggedCheckpoints readLog(ObjectSource source, RecoveryRule.Base base) {
+        LoggedCheckpoints newer = new LoggedCheckpoints(source.logged(), base, this::restartDecoding, this::decode);
+        newer.read(source, store.storage());
+        checkNoGap(newer);
+        return newer;
+    }
+
     /** Throws if a journal record builds on a lost state, unless the user has chosen to skip that record. */
     private void checkNoGap(LoggedCheckpoints newer) {
         if (newer.gap() != 0 && !isGivenUp(newer.gap())) {
@@ -304,17 +309,6 @@ public final class Recovery implements ReplayListener {
                     + " verify\", and restore it from a backup. To continue from the older state and lose"
                     + " the later changes, start with reknit.store.<name>.skipEntries = " + newer.gap());
         }
-    }
-
-    /** Returns whether added fields may have got values that have to be saved, also in replayed arguments. */
-    boolean hasInitializedFields() {
-        return (decoding != null && decoding.loader().hasInitializedFields)
-                || (replayed && object.types().initializesAddedFields());
-    }
-
-    /** Returns whether commands were replayed. */
-    boolean hasReplayed() {
-        return replayed;
     }
 
     /**
@@ -328,19 +322,7 @@ public final class Recovery implements ReplayListener {
         for (ObjectExtension each : object.extensions()) {
             each.decoded(decoding);
         }
-        // Report or reject what does not fit the current classes.
-        checkCollapsedKeys(decoding.collapsed());
-        reportUnknownFields(decoding.unknownFields());
-        checkFinalFields(decoding.differingFinalFields());
-        for (String saved : decoding.skippedClasses()) {
-            reportOnce(StoreCode.RECOVERY_FINAL_FIELDS_DIFFER, "the one that held a " + saved);
-        }
-        for (String field : decoding.replacedFinalFields()) {
-            reportOnce(StoreCode.RECOVERY_FINAL_OBJECT_REPLACED, field);
-        }
-        for (String field : decoding.overwrittenStatics()) {
-            reportOnce(StoreCode.RECOVERY_STATIC_OVERWRITTEN, field);
-        }
+        checkAgainstClasses(decoding);
         // Note where the replay begins, and how much journal the state has needed.
         position = newest.position();
         isFilled = true;
@@ -350,13 +332,18 @@ public final class Recovery implements ReplayListener {
         journal.unsaved().volume().image(newest.wholeBytes());
         if (!clusterCalls.isEmpty()) {
             replayClusterCalls(newest);
-        } else if (decoding.know(journal.unsaved().table())
-                && newest.gap() == 0
-                && position > 0
-                && (file == null || !file.isUnderFormerName())) {
-            // No class has changed, and the table has the stored part numbers, so the next save can be incremental.
+            return;
+        }
+        // Gives the table the stored part numbers, unless a class has changed.
+        boolean keepsNumbers = decoding.know(journal.unsaved().table());
+        if (keepsNumbers && canBuildOn(newest, file)) { // The next save can be incremental.
             journal.resume(decoding, file, position, /* inJournal= */ newest.isAny() || file == null);
         }
+    }
+
+    /** Returns whether later changes may refer to the loaded state as their base. */
+    private boolean canBuildOn(LoggedCheckpoints newest, @Nullable StoredCheckpoint file) {
+        return newest.gap() == 0 && position > 0 && (file == null || !file.isUnderFormerName());
     }
 
     /**
@@ -377,6 +364,22 @@ public final class Recovery implements ReplayListener {
 
     // ---- reports
 
+    /** Reports or rejects the saved data that does not fit the current classes. */
+    private void checkAgainstClasses(GraphDecoding decoding) {
+        checkCollapsedKeys(decoding.collapsed());
+        reportUnknownFields(decoding.unknownFields());
+        checkFinalFields(decoding.differingFinalFields());
+        for (String saved : decoding.skippedClasses()) {
+            reportOnce(StoreCode.RECOVERY_FINAL_FIELDS_DIFFER, "the one that held a " + saved);
+        }
+        for (String field : decoding.replacedFinalFields()) {
+            reportOnce(StoreCode.RECOVERY_FINAL_OBJECT_REPLACED, field);
+        }
+        for (String field : decoding.overwrittenStatics()) {
+            reportOnce(StoreCode.RECOVERY_STATIC_OVERWRITTEN, field);
+        }
+    }
+
     /** Rejects or reports maps and sets that have lost entries, because saved keys are now equal. */
     private void checkCollapsedKeys(Set<String> kinds) {
         if (kinds.isEmpty()) {
@@ -393,10 +396,13 @@ public final class Recovery implements ReplayListener {
     }
 
     private void checkFinalFields(List<String> fields) {
-        if (!fields.isEmpty() && Verification.isOn()) {
+        if (fields.isEmpty()) {
+            return;
+        }
+        if (Verification.isOn()) {
             throw Verification.finalsReplaced(object, fields);
         }
-        if (!fields.isEmpty() && store.isFirst(fields)) {
+        if (store.isFirst(fields)) {
             store.report(StoreCode.RECOVERY_FINAL_FIELDS_DIFFER, object, String.join(", ", fields));
         }
     }
@@ -408,26 +414,24 @@ public final class Recovery implements ReplayListener {
     }
 
     private void reportUnknownFields(List<String> fields) {
-        // A shared store recovers an object again at each reload.
-        if (!fields.isEmpty()
-                && (!store.isOfOneObject()
-                        || store.isFirst(List.of(RecoveryEvent.UnknownFields.class, Set.copyOf(fields))))) {
+        if (fields.isEmpty()) {
+            return;
+        }
+        // A shared store recovers an object again at each reload, so it reports the fields only once.
+        if (!store.isOfOneObject() || store.isFirst(List.of(RecoveryEvent.UnknownFields.class, Set.copyOf(fields)))) {
             environment.publish(
                     new RecoveryEvent.UnknownFields(object.toString(), store.toString(), String.join(", ", fields)));
         }
     }
 
     private void reportDone(@Nullable StoredCheckpoint from, ReplayResult result, long nanos) {
-        boolean any = isFilled || result.entries() > 0;
-        if (any) {
-            object.store().meters().recovered(nanos);
+        if (!isFilled && result.entries() == 0) {
+            return;
         }
-        // Publish no event for an object that is loaded by key: such a load is routine, and may happen for every
-        // request.
-        if (any
-                && !object.isObtainedByKey()
-                && !Activation.isMovable(object.identity())
-                && environment.wants(RecoveryEvent.Done.class)) {
+        object.store().meters().recovered(nanos);
+        // A load by key is routine, and may happen for every request, so it gets no event.
+        boolean isRoutine = object.isObtainedByKey() || Activation.isMovable(object.identity());
+        if (!isRoutine && environment.wants(RecoveryEvent.Done.class)) {
             environment.publish(new RecoveryEvent.Done(
                     object.toString(),
                     store.toString(),
@@ -438,11 +442,24 @@ public final class Recovery implements ReplayListener {
         }
     }
 
-    // ---- callbacks of the replay
+    // ---- the replay, and its callbacks
+
+    private ReplayResult replayFrom(ObjectSource source) {
+        lastProgressNanos = environment.clock().nanoTime();
+        LoggedObject logged = source.logged();
+        PackedObject packed = source.packed();
+        recordsToReplay = (logged == null ? 0 : logged.entries())
+                + (packed == null ? 0 : packed.records().size());
+        ReplayResult result = object.journal()
+                .resume(self, source, source.number(), position, hash, object.types(), partsByNumber, this);
+        position = Math.max(position, object.log().last());
+        hash = object.journal().hash();
+        return result;
+    }
 
     @Override
     public void progress(long done) {
-        if ((done & 0xFFF) != 0) { // Read the clock only once in 4,096 calls.
+        if (done % CALLS_PER_CLOCK_READING != 0) {
             return;
         }
         long now = environment.clock().nanoTime();

@@ -90,6 +90,8 @@ public final class KeyedObjects {
         return registeredFactory != null;
     }
 
+    // ---- finding and loading
+
     /**
      * Returns the object with a key. If {@code creates} is false, returns null for an object that was never changed.
      */
@@ -98,17 +100,15 @@ public final class KeyedObjects {
             return durables.home(type).exists(type, identity(key)) ? get(key, factory, /* creates= */ true) : null;
         }
         while (true) {
-            ObjectCache.Entry entry = cached.get(key);
-            if (entry != null && !entry.cached().isClosed()) {
+            ObjectCache.Entry entry = findOpenEntry(key);
+            if (entry != null) {
                 cache.touch(entry);
                 if (factory != null) {
                     entry.cached().requested(key, factory);
                 }
                 return objectIfVisible(entry, key, creates);
             }
-            if (entry != null) {
-                cache.remove(entry);
-            }
+            // A cache miss: load the object, or wait for the thread that is loading it.
             Identity identity = identity(key);
             Activation activation = new Activation(
                     identity,
@@ -132,6 +132,16 @@ public final class KeyedObjects {
         }
     }
 
+    /** Returns the cached entry of a key, or null. Removes the entry if its object has been closed. */
+    private ObjectCache.@Nullable Entry findOpenEntry(Object key) {
+        ObjectCache.Entry entry = cached.get(key);
+        if (entry != null && entry.cached().isClosed()) {
+            cache.remove(entry);
+            return null;
+        }
+        return entry;
+    }
+
     /** Returns a cached object. Unless {@code creates}, returns null if it is removed or was never changed. */
     private @Nullable Object objectIfVisible(ObjectCache.Entry entry, Object key, boolean creates) {
         CachedObject object = entry.cached();
@@ -153,6 +163,80 @@ public final class KeyedObjects {
         }
         return object.object();
     }
+
+    /**
+     * Reuses or constructs an object, and caches it. Unless {@code creates}, returns null if it is neither alive nor
+     * stored.
+     */
+    private ObjectCache.@Nullable Entry load(
+            Activation activation,
+            Identity identity,
+            Object key,
+            @Nullable Function<Object, ?> factory,
+            boolean creates) {
+        startOutboxSweep(factory);
+        ObjectHome home = durables.home(type);
+        Object object = home.reusable(identity, activation.replacesProvisional());
+        if (object == null) {
+            if (!creates && durables.find(type.store(), identity) == null && !home.exists(type, identity)) {
+                return null;
+            }
+            object = activation.run(() -> factory != null ? factory.apply(key) : construct(toKeyType(key)));
+        }
+        CachedObject adopted =
+                home.adopt(object, identity, key, factory != null ? factory : any -> construct(toKeyType(any)));
+        if (adopted == null) {
+            throw new IllegalStateException(identity + " was requested, but the factory or constructor returned "
+                    + Objects.toString(JournalOwner.of(object), "an object that is not durable")
+                    + ". Construct that class, and assign the key to its @Key field unchanged");
+        }
+        ObjectCache.Entry entry = new ObjectCache.Entry(cached, key, adopted);
+        cache.add(entry);
+        return entry;
+    }
+
+    /** Constructs an object with the registered factory, or else with the constructor that takes the key. */
+    Object construct(Object key) {
+        Function<Object, ?> factory = registeredFactory;
+        if (factory != null) {
+            return factory.apply(key);
+        }
+        if (constructor == null) {
+            throw new IllegalArgumentException(type.type().getName()
+                    + (hasKey()
+                            ? " " + KeyConstructors.MISSING + ". Pass a factory, or set one with Checkpoints.register"
+                            : " has no constructor without parameters. Pass a factory"));
+        }
+        try {
+            return hasKey() ? constructor.newInstance(key) : constructor.newInstance();
+        } catch (ReflectiveOperationException e) {
+            Throwable cause = e.getCause();
+            if (cause instanceof Error error) {
+                throw error;
+            }
+            if (cause instanceof RuntimeException unchecked) {
+                throw unchecked;
+            }
+            throw new IllegalStateException(
+                    "The constructor of " + identity(key) + " failed", cause == null ? e : cause);
+        }
+    }
+
+    /**
+     * Returns an object that is requested during its own loading, as by an {@code @AfterRecovery} method. Waiting would
+     * block this thread forever.
+     */
+    private Object beingLoaded(Identity identity) {
+        DurableObject durable = durables.find(type.store(), identity);
+        Object object = durable == null ? null : durable.context().front();
+        if (object == null) {
+            throw new IllegalStateException(
+                    identity + " is requested by its own factory or constructor. Use new in the factory");
+        }
+        return object;
+    }
+
+    // ---- removing
 
     /** Removes an object, at once or with the transaction of this thread; returns whether it existed. */
     public boolean remove(Object key) {
@@ -184,6 +268,8 @@ public final class KeyedObjects {
         return gate;
     }
 
+    // ---- keys
+
     /** Returns the identity for a key or its text. */
     public Identity identity(Object key) {
         return new Identity(type.name(), hasKey() ? type.text(toKeyType(key)) : null);
@@ -207,64 +293,14 @@ public final class KeyedObjects {
                 + " was passed. Pass a key of that type, or its text");
     }
 
-    /**
-     * Returns an object that is requested during its own loading, as by an {@code @AfterRecovery} method. Waiting would
-     * block this thread forever.
-     */
-    private Object beingLoaded(Identity identity) {
-        DurableObject durable = durables.find(type.store(), identity);
-        Object object = durable == null ? null : durable.context().front();
-        if (object == null) {
-            throw new IllegalStateException(
-                    identity + " is requested by its own factory or constructor. Use new in the factory");
-        }
-        return object;
-    }
-
-    /**
-     * Reuses or constructs an object, and caches it. Unless {@code creates}, returns null if it is neither alive nor
-     * stored.
-     */
-    private ObjectCache.@Nullable Entry load(
-            Activation activation,
-            Identity identity,
-            Object key,
-            @Nullable Function<Object, ?> factory,
-            boolean creates) {
-        startOutboxSweep(factory);
-        ObjectHome home = durables.home(type);
-        Object object = home.reusable(identity, activation.replacesProvisional());
-        if (object == null
-                && !creates
-                && durables.find(type.store(), identity) == null
-                && !home.exists(type, identity)) {
-            return null;
-        }
-
-        if (object == null) {
-            object = activation.run(() -> factory != null ? factory.apply(key) : construct(toKeyType(key)));
-        }
-        CachedObject adopted =
-                home.adopt(object, identity, key, factory != null ? factory : any -> construct(toKeyType(any)));
-        if (adopted == null) {
-            throw new IllegalStateException(identity + " was requested, but the factory or constructor returned "
-                    + Objects.toString(JournalOwner.of(object), "an object that is not durable")
-                    + ". Construct that class, and assign the key to its @Key field unchanged");
-        }
-        ObjectCache.Entry entry = new ObjectCache.Entry(cached, key, adopted);
-        cache.add(entry);
-        return entry;
-    }
+    // ---- the outboxes of unloaded objects
 
     /** Starts delivering the outbox messages of unloaded objects, as soon as it is known how to construct them. */
     private void startOutboxSweep(@Nullable Function<Object, ?> factory) {
-        if (replicated
-                || OutboxFields.of(type).isEmpty()
-                || sweep.get() != null
-                || (factory == null && constructor == null)) {
+        boolean canConstruct = factory != null || constructor != null;
+        if (replicated || OutboxFields.of(type).isEmpty() || sweep.get() != null || !canConstruct) {
             return;
         }
-
         OutboxSweep created = new OutboxSweep(
                 durables.home(type),
                 durables.environment(),
@@ -279,31 +315,6 @@ public final class KeyedObjects {
         OutboxSweep running = sweep.get();
         if (running != null) {
             running.stop();
-        }
-    }
-
-    /** Constructs an object with the registered factory, or else with the constructor that takes the key. */
-    Object construct(Object key) {
-        Function<Object, ?> factory = registeredFactory;
-        if (factory != null) {
-            return factory.apply(key);
-        }
-        if (constructor == null) {
-            throw new IllegalArgumentException(type.type().getName()
-                    + (hasKey()
-                            ? " " + KeyConstructors.MISSING + ". Pass a factory, or set one with Checkpoints.register"
-                            : " has no constructor without parameters. Pass a factory"));
-        }
-        try {
-            return hasKey() ? constructor.newInstance(key) : constructor.newInstance();
-        } catch (ReflectiveOperationException e) {
-            if (e.getCause() instanceof Error error) {
-                throw error;
-            }
-            throw e.getCause() instanceof RuntimeException unchecked
-                    ? unchecked
-                    : new IllegalStateException(
-                            "The constructor of " + identity(key) + " failed", e.getCause() == null ? e : e.getCause());
         }
     }
 }

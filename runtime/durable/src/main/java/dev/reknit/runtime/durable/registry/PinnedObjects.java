@@ -39,6 +39,7 @@ final class PinnedObjects {
     @GuardedBy("this")
     private int unsavedCount;
 
+    /** The heap space that an unsaved change is assumed to take. */
     @GuardedBy("this")
     private long estimatedGrowthBytes;
 
@@ -109,10 +110,8 @@ final class PinnedObjects {
             return false;
         }
         synchronized (this) {
-            // The thread has moved on from one changed object to another, which is a chance to take a sample.
-            if (isUnsaved && !pin.isUnsaved && previous != null && previous.isUnsaved && --changesUntilSample <= 0) {
-                changesUntilSample = SAMPLE_INTERVAL;
-                sample = previous; // The thread has finished with that object, unlike the current one.
+            if (isUnsaved && !pin.isUnsaved && previous != null && previous.isUnsaved) {
+                considerAsSample(previous); // The thread has moved on from that changed object, so it can be saved.
             }
             remove(pin);
             queue.add(pin);
@@ -121,6 +120,15 @@ final class PinnedObjects {
             knownBytes += charge;
             unsavedCount += isUnsaved ? 1 : 0;
             return sample != null || isFull();
+        }
+    }
+
+    @GuardedBy("this")
+    private void considerAsSample(Pin pin) {
+        changesUntilSample--;
+        if (changesUntilSample <= 0) {
+            changesUntilSample = SAMPLE_INTERVAL;
+            sample = pin;
         }
     }
 
