@@ -73,6 +73,10 @@ public final class BackupSchedule {
     private static final Set<String> WORDS = Set.of(TO, EVERY, KEEP, ON_SHUTDOWN, AT_END, MAX_RATE);
 
     private static final int DEFAULT_MIB_PER_SECOND = 6;
+    private static final long UNLIMITED_RATE = 0;
+
+    /** The value of {@link #positionAtOpening} once the repository has been used. */
+    private static final long COMPARED = -1;
 
     /**
      * The delay after a failure, and before the first check for a due backup, which keeps that check out of start-up.
@@ -108,8 +112,8 @@ public final class BackupSchedule {
 
     /**
      * The end of the journal when the store was opened. The first use of the repository compares it with the existing
-     * backups, in {@link #protectBackupOfFormerStore}, and then sets it to -1. For temporary copies it starts as
-     * {@code Long.MAX_VALUE}, which no backup exceeds.
+     * backups, in {@link #protectBackupOfFormerStore}, and then sets it to {@link #COMPARED}. For temporary copies it
+     * starts as {@code Long.MAX_VALUE}, which no backup exceeds.
      */
     private volatile long positionAtOpening;
 
@@ -243,10 +247,6 @@ public final class BackupSchedule {
 
     // ---- Making backups
 
-    private Duration since(Instant time) {
-        return Duration.between(time, environment.clock().instant());
-    }
-
     private void runIn(Duration delay) {
         timer = Daemons.schedule(environment.scheduler(), delay.toNanos(), this::run);
     }
@@ -257,10 +257,10 @@ public final class BackupSchedule {
             if (closed || period == null) {
                 return;
             }
-            Duration next = soon(period);
+            Duration next = soon(period); // Applies after a failure.
             try {
-                next = period.minus(
-                        since(backUpUnlessRecent(BackupOptions.DEFAULTS, period).ended()));
+                Backup newest = backUpUnlessRecent(BackupOptions.DEFAULTS, period);
+                next = period.minus(since(newest.ended()));
             } catch (RuntimeException | Error failure) {
                 report(failure);
             }
@@ -312,13 +312,12 @@ public final class BackupSchedule {
                 .filter(each -> !each.backup().isOfReplacedStore())
                 .toList();
         own.forEach(each -> noteIfComplete(each.backup()));
-        if (positionAtOpening >= 0) {
+        if (isRepositoryUnused()) {
             protectBackupOfFormerStore(backups, store, own);
-            positionAtOpening = -1;
+            positionAtOpening = COMPARED;
         }
-        boolean isDue = own.isEmpty() || !isRecent(own.get(own.size() - 1), store, period);
-        Backup backup =
-                isDue ? write(backups, store, options) : own.get(own.size() - 1).backup();
+        boolean isDue = own.isEmpty() || !isRecent(newest(own), store, period);
+        Backup backup = isDue ? write(backups, store, options) : newest(own).backup();
         noteIfComplete(backup);
         retainJournalFrom(backup.position() + 1);
         if (store.failure() == null) {
@@ -337,6 +336,14 @@ public final class BackupSchedule {
         return backup;
     }
 
+    private static Details newest(List<Details> backups) {
+        return backups.get(backups.size() - 1);
+    }
+
+    private boolean isRepositoryUnused() {
+        return positionAtOpening != COMPARED;
+    }
+
     private void noteIfComplete(Backup backup) {
         if (!backup.hasDamagedStore()) {
             lastCompleteBackup = backup.ended();
@@ -352,22 +359,26 @@ public final class BackupSchedule {
      */
     private void protectBackupOfFormerStore(BackupRepository backups, Store store, List<Details> own) {
         List<String> hosts = List.of("", SharedFiles.thisHost());
-        List<Details> all = !own.isEmpty()
-                ? own
-                : backups.details().stream()
-                        .filter(each -> !each.backup().isOfReplacedStore())
-                        .filter(each ->
-                                each.path().equals(String.valueOf(store.files())) && hosts.contains(each.host()))
-                        .toList();
-        if (all.isEmpty()
-                || history(store).supersedes(all.get(all.size() - 1).info().history())) {
+        List<Details> candidates = own.isEmpty() ? backupsOfSamePath(backups, store, hosts) : own;
+        if (candidates.isEmpty()) {
             return;
         }
-        Backup last = all.get(all.size() - 1).backup();
+        Details newest = newest(candidates);
+        if (history(store).supersedes(newest.info().history())) {
+            return; // The store was set back deliberately.
+        }
+        Backup last = newest.backup();
         if (last.position() > positionAtOpening && !last.ended().isAfter(opened)) {
             Backup kept = last.name().isEmpty() ? backups.name(last, "former-store") : last;
             environment.publish(StoreCode.BACKUP_AHEAD_OF_STORE.at(store, name, target, kept.number(), kept.name()));
         }
+    }
+
+    private static List<Details> backupsOfSamePath(BackupRepository backups, Store store, List<String> hosts) {
+        return backups.details().stream()
+                .filter(each -> !each.backup().isOfReplacedStore())
+                .filter(each -> each.path().equals(String.valueOf(store.files())) && hosts.contains(each.host()))
+                .toList();
     }
 
     private static History history(Store store) {
@@ -384,22 +395,21 @@ public final class BackupSchedule {
      */
     private boolean isRecent(Details last, Store store, Duration period) {
         Duration age = since(last.backup().ended());
-        return !age.isNegative()
-                && age.compareTo(period) < 0
-                && (backsUpCopies
-                        || (last.backup().position() <= store.durable()
-                                && last.info().history().id() == history(store).id()));
+        if (age.isNegative() || age.compareTo(period) >= 0) {
+            return false;
+        }
+        return backsUpCopies
+                || (last.backup().position() <= store.durable()
+                        && last.info().history().id() == history(store).id());
     }
 
     private Backup write(BackupRepository backups, Store store, BackupOptions options) {
         long begun = environment.clock().nanoTime();
-        Backup made = StoreBackups.backUp(
-                backups,
-                store,
-                options.withProgress(options.progress().andThen(throttle(store)))
-                        .withProblems(options.problems()
-                                .andThen(problem -> environment.publish(
-                                        StoreCode.BACKUP_FOUND_DAMAGE.at(store, name, target, problem)))));
+        BackupOptions throttled = options.withProgress(options.progress().andThen(throttle(store)));
+        BackupOptions reporting = throttled.withProblems(options.problems()
+                .andThen(problem ->
+                        environment.publish(StoreCode.BACKUP_FOUND_DAMAGE.at(store, name, target, problem))));
+        Backup made = StoreBackups.backUp(backups, store, reporting);
         if (!made.hasDamagedStore()) {
             meters.written(environment.clock().nanoTime() - begun, made.stored());
         }
@@ -420,17 +430,34 @@ public final class BackupSchedule {
                     if (seen.getAndSet(position) != position) {
                         lastWrite.set(environment.clock().instant());
                     }
-                    boolean mustHurry =
-                            isShuttingDown || (every != null && since(begun).compareTo(every.dividedBy(2)) > 0);
-                    // A rate of 0 means no limit. The store counts as idle after a second without a write.
-                    return mustHurry
-                                    || since(Objects.requireNonNull(lastWrite.get()))
-                                                    .toSeconds()
-                                            > 0
-                            ? 0
+                    return mustHurry(begun) || isIdleSince(Objects.requireNonNull(lastWrite.get()))
+                            ? UNLIMITED_RATE
                             : bytesPerSecond;
                 },
                 SystemTime.INSTANCE);
+    }
+
+    private boolean mustHurry(Instant begun) {
+        return isShuttingDown || (every != null && since(begun).compareTo(every.dividedBy(2)) > 0);
+    }
+
+    /** The store counts as idle after a second without a write. */
+    private boolean isIdleSince(Instant lastWrite) {
+        return since(lastWrite).toSeconds() > 0;
+    }
+
+    private void retainJournalFrom(long from) {
+        if (every != null && !backsUpCopies) {
+            Stores.of(environment).keepLog(name, from);
+        }
+    }
+
+    private void report(Throwable failure) {
+        environment.publish(StoreCode.BACKUP_FAILED.at(backsUpCopies ? name : source.get(), name, target, failure));
+    }
+
+    private Duration since(Instant time) {
+        return Duration.between(time, environment.clock().instant());
     }
 
     // ---- Access, and shutdown
@@ -457,21 +484,10 @@ public final class BackupSchedule {
         return keys;
     }
 
-    private void retainJournalFrom(long from) {
-        if (every != null && !backsUpCopies) {
-            Stores.of(environment).keepLog(name, from);
-        }
-    }
-
-    private void report(Throwable failure) {
-        environment.publish(StoreCode.BACKUP_FAILED.at(backsUpCopies ? name : source.get(), name, target, failure));
-    }
-
     /** Called at shutdown, after the last checkpoints are written. */
     public void end() {
         isShuttingDown = true;
-        // If the application has not run long enough for a scheduled backup, make any overdue backup now.
-        Duration period = onShutdown ? Duration.ZERO : positionAtOpening >= 0 ? every : null;
+        Duration period = maxAgeAtShutdown();
         if (period != null && !closed) {
             try {
                 Backup unused = backUpUnlessRecent(BackupOptions.DEFAULTS, period);
@@ -479,6 +495,15 @@ public final class BackupSchedule {
                 report(failure);
             }
         }
+    }
+
+    /** Returns the age of the newest backup from which a shutdown makes another; null if it makes none. */
+    private @Nullable Duration maxAgeAtShutdown() {
+        if (onShutdown) {
+            return Duration.ZERO;
+        }
+        // If the application has not run long enough for a scheduled backup, make any overdue backup now.
+        return isRepositoryUnused() ? every : null;
     }
 
     /** Called before the store is closed. Waits for a running backup. */

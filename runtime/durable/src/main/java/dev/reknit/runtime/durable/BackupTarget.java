@@ -65,17 +65,24 @@ public final class BackupTarget {
     public Folder read(String shipped) {
         Path path = path();
         try {
-            // Read a local folder directly if it is missing or has backup files, unless the caller names a shipped
-            // repository and the folder is also a site.
-            return path != null
-                            && (!Files.isDirectory(path)
-                                    || (SharedFiles.list(path).stream().anyMatch(BackupFile::isStored)
-                                            && (shipped.isEmpty() || !isSite())))
+            return path != null && isReadDirectly(path, shipped)
                     ? new ReadOnlyFolder(path)
                     : SiteRepositories.read(location.text(), loader, shipped);
         } catch (IOException e) {
             throw StoreException.on("Cannot read the backups in " + this, e);
         }
+    }
+
+    /**
+     * Returns whether a local folder is read as the repository itself, rather than as a site. It is if it is missing or
+     * has backup files, unless the caller names a shipped repository and the folder is also a site.
+     */
+    private boolean isReadDirectly(Path path, String shipped) throws IOException {
+        if (!Files.isDirectory(path)) {
+            return true;
+        }
+        boolean hasBackupFiles = SharedFiles.list(path).stream().anyMatch(BackupFile::isStored);
+        return hasBackupFiles && (shipped.isEmpty() || !isSite());
     }
 
     private boolean isSite() {

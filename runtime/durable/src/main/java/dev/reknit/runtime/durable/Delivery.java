@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  * {@code begin} again; at the attempt limit, the message becomes a dead letter instead. A message stays in the outbox
  * until its outcome is recorded, so a crash can repeat a delivery, but cannot lose one.
  *
+ * <p>For an object of a shared store, a {@link SharedDelivery} does this work instead, through {@link Queued}.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class Delivery<T> {
@@ -88,12 +90,13 @@ public final class Delivery<T> {
         executor.allowCoreThreadTimeOut(true);
         Daemons.replaceThreads(executor);
         Delivery<T> earlier = outbox.delivery();
-        // Only the lock of a shared object has SharedOutboxes. After a reload, keep the earlier delegate.
-        this.shared = !(owner.lock().residence() instanceof SharedOutboxes object)
-                ? null
-                : earlier != null && earlier.shared != null
-                        ? earlier.shared
-                        : new SharedDelivery<>(new Queued<>(outbox, self, field), object, owner, field);
+        if (!(owner.lock().residence() instanceof SharedOutboxes object)) {
+            this.shared = null; // The object is not in a shared store.
+        } else if (earlier != null && earlier.shared != null) {
+            this.shared = earlier.shared; // The object was reloaded.
+        } else {
+            this.shared = new SharedDelivery<>(new Queued<>(outbox, self, field), object, owner, field);
+        }
     }
 
     /** Returns the deliveries of an object's outboxes; none unless the object is ready. */
@@ -194,6 +197,8 @@ public final class Delivery<T> {
         }
     }
 
+    // ---- on the delivery thread
+
     private void run() {
         worker = Thread.currentThread();
         if (environment == Environment.system()) {
@@ -226,34 +231,6 @@ public final class Delivery<T> {
         return next != null;
     }
 
-    private void pause(long nanos) {
-        paused = true;
-        try {
-            var unused = Daemons.schedule(environment.scheduler(), nanos, () -> {
-                paused = false;
-                begin();
-            });
-        } catch (Error unscheduled) {
-            paused = false;
-            throw unscheduled;
-        }
-    }
-
-    /**
-     * Records the outcome of a delivery. Keeps waiting for the object's lock during long atomic calls, because a
-     * delivery that is not recorded would be repeated.
-     */
-    private void record(Runnable outcome) {
-        while (true) {
-            try {
-                outcome.run();
-                return;
-            } catch (LockTimeoutException held) {
-                // Keep waiting.
-            }
-        }
-    }
-
     /** Returns the next message once the call that added it is committed and durable; null if no message is due. */
     private @Nullable T awaitNextDurable() {
         if (paused) {
@@ -262,14 +239,14 @@ public final class Delivery<T> {
         long position;
         T next;
         if (!owner.lock().await()) { // Acquires the lock, unless a transaction holds it for too long.
-            var unused = Daemons.schedule(environment.scheduler(), BUSY_RETRY_NANOS, this::begin);
+            retrySoon();
             return null;
         }
         try {
             next = owner.state() == ObjectState.READY ? outbox.next() : null;
             position = owner.journal().last();
             if (next != null && !owner.isSettled()) { // An enclosing call may still roll the message back.
-                var unused = Daemons.schedule(environment.scheduler(), BUSY_RETRY_NANOS, this::begin);
+                retrySoon();
                 return null;
             }
         } finally {
@@ -280,6 +257,10 @@ public final class Delivery<T> {
             owner.store().storage().awaitDurable(position);
         }
         return next;
+    }
+
+    private void retrySoon() {
+        var unused = Daemons.schedule(environment.scheduler(), BUSY_RETRY_NANOS, this::begin);
     }
 
     private void deliver(T message) {
@@ -310,6 +291,34 @@ public final class Delivery<T> {
         pause(delay);
         environment.publish(new StoreEvent.Undelivered(
                 owner.toString(), owner.store().toString(), field, attempts, delay, failure));
+    }
+
+    /**
+     * Records the outcome of a delivery. Keeps waiting for the object's lock during long atomic calls, because a
+     * delivery that is not recorded would be repeated.
+     */
+    private void record(Runnable outcome) {
+        while (true) {
+            try {
+                outcome.run();
+                return;
+            } catch (LockTimeoutException held) {
+                // Keep waiting.
+            }
+        }
+    }
+
+    private void pause(long nanos) {
+        paused = true;
+        try {
+            var unused = Daemons.schedule(environment.scheduler(), nanos, () -> {
+                paused = false;
+                begin();
+            });
+        } catch (Error unscheduled) {
+            paused = false;
+            throw unscheduled;
+        }
     }
 
     private static long backoffNanos(int failures) {

@@ -66,15 +66,14 @@ public final class LostObjects {
     public static Findings findings(Store store) {
         LostObjects all = new LostObjects(store);
         List<Flaw> missingPacks = all.index.finder().missing();
-        // Without all packs, it is unknown which files an object needs.
-        return missingPacks.isEmpty()
-                ? new Findings(
-                        Stream.concat(
-                                        all.index.finder().lostBlocks().stream(),
-                                        all.missing.stream().map(MissingCheckpoint::flaw))
-                                .toList(),
-                        all.find())
-                : new Findings(missingPacks, List.of());
+        if (!missingPacks.isEmpty()) { // Without all packs, it is unknown which files an object needs.
+            return new Findings(missingPacks, List.of());
+        }
+        List<Flaw> flaws = Stream.concat(
+                        all.index.finder().lostBlocks().stream(),
+                        all.missing.stream().map(MissingCheckpoint::flaw))
+                .toList();
+        return new Findings(flaws, all.find());
     }
 
     /**

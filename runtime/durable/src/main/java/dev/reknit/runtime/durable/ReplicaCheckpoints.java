@@ -19,6 +19,7 @@ import dev.reknit.runtime.store.ReplicatedStore.Saved;
 import dev.reknit.runtime.store.ReplicatedStore.TimedCall;
 import dev.reknit.runtime.store.SharedStore.Member;
 import dev.reknit.runtime.store.Store;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -102,18 +103,25 @@ public final class ReplicaCheckpoints implements AutoCloseable {
         List<StoredCheckpoint> chain = Objects.requireNonNull(chain(object.identity()));
         for (StoredCheckpoint each : chain) {
             store.storage().readSnapshot(each.snapshot(), (number, type, data) -> {
-                long millis = type == CALL ? data.getLong() : 0;
-                byte[] bytes = new byte[data.remaining()];
-                data.get(bytes);
                 if (type == CALL) {
-                    later.add(new TimedCall(0, millis, bytes));
-                } else if (number > 1) { // The first record is the header.
+                    long millis = data.getLong();
+                    later.add(new TimedCall(0, millis, takeRemaining(data)));
+                    return;
+                }
+                byte[] bytes = takeRemaining(data);
+                if (number > 1) { // The first record is the header.
                     records.record(type, bytes, bytes.length);
                 }
             });
         }
         CheckpointHeader newest = chain.get(chain.size() - 1).header();
         return saved(newest.hash(), newest.root(), records, later);
+    }
+
+    private static byte[] takeRemaining(ByteBuffer data) {
+        byte[] bytes = new byte[data.remaining()];
+        data.get(bytes);
+        return bytes;
     }
 
     /** Merges the records, since a member of the cluster may run a release that cannot read edits. */

@@ -83,18 +83,14 @@ public final class StoreRestore {
     private final BackupRepository backups;
     private final String source;
     private final @Nullable KeyProvider keys;
-    private final List<Identity> uncertain = new ArrayList<>();
 
-    /** False if the deletion of an object may have erased records that the restored state needs. */
-    private boolean isExact = true;
+    // The options, which are described at their setters.
 
-    /** Set by {@link #replacing}. */
     private boolean mayReplace;
-
     private boolean alone;
-
-    /** Set by {@link #continuing}. */
     private boolean continuesSource;
+    private boolean succeedsOriginal;
+    private Safeguard safeguard = (target, next, files) -> {};
 
     /** The id that was passed to {@link #inHistory}, or null. */
     private @Nullable String declaredHistory;
@@ -104,13 +100,15 @@ public final class StoreRestore {
     /** In a rehearsal, the store that the real restore would replace; otherwise null. */
     private @Nullable Folder rehearsedStore;
 
+    // The findings of a restore.
+
+    private final List<Identity> uncertain = new ArrayList<>();
+
+    /** False if the deletion of an object may have erased records that the restored state needs. */
+    private boolean isExact = true;
+
     /** The time up to which calls are restored, if that falls short of the requested moment; otherwise null. */
     private @Nullable Instant reachedOnly;
-
-    /** Set by {@link #succeeding}. */
-    private boolean succeedsOriginal;
-
-    private Safeguard safeguard = (target, next, files) -> {};
 
     /** Preserves the data that a restore is about to replace. */
     @Internal
@@ -252,33 +250,6 @@ public final class StoreRestore {
         }
     }
 
-    private History.Cause cause(Folder target) throws IOException {
-        return continuesSource || succeedsOriginal || UnfinishedRestore.isInPlace(target)
-                ? History.Cause.RESTORE
-                : History.Cause.COPY;
-    }
-
-    /** Returns the histories of the backups, of the site, and of the target, which must not have been modified yet. */
-    private List<History> knownHistories(Folder target) throws IOException {
-        List<History> known = new ArrayList<>();
-        Archive.detailsOf(backups, source).forEach(each -> known.add(each.info().history()));
-        siteJournals.forEach(each -> known.add(each.info().history()));
-        known.add(History.of(target));
-        return known;
-    }
-
-    private @Nullable String continuedCopyId() {
-        return continuesSource ? new SourceCopies(backups, source).copyId() : null;
-    }
-
-    private static void finish(UnfinishedRestore folder, History history, @Nullable String copyId) throws IOException {
-        history.saveIn(folder);
-        if (copyId != null) {
-            StoreLayout.setCopyId(folder, copyId);
-        }
-        folder.finish();
-    }
-
     /** Refuses to replace a store by a backup of a store that was already damaged when it was backed up. */
     private void refuseDamaged(Backup backup, Folder files) throws IOException {
         boolean isReadable = keys != null || !StoreFiles.isEncrypted(files);
@@ -301,13 +272,7 @@ public final class StoreRestore {
      */
     public long all(Moment moment, Folder target) {
         try {
-            // In the middle of a staged replacement, its marker may be the only sign of the store.
-            boolean hasStore =
-                    hasReplaceableStore(StagedFolder.isInterrupted(target) ? target : new UnfinishedRestore(target));
-            if (hasStore) {
-                StagedFolder.finishInterrupted(target);
-            }
-            Folder former = rehearsedStore != null ? rehearsedStore : hasStore ? target : null;
+            Folder former = findReplacedStore(target);
             SourceCopies copies = new SourceCopies(backups, source);
             // The intact part of the store that is replaced; null if that is not recognized as the backed-up store.
             JournalCopy own = former == null ? null : copies.inFolder(former);
@@ -319,36 +284,47 @@ public final class StoreRestore {
                 Backup only = archive.onlyBackup();
                 Timeline timeline = only == null ? archive.timeline(/* following= */ null, /* only= */ null) : null;
                 noteReach(archive, timeline);
-                // The journal ends before the moment. The replaced store may have the missing calls, unless its history
-                // began only after the moment.
-                if (reachedOnly != null && former != null && (own == null || search.hasBegun(own))) {
+                boolean endsBeforeMoment = reachedOnly != null;
+                // The replaced store may have the missing calls, unless its history began only after the moment.
+                if (endsBeforeMoment && former != null && (own == null || search.hasBegun(own))) {
                     refuseToDiscard(former, own, archive);
                 }
-                return timeline == null
-                        ? restoreFromBackup(Objects.requireNonNull(only), target, asOf(moment))
-                        : restoreFromTimeline(archive, timeline, target, own != null && rehearsedStore == null);
+                if (timeline == null) {
+                    return restoreFromBackup(Objects.requireNonNull(only), target, asOf(moment));
+                }
+                boolean mayReadTarget = own != null && rehearsedStore == null;
+                return restoreFromTimeline(archive, timeline, target, mayReadTarget);
             }
         } catch (IOException e) {
             throw failure(target, e);
         }
     }
 
-    /** Sets {@link #reachedOnly} if the archive's journal ends before the requested moment. */
-    private void noteReach(Archive archive, @Nullable Timeline timeline) {
-        // An archive is "as of" Instant.MAX if it is known to reach the moment.
-        boolean reaches = timeline == null ? archive.asOf().equals(Instant.MAX) : archive.reachesMoment(timeline);
-        Backup base = archive.state().base();
-        reachedOnly =
-                reaches ? null : Collections.max(List.of(archive.asOf(), base == null ? Instant.EPOCH : base.begun()));
+    /**
+     * Returns the store that the restore replaces, or would replace in a rehearsal; null if there is none. First
+     * completes an interrupted staged replacement of the target.
+     */
+    private @Nullable Folder findReplacedStore(Folder target) throws IOException {
+        // In the middle of a staged replacement, its marker may be the only sign of the store.
+        boolean hasStore =
+                hasReplaceableStore(StagedFolder.isInterrupted(target) ? target : new UnfinishedRestore(target));
+        if (hasStore) {
+            StagedFolder.finishInterrupted(target);
+        }
+        if (rehearsedStore != null) {
+            return rehearsedStore;
+        }
+        return hasStore ? target : null;
     }
 
     /** Returns the time before which the restored store has every call. */
     private Instant asOf(Moment moment) {
         // A time in the future must not vouch for calls that the original acknowledges after the restore.
         Instant time = Collections.min(List.of(moment.time(), Instant.now()));
-        return reachedOnly != null
-                ? reachedOnly
-                : moment.isTime() ? time.truncatedTo(ChronoUnit.MILLIS).plusMillis(1) : Instant.EPOCH;
+        if (reachedOnly != null) {
+            return reachedOnly;
+        }
+        return moment.isTime() ? time.truncatedTo(ChronoUnit.MILLIS).plusMillis(1) : Instant.EPOCH;
     }
 
     /** Refuses to replace a store that may have calls before the moment, which the restore could not reach. */
@@ -370,9 +346,9 @@ public final class StoreRestore {
     /**
      * Writes the store as of a moment.
      *
-     * @param isStaged whether the target's own files may be needed, so that they are replaced in one atomic step
+     * @param mayReadTarget whether the target's own journal was offered to the archive as a source
      */
-    private long restoreFromTimeline(Archive archive, Timeline timeline, Folder target, boolean isStaged)
+    private long restoreFromTimeline(Archive archive, Timeline timeline, Folder target, boolean mayReadTarget)
             throws IOException {
         requireComplete(archive, timeline);
         Folder files = StoreFiles.until(archive.state().history(), timeline.last(), needlessFiles(archive, timeline));
@@ -382,11 +358,17 @@ public final class StoreRestore {
         History history = isExact ? branched : branched.lackingErased();
         String copyId = continuedCopyId();
         safeguard.beforeWrite(target, history, /* files= */ null);
-        // The target can be overwritten directly unless the archive reads from it.
-        if (!isStaged || !archive.isJoined()) {
+        if (mayReadTarget && archive.isJoined()) { // The archive reads from the target, which must stay intact.
+            writeStaged(archive, timeline, files, target, history);
+        } else {
             finish(write(archive, timeline, files, target), history, copyId);
-            return timeline.last();
         }
+        return timeline.last();
+    }
+
+    /** Writes the new files beside the old ones, verifies them, and exchanges them in one atomic step. */
+    private void writeStaged(Archive archive, Timeline timeline, Folder files, Folder target, History history)
+            throws IOException {
         StagedFolder staged = new StagedFolder(target, target);
         try {
             finish(write(archive, timeline, files, staged), history, /* copyId= */ null);
@@ -399,7 +381,6 @@ public final class StoreRestore {
         }
         new UnfinishedRestore(target).prepare();
         staged.commitAndDelete();
-        return timeline.last();
     }
 
     private UnfinishedRestore write(Archive archive, Timeline timeline, Folder files, Folder target)
@@ -413,36 +394,6 @@ public final class StoreRestore {
                 (position, type, data) -> RecordErasure.withoutFiles(JournalRecord.read(position, type, data)));
         eraseAbsent(timeline, archive.from(), folder);
         return folder;
-    }
-
-    /**
-     * Refuses to restore to a moment if damage has destroyed journal records before that moment, unless the backup that
-     * precedes the moment lacks those records too.
-     */
-    private void requireComplete(Archive archive, Timeline timeline) {
-        NavigableMap<Long, Long> lost = new TreeMap<>(timeline.lostRecords().headMap(timeline.last(), true));
-        lost.values().removeIf(each -> each <= timeline.packedUpTo());
-        Backup base = archive.state().base();
-        BackupRepository.StoreState baseOnly =
-                lost.isEmpty() || base == null ? null : backups.findStore(source, base::equals, base::equals);
-        if (baseOnly != null) {
-            try (Folder files = baseOnly.files()) {
-                lost.keySet()
-                        .removeAll(StoreView.of(files, keys)
-                                .directAccess()
-                                .lostRecords()
-                                .keySet());
-            } catch (IOException e) {
-                throw StoreException.on("Cannot read the backups in " + backups, e);
-            }
-        }
-        if (!lost.isEmpty()) {
-            throw Archive.nowhere(
-                    backups,
-                    source,
-                    archive.moment(),
-                    "damage has destroyed the record at position " + lost.firstKey() + " of its journal");
-        }
     }
 
     /** Removes the objects that were declared but not yet saved at the moment, and those that were deleted by then. */
@@ -484,54 +435,6 @@ public final class StoreRestore {
         return needless;
     }
 
-    /** Throws if a needed checkpoint is missing, and notes the object if its state is {@link #uncertain}. */
-    private void requireCheckpoints(Recipe recipe, Moment moment) {
-        if (!recipe.isKnown()) {
-            throw Archive.nowhere(
-                    backups,
-                    source,
-                    moment,
-                    "a checkpoint of " + recipe.object().identity()
-                            + " was written and pruned between two backups, which backup.every prevents");
-        }
-        if (!recipe.isCertain()) {
-            uncertain.add(recipe.object().identity());
-        }
-    }
-
-    private UnfinishedRestore copy(Folder files, Folder target) throws IOException {
-        UnfinishedRestore folder = new UnfinishedRestore(target);
-        if (hasReplaceableStore(folder)) {
-            readAll(files);
-        }
-        folder.begin("");
-        folder.clear();
-        StoreCopy.make(files, folder);
-        return folder;
-    }
-
-    /** Returns whether a folder has a store. Throws if it has one that must not be replaced. */
-    private boolean hasReplaceableStore(Folder folder) throws IOException {
-        boolean has = folder.list().stream().anyMatch(StoreLayout::isData);
-        if (has && !mayReplace) {
-            throw new StoreException(
-                    "There is a store in " + folder + ". Name another folder, or pass --replace.", null);
-        }
-        return has;
-    }
-
-    /** Reads all files in order to verify their chunks. */
-    private static void readAll(Folder files) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(READ_BYTES);
-        for (String each : files.list()) {
-            try (DataFile file = files.open(each)) {
-                for (long at = 0; at < file.size(); at += READ_BYTES) {
-                    int unused = file.read(at, bytes.clear());
-                }
-            }
-        }
-    }
-
     // ---- One object
 
     /**
@@ -555,20 +458,10 @@ public final class StoreRestore {
             }
             Store existingStore = isNew ? null : StoreView.of(folder, keys);
             ArchiveSearch search = new ArchiveSearch(backups, source, moment, keys);
-            // Finding the partners needs a journal without a gap from the moment to the present, so look for backups
-            // that the existing store continues.
-            Archive joined = existingStore == null ? null : search.before(existingStore, declaredHistory);
-            if (joined == null && !isNew && !alone) {
-                throw Timeline.refused(
-                        "The object",
-                        "the backups and the store in " + target
-                                + " lack part of its journal since that moment, so its transaction partners are"
-                                + " unknown. If it has none, pass --alone");
-            }
-            try (Archive archive = joined != null
-                    ? joined
-                    : search.until(new SourceCopies(backups, source).atSite(siteJournals), declaredHistory)) {
-                Timeline timeline = archive.timeline(joined == null ? null : existingStore, null);
+            Archive joined = existingStore == null ? null : findJoinedArchive(search, existingStore, target);
+            try (Archive archive = joined != null ? joined : findArchiveWithSite(search)) {
+                Store following = joined == null ? null : existingStore;
+                Timeline timeline = archive.timeline(following, /* only= */ null);
                 noteReach(archive, timeline);
                 requireComplete(archive, timeline);
                 Identity identity = onlyMatch(timeline, wanted, moment);
@@ -586,6 +479,27 @@ public final class StoreRestore {
         } catch (IOException e) {
             throw failure(target, e);
         }
+    }
+
+    /**
+     * Returns the backups that an existing store continues. Finding the partners needs them, since it needs a journal
+     * without a gap from the moment to the present. Returns null if there are none and the object is restored alone.
+     */
+    private @Nullable Archive findJoinedArchive(ArchiveSearch search, Store existingStore, Folder target)
+            throws IOException {
+        Archive joined = search.before(existingStore, declaredHistory);
+        if (joined == null && !alone) {
+            throw Timeline.refused(
+                    "The object",
+                    "the backups and the store in " + target
+                            + " lack part of its journal since that moment, so its transaction partners are"
+                            + " unknown. If it has none, pass --alone");
+        }
+        return joined;
+    }
+
+    private Archive findArchiveWithSite(ArchiveSearch search) throws IOException {
+        return search.until(new SourceCopies(backups, source).atSite(siteJournals), declaredHistory);
     }
 
     private static Identity onlyMatch(Timeline timeline, Predicate<Identity> wanted, Moment moment) {
@@ -625,7 +539,133 @@ public final class StoreRestore {
                 more[0]++;
             }
         });
-        return named.isEmpty() ? "none" : String.join(", ", named) + (more[0] > 0 ? " and " + more[0] + " more" : "");
+        if (named.isEmpty()) {
+            return "none";
+        }
+        return String.join(", ", named) + (more[0] > 0 ? " and " + more[0] + " more" : "");
+    }
+
+    // ---- Steps that several kinds of restore share
+
+    /** Returns whether a folder has a store. Throws if it has one that must not be replaced. */
+    private boolean hasReplaceableStore(Folder folder) throws IOException {
+        boolean has = folder.list().stream().anyMatch(StoreLayout::isData);
+        if (has && !mayReplace) {
+            throw new StoreException(
+                    "There is a store in " + folder + ". Name another folder, or pass --replace.", null);
+        }
+        return has;
+    }
+
+    /** Sets {@link #reachedOnly} if the archive's journal ends before the requested moment. */
+    private void noteReach(Archive archive, @Nullable Timeline timeline) {
+        // An archive is "as of" Instant.MAX if it is known to reach the moment.
+        boolean reaches = timeline == null ? archive.asOf().equals(Instant.MAX) : archive.reachesMoment(timeline);
+        Backup base = archive.state().base();
+        if (reaches) {
+            reachedOnly = null;
+        } else {
+            reachedOnly = Collections.max(List.of(archive.asOf(), base == null ? Instant.EPOCH : base.begun()));
+        }
+    }
+
+    /**
+     * Refuses to restore to a moment if damage has destroyed journal records before that moment, unless the backup that
+     * precedes the moment lacks those records too.
+     */
+    private void requireComplete(Archive archive, Timeline timeline) {
+        NavigableMap<Long, Long> lost = new TreeMap<>(timeline.lostRecords().headMap(timeline.last(), true));
+        lost.values().removeIf(each -> each <= timeline.packedUpTo());
+        Backup base = archive.state().base();
+        if (!lost.isEmpty() && base != null) {
+            excludeLostInBackup(lost, base);
+        }
+        if (!lost.isEmpty()) {
+            throw Archive.nowhere(
+                    backups,
+                    source,
+                    archive.moment(),
+                    "damage has destroyed the record at position " + lost.firstKey() + " of its journal");
+        }
+    }
+
+    /** Removes the records that a backup lacks too from a map whose keys are the positions of lost records. */
+    private void excludeLostInBackup(NavigableMap<Long, Long> lost, Backup backup) {
+        BackupRepository.StoreState state = backups.findStore(source, backup::equals, backup::equals);
+        if (state == null) {
+            return;
+        }
+        try (Folder files = state.files()) {
+            StoreView store = StoreView.of(files, keys);
+            lost.keySet().removeAll(store.directAccess().lostRecords().keySet());
+        } catch (IOException e) {
+            throw StoreException.on("Cannot read the backups in " + backups, e);
+        }
+    }
+
+    /** Throws if a needed checkpoint is missing, and notes the object if its state is {@link #uncertain}. */
+    private void requireCheckpoints(Recipe recipe, Moment moment) {
+        if (!recipe.isKnown()) {
+            throw Archive.nowhere(
+                    backups,
+                    source,
+                    moment,
+                    "a checkpoint of " + recipe.object().identity()
+                            + " was written and pruned between two backups, which backup.every prevents");
+        }
+        if (!recipe.isCertain()) {
+            uncertain.add(recipe.object().identity());
+        }
+    }
+
+    private History.Cause cause(Folder target) throws IOException {
+        return continuesSource || succeedsOriginal || UnfinishedRestore.isInPlace(target)
+                ? History.Cause.RESTORE
+                : History.Cause.COPY;
+    }
+
+    /** Returns the histories of the backups, of the site, and of the target, which must not have been modified yet. */
+    private List<History> knownHistories(Folder target) throws IOException {
+        List<History> known = new ArrayList<>();
+        Archive.detailsOf(backups, source).forEach(each -> known.add(each.info().history()));
+        siteJournals.forEach(each -> known.add(each.info().history()));
+        known.add(History.of(target));
+        return known;
+    }
+
+    private @Nullable String continuedCopyId() {
+        return continuesSource ? new SourceCopies(backups, source).copyId() : null;
+    }
+
+    private UnfinishedRestore copy(Folder files, Folder target) throws IOException {
+        UnfinishedRestore folder = new UnfinishedRestore(target);
+        if (hasReplaceableStore(folder)) {
+            readAll(files);
+        }
+        folder.begin("");
+        folder.clear();
+        StoreCopy.make(files, folder);
+        return folder;
+    }
+
+    /** Reads all files in order to verify their chunks. */
+    private static void readAll(Folder files) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(READ_BYTES);
+        for (String each : files.list()) {
+            try (DataFile file = files.open(each)) {
+                for (long at = 0; at < file.size(); at += READ_BYTES) {
+                    int unused = file.read(at, bytes.clear());
+                }
+            }
+        }
+    }
+
+    private static void finish(UnfinishedRestore folder, History history, @Nullable String copyId) throws IOException {
+        history.saveIn(folder);
+        if (copyId != null) {
+            StoreLayout.setCopyId(folder, copyId);
+        }
+        folder.finish();
     }
 
     private static StoreException failure(Folder target, IOException cause) {

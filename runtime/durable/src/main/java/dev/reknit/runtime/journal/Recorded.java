@@ -30,8 +30,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The methods that woven code calls instead of the JDK's sources of time, randomness, time zone and locale. Within a
- * call that may be replayed, they return the recorded values ({@code CurrentCall.inputsOfThread()}), and elsewhere the JDK's
- * values. Each method has the parameters of the method that it replaces, preceded by the receiver if there is one.
+ * call that may be replayed, they return the recorded values ({@code CurrentCall.inputsOfThread()}), and elsewhere the
+ * JDK's values. Each method has the parameters of the method that it replaces, preceded by the receiver if there is
+ * one.
  *
  * <p>UUIDs and {@link SecureRandom} stay cryptographically strong: they are derived from a secret of 256 bits in the
  * call's entry. Other random numbers come from an independent seed of 64 bits, and are as predictable as the JDK's.

@@ -70,7 +70,7 @@ final class LateChanges {
 
     // ---- warnings
 
-    /** Returns a consumer for the changed parts that one comparison finds. It warns about those that are not watched. */
+    /** Returns a consumer for the changed parts that one comparison finds. It warns about the unwatched ones. */
     Consumer<Object> reporter() {
         return reports == MAX_REPORTS ? any -> {} : new Reporter();
     }

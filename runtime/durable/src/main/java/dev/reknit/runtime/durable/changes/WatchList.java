@@ -44,7 +44,8 @@ import org.jspecify.annotations.Nullable;
  * <table class="striped">
  *   <caption>Queues</caption>
  *   <tr><th>queue</th><th>the part was</th><th>limits</th></tr>
- *   <tr><td>{@link #handedOut}</td><td>read from the state, or returned</td><td>{@value #MAX_HANDED_OUT} parts</td></tr>
+ *   <tr><td>{@link #handedOut}</td><td>read from the state, or returned</td>
+ *       <td>{@value #MAX_HANDED_OUT} parts</td></tr>
  *   <tr><td>{@link #contained}</td><td>within a returned copy</td>
  *       <td>{@value #MAX_HANDED_OUT} parts, {@value #MAX_CONTAINED_BYTES} bytes</td></tr>
  *   <tr><td>{@link #arguments}</td><td>passed to a call</td>

@@ -267,7 +267,7 @@ final class CheckpointTask {
         return chain == null || chain.size() > MAX_INCREMENTS ? null : newest;
     }
 
-    /** Advances an empty journal. No record can build on a file at position 0, since a base of 0 marks a whole state. */
+    /** Advances an empty journal. No record can build on a file at position 0, as a base of 0 marks a whole state. */
     private void avoidPositionZero(ObjectLog log) {
         if (log.last() == 0 && store.storage().durable() == 0 && store.storage().failure() == null) {
             long unused = log.declared(); // Appends a declaration.

@@ -134,7 +134,7 @@ final class OtherOwners {
                         || owner.type().methods().isEmpty());
     }
 
-    /** Returns the durable object that a part's mark leads to, or else its registered owners that are not locked. */
+    /** Returns the durable object that a part's mark leads to, or else the part's registered owners. */
     private static List<Object> ownersOf(Object part) {
         Keeper keeper = Keeper.of(part);
         CommitView state = keeper == null ? null : CommitView.of(keeper);

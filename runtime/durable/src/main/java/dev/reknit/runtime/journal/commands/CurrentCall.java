@@ -132,7 +132,7 @@ public final class CurrentCall {
         return repetitionInputs;
     }
 
-    /** Returns whether this thread repeats a call on the standby replica with the given journal, and so logs nothing. */
+    /** Returns whether this thread repeats a call on the standby replica that has the given journal. */
     public boolean isOnStandby(Journal standby) {
         return standbyJournal == standby;
     }
