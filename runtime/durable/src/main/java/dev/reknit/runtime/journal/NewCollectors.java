@@ -31,7 +31,7 @@ public final class NewCollectors {
      */
     @SuppressWarnings("unchecked")
     public static <T, A, R> Collector<T, A, R> tracked(Collector<T, A, R> plain) {
-        // Only a call that may be replayed has a moment, which is its recorded time and randomness.
+        // Only a call that may be replayed has inputs, which are its recorded time and randomness.
         Supplier<?> tracked = CurrentCall.inputsOfThread() == null
                 ? trackedEquivalent(plain.supplier().get().getClass())
                 : null;

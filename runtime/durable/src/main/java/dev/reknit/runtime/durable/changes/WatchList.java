@@ -132,7 +132,7 @@ public final class WatchList {
      */
     private volatile boolean hasEvicted;
 
-    /** Created on demand, since an object with few untracked parts never needs it. */
+    /** Created on demand, so that opening a store and committing do not load the class. */
     private @Nullable LateChanges lateChanges;
 
     /** Whether {@link #suspend} is running, so that the reads of the lock holder are not those of a caller. */

@@ -173,7 +173,7 @@ public final class DurableStore {
         return opened;
     }
 
-    /** Called from the constructor, before the fields are set. The gauges read them only later. */
+    /** Called from the constructor, before the fields are set. */
     private StoreContext.Monitoring createMeters(String name, Store store, Environment environment) {
         return new StoreContext.Monitoring(new StoreMeters(
                 environment.metrics(),

@@ -66,7 +66,7 @@ public final class CommandCall extends JournalGate.JournaledCall {
     /** The call as it is sent to a cluster, all of whose members apply it; null for a local call. */
     private OrderedCalls.@Nullable Sent clusterCall;
 
-    // The following fields belong to one use of the instance; reset and beginBody set them.
+    // The following fields belong to one use of the instance; reset and beginBody initialize them.
 
     private @Nullable JournaledMethod method;
 
