@@ -16,20 +16,12 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the committed state of a {@link SharedObject} without locking its row.
+ * Reads the committed state of a {@link SharedObject} without locking its row. Thread-safe.
  *
- * <p>A getter holds no lock at all. It compares the version, runs, and is repeated if the object was {@linkplain
- * ObjectCopy#changes open to changes} meanwhile, as with a sequence lock. It waits briefly for a call of this process,
- * which has uncommitted changes in the object. That call may in turn be waiting for the getter's thread, so the getter
- * then reads a <i>snapshot</i>: a second instance with the committed state. Getters therefore cause no deadlock.
- *
- * <p>A snapshot answers only with {@linkplain ResultKinds#isValue values}, since a change to one of its parts would be
- * lost. Any other result comes from the live object, as in a store of one process.
- *
- * <p>Thread-safe.
- *
- * <p>The copy has two counters, each of which is odd (<i>open</i>) while its kind of change is under way. A read is
- * valid if its counter was even before the getter, and is the same afterwards.
+ * <p>A getter first fetches the row's version, and takes the object's lock only to wait for a call or to update the
+ * copy. It then runs without any lock, as with a sequence lock. The {@link ObjectCopy} has two counters, each of which
+ * is odd (<i>open</i>) while its kind of change is under way. A read is valid if its counter was even before the
+ * getter, and is the same afterwards; otherwise the getter is repeated.
  *
  * <ul>
  *   <li>{@code changes} covers both the calls of this process and the <i>updates</i>, which load the commits of other
@@ -38,7 +30,13 @@ import org.jspecify.annotations.Nullable;
  *       call, but never a half-loaded state.
  * </ul>
  *
- * <p>A getter takes the object's lock only to wait for a call or to update the copy, and releases it before it runs.
+ * <p>A getter waits only briefly for a call of this process, which has uncommitted changes in the object. That call may
+ * in turn be waiting for the getter's thread, so the getter then reads a <i>snapshot</i>: a second instance with the
+ * committed state. Getters therefore cause no deadlock.
+ *
+ * <p>A snapshot answers only with {@linkplain ResultKinds#isValue values}, since a change to one of its mutable objects
+ * (<i>parts</i>) would be lost. For any other result, {@code readPart} repeats the getter on the live object, as in a
+ * store of one process.
  */
 final class CommittedReads {
     /** Long enough for a typical call to commit. */
@@ -76,9 +74,9 @@ final class CommittedReads {
     /**
      * A version from the database, with two values that the copy had before the query. {@code known} is its image; the
      * query fetches only the bytes that this image lacks, so the version cannot update a copy that was reloaded since.
-     * {@code requests} is its count of lookups by key, which the query confirms.
+     * {@code lookups} is its count of lookups by key, which the query confirms.
      */
-    private record FetchedVersion(Version version, Image known, long requests) {}
+    private record FetchedVersion(Version version, Image known, long lookups) {}
 
     CommittedReads(VersionedStore store, Subject subject, MovableObject owner, Object self, ObjectCopy copy) {
         this.store = store;
@@ -113,10 +111,12 @@ final class CommittedReads {
         FetchedVersion fetched = null;
         int repeats = 0;
         while (!copy.hasEnded()) {
-            fetched = fetched == null ? readVersion() : fetched;
+            if (fetched == null) {
+                fetched = readVersion();
+            }
             long changes = copy.changes();
             if (!ObjectCopy.isOpen(changes) && fetched.version.isIn(copy.image()) && repeats <= MAX_REPEATS) {
-                copy.confirmed(fetched.requests); // The copy was current after these lookups by key.
+                copy.confirmLookups(fetched.lookups);
                 try {
                     Object result = runLive(getter);
                     if (isUnchanged(changes)) {
@@ -129,9 +129,7 @@ final class CommittedReads {
                 }
                 repeats++;
             } else if (repeats > MAX_REPEATS || !awaitLock(fetched.version)) {
-                Object committed = snapshot(fetched.version);
-                Object result = run(getter, committed);
-                return ResultKinds.isValue(result, committed) ? result : readPart(getter, fetched);
+                return readSnapshot(getter, fetched);
             } else if (updateOrUnlock(fetched)) {
                 lock.unlock();
             } else {
@@ -141,10 +139,17 @@ final class CommittedReads {
         return run(getter, self);
     }
 
+    private @Nullable Object readSnapshot(Getter getter, FetchedVersion fetched) throws Throwable {
+        Object committed = snapshot(fetched.version);
+        Object result = run(getter, committed);
+        return ResultKinds.isValue(result, committed) ? result : readPart(getter, fetched);
+    }
+
     /** Runs a getter on the live object, even during a call, but not while the object catches up or is reloaded. */
     private @Nullable Object readPart(Getter getter, FetchedVersion first) throws Throwable {
         long began = System.nanoTime();
-        for (FetchedVersion fetched = first; !copy.hasEnded(); ) {
+        FetchedVersion fetched = first;
+        while (!copy.hasEnded()) {
             long updates = copy.updates();
             if (!ObjectCopy.isOpen(updates) && isAsCurrentAsPossible(fetched.version, began)) {
                 try {
@@ -190,11 +195,6 @@ final class CommittedReads {
         return blockedAt == changes;
     }
 
-    private boolean isNotUpdated(long updates) {
-        VarHandle.acquireFence();
-        return copy.updates() == updates;
-    }
-
     /** Notes the result before the caller validates the read, so that a concurrent update cannot miss it. */
     private @Nullable Object runLive(Getter getter) throws Throwable {
         Object result = run(getter, self);
@@ -207,6 +207,11 @@ final class CommittedReads {
         return copy.changes() == changes;
     }
 
+    private boolean isNotUpdated(long updates) {
+        VarHandle.acquireFence();
+        return copy.updates() == updates;
+    }
+
     private static @Nullable Object run(Getter getter, Object object) throws Throwable {
         Object enclosing = READING.get();
         READING.set(object);
@@ -216,6 +221,8 @@ final class CommittedReads {
             READING.set(enclosing);
         }
     }
+
+    // ---- updating the copy
 
     /**
      * Takes the object's lock, and brings the object up to date.
@@ -234,9 +241,9 @@ final class CommittedReads {
     }
 
     private FetchedVersion readVersion() {
-        long requests = copy.requests();
+        long lookups = copy.lookups();
         Image known = copy.image();
-        return new FetchedVersion(store.read(subject, known, SharedCall.running(store)), known, requests);
+        return new FetchedVersion(store.read(subject, known, SharedCall.running(store)), known, lookups);
     }
 
     /**
@@ -244,21 +251,22 @@ final class CommittedReads {
      * has released the lock, and the version must be read again.
      */
     private boolean updateOrUnlock(FetchedVersion fetched) {
-        boolean isReplaced = copy.image() != fetched.known;
+        boolean wasReloaded = copy.image() != fetched.known;
         boolean isCurrent = false;
         try {
             isCurrent = copy.hasEnded()
                     || fetched.version.isIn(copy.image())
-                    || (!isReplaced && copy.update(fetched.version));
+                    || (!wasReloaded && copy.update(fetched.version));
         } finally {
             if (!isCurrent) {
                 lock.unlock();
             }
         }
         if (isCurrent) {
-            copy.confirmed(fetched.requests); // The copy was current after these lookups by key.
-        } else if (!isReplaced) {
-            // Update under the row lock: files that do not fit into memory must not change while they are read.
+            copy.confirmLookups(fetched.lookups);
+        } else if (!wasReloaded) {
+            // The version is not readable: its files do not fit into memory, and must not change while they are read.
+            // An empty task under the row lock updates the copy.
             owner.locked(() -> true);
         }
         return isCurrent;
@@ -298,10 +306,9 @@ final class CommittedReads {
             if (known != null) {
                 return known;
             }
-            Image image = (version.isReadable()
-                            ? version
-                            : store.read(subject, /* known= */ null, SharedCall.running(store)))
-                    .open();
+            Version source =
+                    version.isReadable() ? version : store.read(subject, /* known= */ null, SharedCall.running(store));
+            Image image = source.open();
             Object created = copy.instantiate(image);
             snapshot = new SoftReference<>(new Snapshot(created, image));
             return created;

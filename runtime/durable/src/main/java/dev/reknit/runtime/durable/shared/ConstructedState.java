@@ -30,24 +30,24 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resets the caches of a {@link SharedObject}. After a change of another process, non-final {@link UnsavedFields}
- * return to their constructed values. These include what the <i>factory</i> has injected: the application's function
- * that constructs the object for {@code Checkpoints.get}.
+ * Resets the caches of a {@link SharedObject}: the {@link UnsavedFields} of the object and of its <i>parts</i>, the
+ * objects that its state refers to. Only fields that are not final are reset; no object in a field is cleared.
+ * Thread-safe, but the methods that read the state need the object's lock.
  *
- * <p>After a rollback, the non-final transient fields of the object and its {@link #keptParts} return to their values
- * before the call ({@link #captureCaches}), since they may hold services. For other parts those values are unknown, so
- * {@link #resetAfterRollback} resets some fields, and reports those that may be stale. No object in a field is cleared.
- *
- * <p>Thread-safe, but the methods that read the state need the object's lock.
- *
- * <p>The constructed values are collected in three steps, so that a cache which the first recovery fills is not
- * mistaken for an injected service:
+ * <p><b>After a change by another process,</b> the fields return to their constructed values. These include what the
+ * <i>factory</i> has injected: the application's function that constructs the object for {@code Checkpoints.get}. The
+ * values are collected in three steps, so that a cache which the first recovery fills is not mistaken for an injected
+ * service:
  *
  * <ol>
  *   <li>The constructor of this class reads the fields before that recovery.
  *   <li>{@link #constructorReturned} reads them again after it.
  *   <li>{@link #factoryReturned} adopts only the values that have changed since the second step.
  * </ol>
+ *
+ * <p><b>After a rollback,</b> the transient fields of the object and its {@link #keptParts} return to their values
+ * before the call ({@link #captureCaches}), since they may hold services. For other parts those values are unknown, so
+ * {@link #resetAfterRollback} resets some fields, and reports those that may be stale.
  */
 final class ConstructedState {
     private final Object self;
@@ -135,6 +135,8 @@ final class ConstructedState {
         slots.values().forEach(ofPart -> ofPart.forEach(action));
     }
 
+    // ---- after a change by another process
+
     /** Prepares a reload, because recovery expects a newly constructed object. */
     void restore() {
         resetUnsavedFields();
@@ -149,6 +151,7 @@ final class ConstructedState {
         reset(self, any -> true);
     }
 
+    /** Resets fields of a part to their constructed values, or to those of a recovered part if it was added later. */
     private synchronized void reset(Object part, Predicate<Field> selected) {
         factoryReturned();
         List<Slot> known = slots.get(part);
@@ -158,6 +161,8 @@ final class ConstructedState {
             known.stream().filter(each -> selected.test(each.field)).forEach(Slot::reset);
         }
     }
+
+    // ---- after a rollback
 
     /** Returns a task that gives the {@link #captured} fields their current values again; null if there are none. */
     @Nullable
@@ -178,40 +183,50 @@ final class ConstructedState {
      * @param notReset receives the names of the fields that may be stale
      */
     void resetAfterRollback(UnsavedState state, Consumer<String> notReset) {
-        // The classes of the parts that are saved field by field. The helper for the records of other processes
-        // ("foreign") lists them; the argument is only needed to create that helper.
+        // The classes of the parts that are saved field by field. ForeignChanges lists them; the argument is only
+        // needed to create that object.
         List<Class<?>> savedClasses = state.foreign(UnsavedFields.INDEPENDENT).classes();
         Predicate<Object> isPart = state.table()::isKnown;
         Set<Field> stale = new LinkedHashSet<>();
         Consumer<Field> toStale = stale::add;
         UnsavedFields.of(self.getClass()).reportMutable(self, isPart, toStale);
-        // Visit the parts only if a class other than that of the object has a transient field.
-        if (savedClasses.stream()
+        boolean mayPartsHaveCaches = savedClasses.stream()
                 .anyMatch(
-                        each -> !each.isInstance(self) && UnsavedFields.of(each).mayHaveCache())) {
-            boolean hasAfterRecovery = hasAfterRecovery(self.getClass())
-                    || savedClasses.stream().anyMatch(ConstructedState::hasAfterRecovery);
-            // The parts whose fields the task of captureCaches restores.
-            Set<Object> restored = Collections.newSetFromMap(new IdentityHashMap<>());
-            captured.forEach(each -> restored.add(each.holder));
-            Consumer<Object> reset = part -> {
-                UnsavedFields fields = UnsavedFields.of(part.getClass());
-                if (hasAfterRecovery && !restored.contains(part)) {
+                        each -> !each.isInstance(self) && UnsavedFields.of(each).mayHaveCache());
+        if (mayPartsHaveCaches) {
+            resetParts(state, savedClasses, isPart, toStale);
+        }
+        stale.forEach(each -> notReset.accept(UnsavedFields.name(each)));
+    }
+
+    private void resetParts(
+            UnsavedState state, List<Class<?>> savedClasses, Predicate<Object> isPart, Consumer<Field> toStale) {
+        boolean hasAfterRecovery =
+                hasAfterRecovery(self.getClass()) || savedClasses.stream().anyMatch(ConstructedState::hasAfterRecovery);
+        // The task of captureCaches restores the fields of these parts.
+        Set<Object> capturedParts = Collections.newSetFromMap(new IdentityHashMap<>());
+        captured.forEach(each -> capturedParts.add(each.holder));
+        forEachPartThatMayCache(state, part -> {
+            UnsavedFields fields = UnsavedFields.of(part.getClass());
+            if (!capturedParts.contains(part)) {
+                if (hasAfterRecovery) {
                     fields.reportAll(toStale); // Only a recovery would set them again.
-                } else if (!restored.contains(part)) {
+                } else {
                     fields.dropCollectionBesideFlag(part, types, isPart);
                     resetValues(part, fields);
                 }
-                fields.reportMutable(part, isPart, toStale);
-            };
-            if (state.pending().hasUnlogged() || state.pending().mayHaveNewParts()) {
-                // No record shows the parts that were added outside of calls.
-                allParts(self).stream().filter(each -> each != self).forEach(reset);
-            } else {
-                CachingParts.of(state, self).forEach(reset);
             }
+            fields.reportMutable(part, isPart, toStale);
+        });
+    }
+
+    private void forEachPartThatMayCache(UnsavedState state, Consumer<Object> action) {
+        if (state.pending().hasUnlogged() || state.pending().mayHaveNewParts()) {
+            // No record shows the parts that were added outside of calls.
+            allParts(self).stream().filter(each -> each != self).forEach(action);
+        } else {
+            CachingParts.of(state, self).forEach(action);
         }
-        stale.forEach(each -> notReset.accept(UnsavedFields.name(each)));
     }
 
     private synchronized void resetValues(Object part, UnsavedFields fields) {
@@ -242,6 +257,8 @@ final class ConstructedState {
     private static boolean hasAfterRecovery(Class<?> type) {
         return Settling.of(type).hasCallbacks();
     }
+
+    // ---- finding the parts
 
     /** Returns the object, and the parts that a reload fills in place: those that it reaches through final fields. */
     Set<Object> keptParts() {

@@ -36,22 +36,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The in-memory state of a {@link SharedObject}, and the stored bytes (its <i>image</i>) that it was recovered from.
- * The copy <i>catches up</i> by applying the redo records of other processes. If that is not possible it is
- * <i>reloaded</i>, which keeps the Java object and its {@link LiveParts}, and recovers them under a new
- * {@link DurableObject}.
+ * Any thread may read this copy. Changes need the object's lock.
  *
- * <p>{@code Checkpoints.get} returns a cached object without querying the database, so a reload may find that the
- * object was removed. If the object has been requested since it was last seen in the database, it then starts again
- * with a new state from its factory. Otherwise it is closed permanently.
+ * <p><b>Updates.</b> {@link #update} brings the copy to a version that another process has committed. The copy
+ * <i>catches up</i> by applying the redo records of that process. If that is not possible it is <i>reloaded</i>, which
+ * keeps the Java object and its {@link LiveParts}, and recovers them under a new {@link DurableObject}. Whenever memory
+ * may differ from the database, as after a failed commit or a partial catch-up, the image is <i>discarded</i>. It then
+ * matches no version, so the next use reloads the object.
  *
- * <p>Any thread may read this copy. Changes need the object's lock.
+ * <p><b>Removal.</b> A <i>lookup</i> by {@code Checkpoints.get} returns a cached object without querying the database,
+ * so a reload may find that the object was removed. If there has been a lookup since the object was last seen in the
+ * database, it then starts again with a new state from its factory. Otherwise it <i>ends</i>: it is closed permanently.
  *
- * <p>Getters read without that lock, and detect concurrent writes by two counters, which are odd while a write may be
- * under way. {@code updates} is odd during {@link #update}. {@code changes} is odd then too, and also while a call
- * holds the row, from {@link #beginChanges} to {@link #endCall}.
- *
- * <p>Whenever memory may differ from the database, as after a failed commit or a partial catch-up, the image is
- * <i>discarded</i>. It then matches no version, so the next use reloads the object.
+ * <p><b>Concurrent reads.</b> Getters read without the lock, and detect concurrent writes by two counters, which are
+ * odd while a write may be under way. {@code updates} is odd during an update. {@code changes} is odd then too, and
+ * also while a call holds the row, from {@link #beginChanges} to {@link #endCall}.
  */
 final class ObjectCopy {
     private static final long MIN_CHECKPOINT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -63,17 +62,53 @@ final class ObjectCopy {
     /** What the constructor has left in the object, which a reload restores before it recovers the state. */
     private final ConstructedState constructed;
 
-    /**
-     * Counts the lookups by {@code Checkpoints.get}. If it exceeds {@link #confirmedRequests}, a lookup may have come
-     * after a removal, and its caller expects a new object.
-     */
-    private final AtomicLong requests = new AtomicLong();
+    private volatile DurableObject durable;
 
-    /** The value that {@link #requests} had before the latest SQL statement that found the state up to date. */
-    private final AtomicLong confirmedRequests = new AtomicLong();
+    private volatile Image image;
+
+    /** Whether the object is closed permanently, by {@link #end}, {@link #close} or {@link #givesWay}. */
+    private volatile boolean ended;
 
     private final AtomicLong changes = new AtomicLong();
+
     private final AtomicLong updates = new AtomicLong();
+
+    // ---- for reloads
+
+    /** The image that is being loaded. Not null from the beginning of a reload until a reload has succeeded. */
+    private volatile @Nullable Image loading;
+
+    /** The state that the running reload replaces; null if its parts cannot be kept. */
+    private @Nullable Former replacedState;
+
+    /** The parts of a replaced state, and the {@code ForeignChanges} that knows how they were numbered. */
+    private record Former(ForeignChanges numbering, LiveParts parts) {}
+
+    /** Whether the state in memory is still that of the constructor. */
+    private boolean pristine;
+
+    /**
+     * Whether the store has had a state of the object. If it has none now, the object was removed, and is not just new.
+     */
+    private boolean wasSaved;
+
+    // ---- for lookups by key
+
+    /**
+     * Counts the lookups by {@code Checkpoints.get}. If it exceeds {@link #confirmedLookups}, a lookup may have come
+     * after a removal, and its caller expects a new object.
+     */
+    private final AtomicLong lookups = new AtomicLong();
+
+    /** The value that {@link #lookups} had before the latest SQL statement that found the state up to date. */
+    private final AtomicLong confirmedLookups = new AtomicLong();
+
+    /** The key and factory of the lookup; null until {@link #constructedBy} is called. */
+    private volatile @Nullable Object key;
+
+    private volatile @Nullable Function<Object, ?> factory;
+
+    // ---- for results and rollbacks
 
     /** The collections over which callers may be iterating, and which an update must not change in place. */
     private final ReturnedCollections returned;
@@ -87,31 +122,7 @@ final class ObjectCopy {
     /** Whether the running call has rolled back changes, which a cache may still reflect. */
     private boolean hasRolledBack;
 
-    /** The state that the running reload replaces; null if its parts cannot be kept. */
-    private @Nullable Former replacedState;
-
-    private record Former(ForeignChanges numbering, LiveParts parts) {}
-
-    private volatile DurableObject durable;
-    private volatile Image image;
-
-    /** The image that is being loaded. Not null from the beginning of a reload until a reload has succeeded. */
-    private volatile @Nullable Image loading;
-
-    /** The key and factory of the lookup; null until {@link #constructedBy} is called. */
-    private volatile @Nullable Object key;
-
-    private volatile @Nullable Function<Object, ?> factory;
-    /** Whether the object is closed permanently, by {@link #end}, {@link #close} or {@link #givesWay}. */
-    private volatile boolean ended;
-
-    /** Whether the state in memory is still that of the constructor. */
-    private boolean pristine;
-
-    /**
-     * Whether the store has had a state of the object. If it has none now, the object was removed, and is not just new.
-     */
-    private boolean wasSaved;
+    // ---- for postponing checkpoints
 
     /** The newest checkpoint file, and the time at which this process found that it had changed. */
     private @Nullable StoredCheckpoint newestFile;
@@ -138,7 +149,7 @@ final class ObjectCopy {
         durable.context().extend(extension);
     }
 
-    // ---- changes
+    // ---- the two counters
 
     /** Returns a counter that rises when a call or update begins to change the state, and again when it has ended. */
     long changes() {
@@ -168,6 +179,8 @@ final class ObjectCopy {
         return isOpen(updates.get());
     }
 
+    // ---- updates
+
     /**
      * Brings the state to a version. If that fails, the next use of the object tries again.
      *
@@ -185,13 +198,7 @@ final class ObjectCopy {
             returned.upTo(durable.unsaved().table().last());
         }
         try (Environment.Binding here = home.environment().bind()) {
-            UndoLog.apart(() -> {
-                readsWholeJournal = !catchUp(version);
-                if (readsWholeJournal) {
-                    reload(version.open());
-                    readsWholeJournal = !noteNewestFile();
-                }
-            });
+            UndoLog.apart(() -> catchUpOrReload(version));
             return true;
         } finally {
             endChanges();
@@ -199,19 +206,25 @@ final class ObjectCopy {
         }
     }
 
+    private void catchUpOrReload(Version version) {
+        if (catchUp(version)) {
+            readsWholeJournal = false;
+            return;
+        }
+        readsWholeJournal = true; // Stays set if the reload fails.
+        reload(version.open());
+        readsWholeJournal = !noteNewestFile();
+    }
+
     /** Applies the journal records up to a version in place. Returns false if the state has to be replaced. */
     private boolean catchUp(Version version) {
-        // Records can be applied only to an intact, recovered state that already has a position in the journal.
-        if (image.isDiscarded()
-                || !durable.context().isReady()
-                || durable.log().last() == 0
-                || !foreignChanges().canApply()) {
+        if (!canApplyRecords()) {
             return false;
         }
         boolean keepsImage = false;
         try {
             if (!version.advance(image, JournalRecord.reader(this::apply))) {
-                keepsImage = true;
+                keepsImage = true; // The image is unchanged.
                 return false;
             }
             pristine = false;
@@ -237,6 +250,14 @@ final class ObjectCopy {
         return true;
     }
 
+    /** Records can be applied only to an intact, recovered state that already has a position in the journal. */
+    private boolean canApplyRecords() {
+        return !image.isDiscarded()
+                && durable.context().isReady()
+                && durable.log().last() != 0
+                && foreignChanges().canApply();
+    }
+
     /**
      * Applies a redo record of this object alone, or accepts its declaration. Any other record throws, which forces a
      * reload.
@@ -258,46 +279,12 @@ final class ObjectCopy {
         return durable.unsaved().foreign(INDEPENDENT);
     }
 
-    /** Notes that the database has committed all writes of this process. */
-    void committed() {
-        foreignChanges().committed();
-    }
-
-    /**
-     * Returns whether a checkpoint that the size of the journal calls for should wait. Each checkpoint makes the other
-     * processes reload the object, whereas catching up does not depend on that size.
-     */
-    boolean postponesCheckpoint() {
-        return !readsWholeJournal
-                && home.environment().clock().nanoTime() - newestFileNanos < MIN_CHECKPOINT_INTERVAL_NANOS
-                && !durable.unsaved().volume().isOverdue();
-    }
-
-    /** Notes that this process may have written a checkpoint. */
-    void checkpointed() {
-        boolean unused = noteNewestFile();
-    }
-
-    /** Returns whether the newest checkpoint file has changed. */
-    private boolean noteNewestFile() {
-        StoredCheckpoint file = durable.calls().newestFile();
-        boolean isNew = file != null && (newestFile == null || newestFile.number() != file.number());
-        if (isNew) {
-            newestFile = file;
-            newestFileNanos = home.environment().clock().nanoTime();
-        }
-        return isNew;
-    }
-
-    /** Returns a hash of the field types of the state's classes. */
-    int declarations() {
-        return foreignChanges().declarations();
-    }
+    // ---- reloads
 
     /**
      * Closes the current {@code DurableObject}, and recovers the same Java object from an image under a new one. If the
      * image has no state, there are three cases: a {@link #pristine} object needs none; one that was never saved, or
-     * was requested again, gets a new state from its factory; any other is closed as removed.
+     * was looked up again, gets a new state from its factory; any other is closed as removed.
      */
     private void reload(Image next) {
         DurableObject former = durable;
@@ -309,8 +296,9 @@ final class ObjectCopy {
                     .resolver()
                     .begin(former.identity(), former.type().formerNames());
             boolean isSaved = isSaved(successor);
-            StateImage initial = isSaved || pristine ? null : constructAgain();
-            if (!isSaved && !pristine && initial == null) {
+            boolean needsNewState = !isSaved && !pristine;
+            StateImage initial = needsNewState ? constructAgain() : null;
+            if (needsNewState && initial == null) {
                 end(removed(former.identity()));
                 return;
             }
@@ -320,23 +308,9 @@ final class ObjectCopy {
                 replacedState =
                         new Former(foreignChanges(), foreignChanges().takeParts(constructed.keptParts(), returned));
             }
-            // Put the successor in the place of the former DurableObject.
-            successor.context().extend(extension);
-            successor.origin().succeed(former.origin());
-            store.claims().claim(successor);
-            durable = successor;
-            pristine = false;
+            replaceDurable(former, successor, store);
             successor.listen(formerNames);
-            // Reset the Java object to its constructed state, and recover it.
-            ClosedParts.mark(self, former.unsaved().table().keeper());
-            former.unsaved().table().keeper().retireAndRefill(() -> {
-                constructed.restore();
-                if (initial != null) {
-                    initial.fill(self);
-                    Settling.recovered(self); // Runs the @AfterRecovery methods.
-                }
-                successor.recover(self);
-            });
+            refill(former, successor, initial);
             pristine = !isSaved;
             wasSaved = isSaved;
             image = next;
@@ -346,18 +320,6 @@ final class ObjectCopy {
             throw failure;
         } finally {
             replacedState = null;
-        }
-    }
-
-    /** Lets a reload reuse the live parts, provided that the stored state still gives them the same numbers. */
-    void recovering(GraphDecoding state, long base, long position) {
-        foreignChanges().recovering(state.stored(), base, position);
-        Former former = replacedState;
-        if (former != null && foreignChanges().continuesNumbersOf(former.numbering)) {
-            state.share(former.parts);
-        } else {
-            state.share(null);
-            returned.upTo(0);
         }
     }
 
@@ -383,7 +345,10 @@ final class ObjectCopy {
 
     /** Returns the state of a newly constructed object; null if this object must be closed permanently instead. */
     private @Nullable StateImage constructAgain() {
-        Object fresh = wasSaved && requests.get() == confirmedRequests.get() ? null : constructDetached();
+        if (wasSaved && lookups.get() == confirmedLookups.get()) {
+            return null; // The object was removed, and no lookup since then expects a new one.
+        }
+        Object fresh = constructDetached();
         return fresh == null ? null : StateImage.of(fresh, durable.context().types());
     }
 
@@ -394,6 +359,72 @@ final class ObjectCopy {
                 ? null
                 : home.constructDetached(durable.identity(), () -> known.apply(Objects.requireNonNull(key)));
     }
+
+    private void replaceDurable(DurableObject former, DurableObject successor, DurableStore store) {
+        successor.context().extend(extension);
+        successor.origin().succeed(former.origin());
+        store.claims().claim(successor);
+        durable = successor;
+        pristine = false;
+    }
+
+    /**
+     * Resets the Java object to its constructed state, and recovers it.
+     *
+     * @param initial the state of a newly constructed object, if the store has none; otherwise null
+     */
+    private void refill(DurableObject former, DurableObject successor, @Nullable StateImage initial) {
+        ClosedParts.mark(self, former.unsaved().table().keeper());
+        former.unsaved().table().keeper().retireAndRefill(() -> {
+            constructed.restore();
+            if (initial != null) {
+                initial.fill(self);
+                Settling.recovered(self); // Runs the @AfterRecovery methods.
+            }
+            successor.recover(self);
+        });
+    }
+
+    /** Lets a reload reuse the live parts, provided that the stored state still gives them the same numbers. */
+    void recovering(GraphDecoding state, long base, long position) {
+        foreignChanges().recovering(state.stored(), base, position);
+        Former former = replacedState;
+        if (former != null && foreignChanges().continuesNumbersOf(former.numbering)) {
+            state.share(former.parts);
+        } else {
+            state.share(null);
+            returned.upTo(0);
+        }
+    }
+
+    /** Notes that a recovery has succeeded. */
+    void recovered(Set<String> outboxesWithMessages) {
+        ForeignChanges unused = foreignChanges(); // It has to see the first record of a new object.
+        Objects.requireNonNullElse(loading, image).recovered(outboxesWithMessages);
+        if (!isUpdating()) {
+            newestFile = durable.calls().newestFile(); // The age of the file that was loaded first is unknown.
+        }
+    }
+
+    /**
+     * Runs a task on the current {@link DurableObject}, under its lock. Skips the task if the last reload has failed;
+     * the next use of the object retries that reload.
+     */
+    void betweenReloads(Runnable task) {
+        InstanceLock lock = durable.lock();
+        boolean isLocked = lock.await();
+        try {
+            if (loading == null) {
+                task.run();
+            }
+        } finally {
+            if (isLocked) {
+                lock.unlock();
+            }
+        }
+    }
+
+    // ---- snapshots for getters
 
     /** Creates a second instance with the state of an image, which is only for reading. Needs no lock. */
     Object instantiate(Image state) {
@@ -432,31 +463,16 @@ final class ObjectCopy {
         }
     }
 
-    /**
-     * Runs a task on the current {@link DurableObject}, under its lock. Skips the task if the last reload has failed;
-     * the next use of the object retries that reload.
-     */
-    void betweenReloads(Runnable task) {
-        InstanceLock lock = durable.lock();
-        boolean isLocked = lock.await();
-        try {
-            if (loading == null) {
-                task.run();
-            }
-        } finally {
-            if (isLocked) {
-                lock.unlock();
-            }
-        }
+    // ---- commits and checkpoints
+
+    /** Notes that the database has committed all writes of this process. */
+    void committed() {
+        foreignChanges().committed();
     }
 
-    /** Notes that a recovery has succeeded. */
-    void recovered(Set<String> outboxesWithMessages) {
-        ForeignChanges unused = foreignChanges(); // It has to see the first record of a new object.
-        Objects.requireNonNullElse(loading, image).recovered(outboxesWithMessages);
-        if (!isUpdating()) {
-            newestFile = durable.calls().newestFile(); // The age of the file that was loaded first is unknown.
-        }
+    /** Returns a hash of the field types of the state's classes. */
+    int declarations() {
+        return foreignChanges().declarations();
     }
 
     /**
@@ -470,6 +486,32 @@ final class ObjectCopy {
                 && unsaved.watchList()
                         .suspend(() -> unsaved.findChanges(isThorough, /* logsFirst= */ true)
                                 && unsaved.pending().mayHaveNewParts());
+    }
+
+    /**
+     * Returns whether a checkpoint that the size of the journal calls for should wait. Each checkpoint makes the other
+     * processes reload the object, whereas catching up does not depend on that size.
+     */
+    boolean postponesCheckpoint() {
+        return !readsWholeJournal
+                && home.environment().clock().nanoTime() - newestFileNanos < MIN_CHECKPOINT_INTERVAL_NANOS
+                && !durable.unsaved().volume().isOverdue();
+    }
+
+    /** Notes that this process may have written a checkpoint. */
+    void checkpointed() {
+        boolean unused = noteNewestFile();
+    }
+
+    /** Returns whether the newest checkpoint file has changed. */
+    private boolean noteNewestFile() {
+        StoredCheckpoint file = durable.calls().newestFile();
+        boolean isNew = file != null && (newestFile == null || newestFile.number() != file.number());
+        if (isNew) {
+            newestFile = file;
+            newestFileNanos = home.environment().clock().nanoTime();
+        }
+        return isNew;
     }
 
     // ---- results and rollbacks
@@ -496,7 +538,7 @@ final class ObjectCopy {
         }
     }
 
-    /** As {@link ConstructedState#captureCaches}. The task has no effect once the object has been released. */
+    /** As {@link ConstructedState#captureCaches}. The task has no effect once the call has unlocked the object. */
     @Nullable
     Runnable captureCaches() {
         Runnable restoring = constructed.captureCaches();
@@ -523,7 +565,8 @@ final class ObjectCopy {
     void endCall() {
         try {
             noteIfPart(unsavedResult);
-            if (hasRolledBack && !hasEnded() && !image.isDiscarded() && !resetCaches()) {
+            boolean mayHaveStaleCaches = hasRolledBack && !hasEnded() && !image.isDiscarded();
+            if (mayHaveStaleCaches && !resetCaches()) {
                 image.discard();
             }
         } finally {
@@ -543,26 +586,25 @@ final class ObjectCopy {
         }
     }
 
-    // ---- requests by key
+    // ---- lookups by key
 
     void constructedBy(Object requestedKey, Function<Object, ?> requestedFactory) {
         key = requestedKey;
         factory = requestedFactory;
     }
 
-    /** Counts a lookup by key. */
-    void requested() {
-        requests.incrementAndGet();
+    void countLookup() {
+        lookups.incrementAndGet();
     }
 
-    long requests() {
-        return requests.get();
+    long lookups() {
+        return lookups.get();
     }
 
     /** Notes that a query which followed the given number of lookups has confirmed or updated the copy. */
-    void confirmed(long earlierRequests) {
-        if (earlierRequests > confirmedRequests.get()) {
-            confirmedRequests.accumulateAndGet(earlierRequests, Math::max);
+    void confirmLookups(long earlierLookups) {
+        if (earlierLookups > confirmedLookups.get()) {
+            confirmedLookups.accumulateAndGet(earlierLookups, Math::max);
         }
     }
 

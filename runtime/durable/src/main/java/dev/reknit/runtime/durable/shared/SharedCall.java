@@ -113,17 +113,22 @@ final class SharedCall implements Residence.Completion {
         List<Object> written = WrittenObjects.since(log, from);
         boolean checksReplaced = written.stream().anyMatch(this::wasReplaced) && !hasRemovedSuccessors(log, from);
         for (Object part : written) {
-            // A removed or replaced part may be written if one of the locked objects has it.
-            if ((Keeper.isOrphan(part) || (checksReplaced && wasReplaced(part)))
-                    && objects()
-                            .noneMatch(each -> each.copy().durable().unsaved().has(part))) {
-                Class<?> type =
-                        part instanceof TrackedCollection ? part.getClass().getSuperclass() : part.getClass();
-                throw new RefusedCallException("The call was rolled back: it has changed a " + type.getName()
-                        + " that is no longer a part of its object, because another process has removed or replaced it."
-                        + " Get the part again and repeat the call, or get it inside the method that changes it");
+            boolean isOutdated = Keeper.isOrphan(part) || (checksReplaced && wasReplaced(part));
+            if (isOutdated && !isInLockedObject(part)) {
+                throw outdatedPart(part);
             }
         }
+    }
+
+    private boolean isInLockedObject(Object part) {
+        return objects().anyMatch(each -> each.copy().durable().unsaved().has(part));
+    }
+
+    private static RefusedCallException outdatedPart(Object part) {
+        Class<?> type = part instanceof TrackedCollection ? part.getClass().getSuperclass() : part.getClass();
+        return new RefusedCallException("The call was rolled back: it has changed a " + type.getName()
+                + " that is no longer a part of its object, because another process has removed or replaced it."
+                + " Get the part again and repeat the call, or get it inside the method that changes it");
     }
 
     /** Returns whether a reload has replaced an unwoven part, which has no mark that would show it. */
@@ -136,7 +141,8 @@ final class SharedCall implements Residence.Completion {
 
     /**
      * Returns whether the successors of all replaced parts that the call has received are gone, so that no saved part
-     * lacks its changes. A call on several objects may only have moved a successor.
+     * lacks its changes. A <i>successor</i> is the instance that a reload has created in the place of a part. A call on
+     * several objects may only have moved a successor, so the result is then false.
      */
     private boolean hasRemovedSuccessors(UndoLog log, int from) {
         List<SharedObject> all = objects().toList();
@@ -283,24 +289,33 @@ final class SharedCall implements Residence.Completion {
             try {
                 reserved.forEach(SharedObject::endReservation);
                 for (Locked each : objects) {
-                    // Without a commit, discard the image if the call has left any trace in it or in the object.
-                    if (!isCommitted
-                            && (isSent
-                                    || each.image.writes() != each.writes
-                                    || (each.object.hasUnlogged() && !each.hadUnlogged && unit == null)
-                                    || (each.object.hasPending() && !each.hadPending))) {
+                    if (isCommitted) {
+                        noteCommit(each.object);
+                    } else if (isSent || hasLeftTrace(each)) {
                         each.image.discard();
-                    } else if (isCommitted && each.object.isRemovedByThisThread()) {
-                        ObjectCopy copy = each.object.copy();
-                        copy.end(ObjectCopy.removed(copy.durable().identity()));
-                    } else if (isCommitted) {
-                        each.object.copy().committed();
                     }
                 }
                 transaction.close();
             } finally {
                 objects.forEach(each -> each.object.unlock());
             }
+        }
+
+        private void noteCommit(SharedObject object) {
+            boolean isRemoved = object.isRemovedByThisThread();
+            ObjectCopy copy = object.copy();
+            if (isRemoved) {
+                copy.end(ObjectCopy.removed(copy.durable().identity()));
+            } else {
+                copy.committed();
+            }
+        }
+
+        /** Returns whether the call has written to an image, or has left new unsaved changes in its object. */
+        private boolean hasLeftTrace(Locked locked) {
+            return locked.image.writes() != locked.writes
+                    || (locked.object.hasUnlogged() && !locked.hadUnlogged && unit == null)
+                    || (locked.object.hasPending() && !locked.hadPending);
         }
     }
 }

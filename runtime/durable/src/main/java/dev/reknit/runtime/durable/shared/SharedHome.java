@@ -45,7 +45,6 @@ import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -170,16 +169,17 @@ public final class SharedHome extends StoreHome implements Viewed {
     public @Nullable Identity admit(NewObject object) {
         Identity identity = object.identity();
         if (identity.equals(DETACHED.get())) {
-            return null;
+            return null; // See constructDetached.
         }
         releaseIfUnused(identity);
-        // A copy needs a movable object without replicas that this process does not own, and a store with versions.
-        return object.replicas() == null
-                        && Activation.isMovable(identity)
-                        && !ownedObjects.containsKey(identity)
-                        && store instanceof VersionedStore versioned
-                ? admitCopy(object, versioned)
-                : admitOwned(object);
+        // An object is "movable" if Checkpoints.get constructs it, or the recovery of a copy that refers to it.
+        if (object.replicas() == null
+                && Activation.isMovable(identity)
+                && !ownedObjects.containsKey(identity)
+                && store instanceof VersionedStore versioned) {
+            return admitCopy(object, versioned);
+        }
+        return admitOwned(object);
     }
 
     // ---- objects from Checkpoints.get
@@ -199,7 +199,7 @@ public final class SharedHome extends StoreHome implements Viewed {
         if (version.isReadable()) {
             return recoverCopy(object, versioned, subject, version.open());
         }
-        // The large files must not change while they are read.
+        // The files are too large to fetch at once, and must not change while they are read.
         try (Transaction transaction = versioned.begin(/* unit= */ null)) {
             Version locked = transaction.lock(subject, /* known= */ null, versioned.timeoutNanos());
             Image image = locked.open();
@@ -212,19 +212,18 @@ public final class SharedHome extends StoreHome implements Viewed {
     private @Nullable Identity recoverCopy(NewObject object, VersionedStore versioned, Subject subject, Image image) {
         Identity identity = object.identity();
         DurableStore objectStore = open(object.type(), identity, image);
-        return objectStore.admit(
-                assemble(object, objectStore),
-                object,
-                durable -> locked(identity, () -> {
-                            checkOpen(identity);
-                            if (!makeWayFor(durable) || ownedObjects.containsKey(identity)) {
-                                return Optional.of(identity);
-                            }
-                            objectStore.claims().claim(durable);
-                            copies.put(identity, new SharedObject(this, versioned, subject, durable, image));
-                            return Optional.<Identity>empty();
-                        })
-                        .orElse(null));
+        return objectStore.admit(assemble(object, objectStore), object, durable -> {
+            boolean isRegistered = locked(identity, () -> {
+                checkOpen(identity);
+                if (!makeWayFor(durable) || ownedObjects.containsKey(identity)) {
+                    return false;
+                }
+                objectStore.claims().claim(durable);
+                copies.put(identity, new SharedObject(this, versioned, subject, durable, image));
+                return true;
+            });
+            return isRegistered ? null : identity;
+        });
     }
 
     /** Warns once about a transient field that may hold a stale cache. */
@@ -266,6 +265,7 @@ public final class SharedHome extends StoreHome implements Viewed {
         }
     }
 
+    /** Returns the cache entry for an object that {@code Checkpoints.get} has constructed or found. */
     @Override
     public @Nullable CachedObject adopt(Object object, Identity identity, Object key, Function<Object, ?> factory) {
         SharedObject shared = copies.getIfPresent(identity);
@@ -290,7 +290,8 @@ public final class SharedHome extends StoreHome implements Viewed {
         // Between enter() and leave() the store counts as used, so it is not released during the construction.
         DurableStore objectStore = locked(identity, () -> {
             Owned known = ownedObjects.get(identity);
-            return (known != null ? known : acquire(object.type(), identity)).store.enter();
+            Owned entry = known != null ? known : acquire(object.type(), identity);
+            return entry.store.enter();
         });
         try {
             DurableObject owned = assemble(object, objectStore);
@@ -300,22 +301,14 @@ public final class SharedHome extends StoreHome implements Viewed {
                     SharedHome.this.recovered(owned);
                 }
             });
-            return objectStore.admit(owned, object, durable -> {
-                Identity other = locked(identity, () -> makeWayFor(durable))
-                        ? objectStore.claims().claim(durable)
-                        : identity;
-                Owned current = ownedObjects.get(identity);
-                if (other == null && current != null) {
-                    current.cleanups.add(COLLECTED.register(object.self(), releaseTask(identity)));
-                }
-                return other;
-            });
+            return objectStore.admit(owned, object, durable -> claimOwned(object, durable, objectStore));
         } finally {
             objectStore.leave();
             releaseIfUnused(identity);
         }
     }
 
+    /** Excludes the other processes from an object, and opens its store. Requires the identity's lock. */
     private Owned acquire(DurableClass type, Identity identity) {
         checkOpen(identity);
         Ownership ownership = store.acquire(
@@ -347,16 +340,26 @@ public final class SharedHome extends StoreHome implements Viewed {
         }
     }
 
-    private void checkOpen(Identity identity) {
-        if (closed) {
-            throw new IllegalStateException(identity + " cannot be loaded: store " + name
-                    + " was closed, for example by Reknit.shutdown(). Get the object again");
+    /**
+     * Gives an owned object its identity, and arranges its release for when it is garbage collected. Returns a
+     * conflicting identity, or null on success.
+     */
+    private @Nullable Identity claimOwned(NewObject object, DurableObject durable, DurableStore objectStore) {
+        Identity identity = object.identity();
+        boolean isFree = locked(identity, () -> makeWayFor(durable));
+        Identity conflict = isFree ? objectStore.claims().claim(durable) : identity;
+        Owned current = ownedObjects.get(identity);
+        if (conflict == null && current != null) {
+            current.cleanups.add(COLLECTED.register(object.self(), releaseTask(identity)));
         }
+        return conflict;
     }
 
     /**
-     * Returns whether no copy is in the way of a new object. An unused copy that a container or a recovery has
-     * constructed may be closed to make way. Any other is passed to the running activation, which returns it instead.
+     * Returns whether no copy is in the way of a new object. A <i>provisional</i> copy, one that a container or a
+     * recovery has constructed and that is still unused, may be closed to make way. Any other is passed to the {@link
+     * Activation}, the construction that the runtime has started on this thread, which returns that copy instead of the
+     * new object.
      */
     private boolean makeWayFor(DurableObject durable) {
         SharedObject other = liveCopy(durable.identity());
@@ -364,8 +367,8 @@ public final class SharedHome extends StoreHome implements Viewed {
             return true;
         }
         Activation activation = Activation.of(durable.identity());
-        if ((activation == null || activation.replacesProvisional())
-                && other.copy().givesWay(durable)) {
+        boolean mayReplace = activation == null || activation.replacesProvisional();
+        if (mayReplace && other.copy().givesWay(durable)) {
             return true;
         }
         if (activation != null) {
@@ -381,6 +384,8 @@ public final class SharedHome extends StoreHome implements Viewed {
             known.ownership.recovered();
         }
     }
+
+    // ---- releasing owned objects
 
     /** Returns a task that releases an object if it is unused. The task holds no reference to the object. */
     private Runnable releaseTask(Identity identity) {
@@ -432,6 +437,7 @@ public final class SharedHome extends StoreHome implements Viewed {
         return existed;
     }
 
+    /** Marks an object for removal by the commit of an atomic call. Returns whether the object exists. */
     @Override
     public boolean removeInUnit(Identity identity, AtomicUnit unit, Supplier<@Nullable Object> find) {
         for (Object object = find.get(); object != null; object = find.get()) {
@@ -491,6 +497,13 @@ public final class SharedHome extends StoreHome implements Viewed {
             return task.get();
         } finally {
             lock.unlock();
+        }
+    }
+
+    private void checkOpen(Identity identity) {
+        if (closed) {
+            throw new IllegalStateException(identity + " cannot be loaded: store " + name
+                    + " was closed, for example by Reknit.shutdown(). Get the object again");
         }
     }
 

@@ -5,12 +5,9 @@ import dev.reknit.LockTimeoutException;
 import dev.reknit.runtime.Environment;
 import dev.reknit.runtime.atomic.Participant;
 import dev.reknit.runtime.durable.Identity;
-import dev.reknit.runtime.durable.changes.BetweenCalls;
 import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
 import dev.reknit.runtime.durable.checkpoint.CheckpointRequests;
-import dev.reknit.runtime.durable.context.CheckpointWriter;
 import dev.reknit.runtime.durable.context.MovableObject;
-import dev.reknit.runtime.durable.context.ObjectContext;
 import dev.reknit.runtime.durable.context.ObjectExtension;
 import dev.reknit.runtime.durable.context.StagedParticipant;
 import dev.reknit.runtime.durable.lifecycle.CachedObject;
@@ -25,10 +22,8 @@ import dev.reknit.runtime.encoding.GraphDecoding;
 import dev.reknit.runtime.state.HeldLocks;
 import dev.reknit.runtime.state.InstanceLock;
 import dev.reknit.runtime.state.Residence;
-import dev.reknit.runtime.state.UndoLog;
 import dev.reknit.runtime.state.Waiter;
 import dev.reknit.runtime.store.IoThread;
-import dev.reknit.runtime.store.StoreException;
 import dev.reknit.runtime.time.Nanos;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -39,7 +34,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -47,27 +41,30 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This process's copy of an object that {@code Checkpoints.get} has loaded from a shared store.
- *
- * <p>Every call waits for the same things in the same order: a connection, the object's row, and its Java lock. If the
- * row has another version than the copy, the {@link ObjectCopy} catches up in place. The {@link SharedCall} commits
- * and unlocks. Checkpoints and deliveries write in the same way, so nothing reaches the database without the row lock.
- *
- * <p>Getters and read-only calls lock no row; they are {@link CommittedReads}. Thread-safe.
+ * This process's copy of an object that {@code Checkpoints.get} has loaded from a shared store. It extends the object's
+ * Java lock to the other processes: the object has a <i>row</i> in the database, which holds its version, and whoever
+ * may write locks that row first. Thread-safe.
  *
  * <p>A call that may write goes through these steps:
  *
  * <ol>
  *   <li>An atomic call on several objects may first {@link #reserve} all their rows with one statement.
- *   <li>The object's lock calls {@code enter}, which sets {@code holder} and {@code rows}. The object is now
- *       <i>retained</i>: it stays locked after its method returns.
- *   <li>When the thread's outermost call has ended, the {@code SharedCall} calls {@link #unlock}. A rollback to a
- *       savepoint of the application's transaction may do so earlier, by {@link #leaveRolledBack}.
+ *   <li>The object's lock calls {@link #enter}. Every call waits for the same things in the same order: a connection,
+ *       the row, and the Java lock. If the row has another version than the copy, the copy is updated in place.
+ *   <li>The object is now <i>retained</i>: it stays locked after its method returns.
+ *   <li>When the thread's outermost call has ended, the {@link SharedCall} commits, and calls {@link #unlock}. A
+ *       rollback to a savepoint of the application's transaction may unlock earlier, by {@link #leaveRolledBack}.
  * </ol>
  *
- * <p>{@code locked} runs the last two steps around the runtime's own work, in a separate transaction.
+ * <p>{@link #locked} runs steps 2 to 4 around the runtime's own work, in a separate transaction. Checkpoints and outbox
+ * deliveries use it, so nothing reaches the database without the row lock. Getters and read-only calls lock no row.
+ *
+ * <p>The rest of the runtime sees only this class, through one interface for each role. It delegates to an {@link
+ * ObjectCopy}, which holds and updates the state in memory; to {@link CommittedReads}, which runs getters; and to
+ * {@link SharedCheckpoints}.
  */
 final class SharedObject implements MovableObject, ObjectExtension, CachedObject, CheckpointRequests, SharedOutboxes {
+    /** Writes checkpoints, and runs {@link #commitLater}. */
     private static final Executor BACKGROUND = IoThread.pool("reknit-shared-checkpoints", 4);
 
     /** How long {@link #trySaveConstructed} waits for the row. */
@@ -77,16 +74,16 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     private final VersionedStore store;
     private final Subject subject;
     private final Identity identity;
+    /** The application's object. */
     private final Object self;
+
     private final InstanceLock lock;
     private final ObjectCopy copy;
     private final CommittedReads reads;
+    private final SharedCheckpoints checkpoints;
 
     /** Lets one call at a time queue for the row, so that a busy object does not occupy all connections. */
     private final Semaphore queue = new Semaphore(1, true);
-
-    /** Whether a checkpoint for the journal's size is queued or running, so that further calls request none. */
-    private final AtomicBoolean sizeCheckpointRequested = new AtomicBoolean();
 
     /** The thread whose call has the row and the lock; null between calls. */
     private volatile @Nullable Thread holder;
@@ -94,11 +91,14 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     /** That call's transaction and objects in this store; null between calls. */
     private SharedCall.@Nullable Rows rows;
 
-    /** The last recovery whose values for added fields are known to be committed. */
-    private volatile @Nullable DurableObject committedRecovery;
-
     /** The thread whose call has {@linkplain #reserve reserved} the row, and may not have the lock yet. */
     private final AtomicReference<@Nullable Thread> reserver = new AtomicReference<>();
+
+    /**
+     * Each load or reload recovers the object under a new {@code DurableObject}. This is the last one whose {@linkplain
+     * #hasUncommittedInitializers initial values of added fields} are known to be committed.
+     */
+    private volatile @Nullable DurableObject committedRecovery;
 
     SharedObject(SharedHome home, VersionedStore store, Subject subject, DurableObject durable, Image image) {
         this.home = home;
@@ -109,10 +109,11 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         this.lock = durable.lock();
         this.copy = new ObjectCopy(home, durable, image, this);
         this.reads = new CommittedReads(store, subject, this, self, copy);
+        this.checkpoints = new SharedCheckpoints(home, this, lock, copy, BACKGROUND);
         lock.residence(this); // From now on, calls take the lock through enter or enterToRead.
     }
 
-    // ---- calls
+    // ---- locking the row
 
     /** Locks the row and the object, and updates the copy. A negative limit stands for the store's timeout. */
     @Override
@@ -126,19 +127,19 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     }
 
     private void lockAndUpdate(SharedCall call, long limitNanos, Runnable takeLock) {
-        // Read before the SQL statement, which can confirm only the lookups that precede it.
-        long requests = copy.requests();
+        // The row shows whether the object was removed, but only for the lookups by key that precede the SQL statement.
+        long earlierLookups = copy.lookups();
         Version version = awaitRows(
                 call,
                 List.of(this),
                 limitNanos,
-                left -> call.in(store).transaction().lock(subject, copy.image(), left));
+                remainingNanos -> call.in(store).transaction().lock(subject, copy.image(), remainingNanos));
         takeLock.run();
         if (!copy.hasEnded() && !version.isIn(copy.image())) {
             boolean isUpdated = copy.update(version);
             assert isUpdated : "a locked version is readable";
         }
-        copy.confirmed(requests);
+        copy.confirmLookups(earlierLookups);
         if (!copy.hasEnded()) { // The update may have found that the object was removed.
             SharedCall.Rows callRows = call.in(store);
             callRows.add(this, version, copy.image());
@@ -163,27 +164,27 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
             images.add(shared.copy.image());
         }
         if (together.size() < 2) {
-            return 1;
+            return 1; // A single row is remainingNanos to enter.
         }
 
         SharedCall call = SharedCall.ofThread();
-        if (awaitRows(
-                call, together, limitNanos, left -> call.in(store).transaction().reserve(subjects, images, left))) {
+        boolean isReserved = awaitRows(
+                call,
+                together,
+                limitNanos,
+                remainingNanos -> call.in(store).transaction().reserve(subjects, images, remainingNanos));
+        if (isReserved) {
             call.in(store).reserved(together);
             together.forEach(each -> each.reserver.set(Thread.currentThread()));
         }
         return together.size();
     }
 
-    void endReservation() {
-        reserver.compareAndSet(Thread.currentThread(), null);
-    }
-
     /**
      * Locks the rows of some objects, the first of which is this one. The waiter lets a thread detect a deadlock that
      * also involves locks of this process.
      *
-     * @param locking receives the remaining time
+     * @param locking runs the SQL statement, within the time that remains after the wait in the {@link #queue}
      */
     private <T> T awaitRows(SharedCall call, List<SharedObject> objects, long limitNanos, LongFunction<T> locking) {
         long began = System.nanoTime();
@@ -206,16 +207,32 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         }
     }
 
+    /** Returns the first other thread that holds or has reserved one of the rows; null if this process has none. */
     private static @Nullable Thread firstHolder(List<SharedObject> objects, Thread waiting) {
         for (SharedObject each : objects) {
-            Thread holds = each.holder;
-            holds = holds != null ? holds : each.reserver.get();
-            if (holds != null && holds != waiting) {
-                return holds;
+            Thread blocker = each.holder;
+            if (blocker == null) {
+                blocker = each.reserver.get();
+            }
+            if (blocker != null && blocker != waiting) {
+                return blocker;
             }
         }
         return null;
     }
+
+    /** Returns the object's place in the lock order, which is the same in all processes. */
+    @Override
+    public int rank() {
+        return 31 * identity.name().hashCode() + Objects.hashCode(identity.key());
+    }
+
+    @Override
+    public String tieBreaker() {
+        return identity.toString();
+    }
+
+    // ---- while a call retains the object
 
     /** Returns whether this thread holds the row and the lock, which it keeps until its outermost call ends. */
     @Override
@@ -226,6 +243,49 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     @Override
     public boolean followsSavepoints() {
         return isRetained() && rows != null && rows.transaction().outer() != null;
+    }
+
+    @Override
+    public Participant participant(StagedParticipant journal) {
+        return new SharedParticipant(this, Objects.requireNonNull(rows), journal);
+    }
+
+    @Override
+    public boolean isUsedByThisThread() {
+        return (lock.isHeldByCurrentThread() && !isBetweenCalls()) || reads.isRunningOnThisThread();
+    }
+
+    /** Returns whether only this thread's transaction holds the object, so that a getter's result may outlive it. */
+    private boolean isBetweenCalls() {
+        HeldLocks unit = HeldLocks.current();
+        return unit != null && isRetained() && unit.isBetweenCalls();
+    }
+
+    @Override
+    public @Nullable Runnable captureCaches() {
+        return isRetained() ? copy.captureCaches() : null;
+    }
+
+    @Override
+    public void returned(Object result) {
+        copy.returnedByCall(result);
+    }
+
+    /** Returns whether the state may have changes that no journaled call has made, and that no record has yet. */
+    boolean hasUnlogged() {
+        return copy.durable().unsaved().pending().hasUnlogged();
+    }
+
+    /** Returns whether changes were collected for a record that was not written, as for a commit that was rejected. */
+    boolean hasPending() {
+        return copy.durable().unsaved().pending().mayHaveNewParts();
+    }
+
+    /** Logs the changes that no journaled call has recorded, because another process may run the next call. */
+    void logUnlogged() {
+        if (hasUnlogged() && copy.findChanges(/* isThorough= */ false)) {
+            copy.durable().calls().save();
+        }
     }
 
     @Override
@@ -244,21 +304,11 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         lock.unlock();
     }
 
-    /** Returns the object's place in the lock order, which is the same in all processes. */
-    @Override
-    public int rank() {
-        return 31 * identity.name().hashCode() + Objects.hashCode(identity.key());
+    void endReservation() {
+        reserver.compareAndSet(Thread.currentThread(), null);
     }
 
-    @Override
-    public String tieBreaker() {
-        return identity.toString();
-    }
-
-    @Override
-    public Participant participant(StagedParticipant journal) {
-        return new SharedParticipant(this, Objects.requireNonNull(rows), journal);
-    }
+    // ---- the runtime's own transactions
 
     @Override
     public <T> T locked(Supplier<T> task) {
@@ -293,23 +343,40 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         }
     }
 
-    boolean hasUnlogged() {
-        return copy.durable().unsaved().pending().hasUnlogged();
-    }
-
-    /** Returns whether changes were collected for a record that was not written, as for a commit that was rejected. */
-    boolean hasPending() {
-        return copy.durable().unsaved().pending().mayHaveNewParts();
-    }
-
-    /** Logs the changes that no journaled call has recorded, because another process may run the next call. */
-    void logUnlogged() {
-        if (hasUnlogged() && copy.findChanges(/* isThorough= */ false)) {
-            copy.durable().calls().save();
+    /** Saves a new object that another refers to. Returns false if the object is busy. */
+    @Override
+    public boolean trySaveConstructed() {
+        try {
+            return !lock.isHeldByCurrentThread()
+                    && lockedWithin(REFERENCE_WAIT_NANOS, () -> {
+                        if (copy.durable().calls().isOnlyConstructed()) {
+                            copy.durable().calls().commitWholeState();
+                        }
+                        return true;
+                    });
+        } catch (LockTimeoutException busy) {
+            return false;
         }
     }
 
-    // ---- reads
+    /**
+     * Commits, in the background, the outcome record that a two-phase transaction has appended after it ended, and then
+     * runs a task. Any later call would also commit that record.
+     */
+    void commitLater(Runnable then) {
+        BACKGROUND.execute(() -> {
+            try {
+                // The empty transaction commits the record, unless the object has ended and so is not retained.
+                if (locked(this::isRetained)) {
+                    then.run();
+                }
+            } catch (FaultToleranceException unavailable) {
+                // The database that has decided the transaction keeps its outcome, and the next load asks for it.
+            }
+        });
+    }
+
+    // ---- reads, which lock no row
 
     @Override
     public @Nullable Object read(Getter getter) throws Throwable {
@@ -317,10 +384,32 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         if (!hasUncommittedInitializers() || lock.isHeldByCurrentThread()) {
             return result;
         }
-        commitInitializers();
+        commitInitializersAndLock();
         try {
             // Read again, since the values of another process may have replaced the local ones.
             return reads.read(getter);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public void enterToRead(Runnable takeLock) {
+        reads.enter(takeLock);
+        if (hasUncommittedInitializers()) {
+            lock.unlock();
+            commitInitializersAndLock();
+        }
+    }
+
+    @Override
+    public <T extends @Nullable Object> T readCommitted(Supplier<T> read) {
+        if (lock.isHeldByCurrentThread()) {
+            return read.get();
+        }
+        enterToRead(this::awaitLock);
+        try {
+            return read.get();
         } finally {
             lock.unlock();
         }
@@ -339,7 +428,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
      * Commits the values that a recovery has given to added fields, or adopts those that another process has committed
      * first. Returns with the object's lock, so that no reload precedes the read.
      */
-    private void commitInitializers() {
+    private void commitInitializersAndLock() {
         try {
             committedRecovery = locked(() -> {
                 lock.lock();
@@ -353,177 +442,21 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         }
     }
 
-    @Override
-    public boolean isUsedByThisThread() {
-        return (lock.isHeldByCurrentThread() && !isBetweenCalls()) || reads.isRunningOnThisThread();
-    }
-
-    /** Returns whether only this thread's transaction holds the object, so that a getter's result may outlive it. */
-    private boolean isBetweenCalls() {
-        HeldLocks unit = HeldLocks.current();
-        return unit != null && isRetained() && unit.isBetweenCalls();
-    }
-
-    @Override
-    public @Nullable Runnable captureCaches() {
-        return isRetained() ? copy.captureCaches() : null;
-    }
-
-    @Override
-    public void returned(Object result) {
-        copy.returnedByCall(result);
-    }
-
-    @Override
-    public void enterToRead(Runnable takeLock) {
-        reads.enter(takeLock);
-        if (hasUncommittedInitializers()) {
-            lock.unlock();
-            commitInitializers();
-        }
-    }
-
-    @Override
-    public <T extends @Nullable Object> T readCommitted(Supplier<T> read) {
-        if (lock.isHeldByCurrentThread()) {
-            return read.get();
-        }
-        enterToRead(this::awaitLock);
-        try {
-            return read.get();
-        } finally {
-            lock.unlock();
-        }
-    }
-
     // ---- checkpoints
 
-    /**
-     * Requests a checkpoint, which normally locks the row on a background thread. A request that is due to the
-     * journal's size is dropped if the copy postpones it, or if one is already under way.
-     */
     @Override
     public CompletableFuture<@Nullable Void> request(CheckpointReason reason, boolean evenIfUnchanged) {
-        if (reason == CheckpointReason.ASKED && isRetained() && UndoLog.current() == null) {
-            // Write the checkpoint on this thread, because the caller holds the row lock while it waits for the
-            // checkpoint.
-            checkpoint(reason, evenIfUnchanged);
-            return CompletableFuture.completedFuture(null);
-        }
-        if (reason == CheckpointReason.LOG_SIZE
-                && ((lock.isHeldByCurrentThread() && copy.postponesCheckpoint())
-                        || sizeCheckpointRequested.getAndSet(true))) {
-            return CompletableFuture.completedFuture(null);
-        }
-        try {
-            return CheckpointWriter.runAsync(() -> checkpointOrReport(reason, evenIfUnchanged), BACKGROUND);
-        } catch (Error notStarted) {
-            sizeCheckpointRequested.set(false);
-            throw notStarted;
-        }
+        return checkpoints.request(reason, evenIfUnchanged);
     }
 
     @Override
     public boolean isRequested() {
-        return sizeCheckpointRequested.get();
-    }
-
-    private void checkpointOrReport(CheckpointReason reason, boolean evenIfUnchanged) {
-        try {
-            checkpoint(reason, evenIfUnchanged);
-        } catch (StoreException | Error failure) {
-            if (reason != CheckpointReason.ASKED && !home.isClosed()) {
-                ObjectContext context = copy.durable().context();
-                context.store().failed(context, failure);
-            }
-            throw failure;
-        } finally {
-            if (reason == CheckpointReason.LOG_SIZE) {
-                sizeCheckpointRequested.set(false);
-            }
-        }
-    }
-
-    /**
-     * Takes a checkpoint. Each call has already committed its changes, so an idle, released or closing object only has
-     * to save the changes made outside of calls, and needs no file.
-     */
-    private void checkpoint(CheckpointReason reason, boolean evenIfUnchanged) {
-        DurableObject durable = copy.durable();
-        switch (reason) {
-            case LEFT_ALONE, RELEASED, SHUTDOWN -> saveOutsideChanges();
-            default -> {
-                if (evenIfUnchanged
-                        || reason == CheckpointReason.LOG_SIZE
-                        || durable.context().measures().changes() > 0
-                        || durable.unsaved().mayHaveChanged()) {
-                    locked(() -> writeFile(reason, evenIfUnchanged));
-                }
-            }
-        }
-    }
-
-    private boolean writeFile(CheckpointReason reason, boolean evenIfUnchanged) {
-        DurableObject durable = copy.durable();
-        // A request that is due to the journal's size may have become obsolete while it waited for the row.
-        boolean isDue =
-                reason != CheckpointReason.LOG_SIZE || (durable.calls().needsFile() && !copy.postponesCheckpoint());
-        if (evenIfUnchanged || (isDue && !copy.hasEnded())) {
-            durable.checkpointer().writeNow(self, reason, evenIfUnchanged);
-            copy.checkpointed();
-        }
-        return isDue;
-    }
-
-    /**
-     * Saves the changes made outside of calls. Searches under the Java lock first, to lock the row only if there are
-     * any.
-     */
-    private void saveOutsideChanges() {
-        if (BetweenCalls.run(lock, () -> !copy.image().isDiscarded() && copy.findChanges(/* isThorough= */ true))) {
-            locked(() -> {
-                if (copy.findChanges(/* isThorough= */ true)) {
-                    copy.durable().calls().save();
-                }
-                return true;
-            });
-        }
-    }
-
-    /** Saves a new object that another refers to. Returns false if the object is busy. */
-    @Override
-    public boolean trySaveConstructed() {
-        try {
-            return !lock.isHeldByCurrentThread()
-                    && lockedWithin(REFERENCE_WAIT_NANOS, () -> {
-                        if (copy.durable().calls().isOnlyConstructed()) {
-                            copy.durable().calls().commitWholeState();
-                        }
-                        return true;
-                    });
-        } catch (LockTimeoutException busy) {
-            return false;
-        }
-    }
-
-    /**
-     * Commits the records that were appended after the transaction, and then runs a task. Any later call would also
-     * commit those records.
-     */
-    void commitLater(Runnable then) {
-        BACKGROUND.execute(() -> {
-            try {
-                if (locked(this::isRetained)) {
-                    then.run();
-                }
-            } catch (FaultToleranceException unavailable) {
-                // The decider keeps the outcome, and the next load asks for it.
-            }
-        });
+        return checkpoints.isRequested();
     }
 
     // ---- outboxes
 
+    /** Returns the names of the outbox fields that have undelivered messages. */
     Set<String> outboxesWithMessages() {
         OutboxFields fields = OutboxFields.of(copy.durable().type());
         if (fields.isEmpty()) {
@@ -581,7 +514,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         });
     }
 
-    // ---- life cycle
+    // ---- recovery and release
 
     @Override
     public void recovering(GraphDecoding state, long base, long position) {
@@ -612,7 +545,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     public void release() {
         if (!copy.hasEnded()) {
             copy.durable().context().extensions().forEach(ObjectExtension::releasing);
-            saveOutsideChanges();
+            checkpoints.saveOutsideChanges();
             copy.end(identity + " was released; get it again to continue from its saved state");
         }
     }
@@ -621,7 +554,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
         return copy;
     }
 
-    // ---- the cache
+    // ---- the cache of Checkpoints.get
 
     @Override
     public Object object() {
@@ -643,14 +576,14 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
     public void requested(Object key, Function<Object, ?> factory) {
         copy.constructedBy(key, factory);
         if (hasUncommittedInitializers() && !lock.isHeldByCurrentThread()) {
-            commitInitializers();
+            commitInitializersAndLock();
             lock.unlock();
         }
     }
 
     @Override
     public void obtained() {
-        copy.requested();
+        copy.countLookup();
     }
 
     @Override

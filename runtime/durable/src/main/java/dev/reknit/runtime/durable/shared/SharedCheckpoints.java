@@ -1,0 +1,130 @@
+package dev.reknit.runtime.durable.shared;
+
+import dev.reknit.runtime.durable.changes.BetweenCalls;
+import dev.reknit.runtime.durable.checkpoint.CheckpointReason;
+import dev.reknit.runtime.durable.context.CheckpointWriter;
+import dev.reknit.runtime.durable.context.ObjectContext;
+import dev.reknit.runtime.durable.lifecycle.DurableObject;
+import dev.reknit.runtime.state.InstanceLock;
+import dev.reknit.runtime.state.UndoLog;
+import dev.reknit.runtime.store.StoreException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a requested checkpoint of a {@link SharedObject} is written, and writes it under the object's row
+ * lock. Thread-safe.
+ *
+ * <p>Each call on a shared object commits its own changes to the journal. So an object that is idle, released or shut
+ * down needs no checkpoint file, and only has to {@linkplain #saveOutsideChanges save the changes} that were made
+ * outside of calls. A request for any other reason leads to {@link #writeFile}, unless it is needless or postponed.
+ */
+final class SharedCheckpoints {
+    private final SharedHome home;
+    private final SharedObject object;
+    private final InstanceLock lock;
+    private final ObjectCopy copy;
+    private final Executor background;
+
+    /** Whether a checkpoint for the journal's size is queued or running, so that further calls request none. */
+    private final AtomicBoolean sizeCheckpointRequested = new AtomicBoolean();
+
+    SharedCheckpoints(SharedHome home, SharedObject object, InstanceLock lock, ObjectCopy copy, Executor background) {
+        this.home = home;
+        this.object = object;
+        this.lock = lock;
+        this.copy = copy;
+        this.background = background;
+    }
+
+    /** Requests a checkpoint, which normally locks the row on a background thread. */
+    CompletableFuture<@Nullable Void> request(CheckpointReason reason, boolean evenIfUnchanged) {
+        if (reason == CheckpointReason.ASKED && object.isRetained() && UndoLog.current() == null) {
+            // The caller holds the row lock while it waits for the checkpoint, so no other thread could write it.
+            checkpoint(reason, evenIfUnchanged);
+            return CompletableFuture.completedFuture(null);
+        }
+        if (reason == CheckpointReason.LOG_SIZE && !admitSizeRequest()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        try {
+            return CheckpointWriter.runAsync(() -> checkpointOrReport(reason, evenIfUnchanged), background);
+        } catch (Error notStarted) {
+            sizeCheckpointRequested.set(false);
+            throw notStarted;
+        }
+    }
+
+    /** Registers a request for the journal's size, unless the copy postpones it or one is already under way. */
+    private boolean admitSizeRequest() {
+        if (lock.isHeldByCurrentThread() && copy.postponesCheckpoint()) {
+            return false;
+        }
+        return !sizeCheckpointRequested.getAndSet(true);
+    }
+
+    boolean isRequested() {
+        return sizeCheckpointRequested.get();
+    }
+
+    private void checkpointOrReport(CheckpointReason reason, boolean evenIfUnchanged) {
+        try {
+            checkpoint(reason, evenIfUnchanged);
+        } catch (StoreException | Error failure) {
+            if (reason != CheckpointReason.ASKED && !home.isClosed()) {
+                ObjectContext context = copy.durable().context();
+                context.store().failed(context, failure);
+            }
+            throw failure;
+        } finally {
+            if (reason == CheckpointReason.LOG_SIZE) {
+                sizeCheckpointRequested.set(false);
+            }
+        }
+    }
+
+    private void checkpoint(CheckpointReason reason, boolean evenIfUnchanged) {
+        DurableObject durable = copy.durable();
+        switch (reason) {
+            case LEFT_ALONE, RELEASED, SHUTDOWN -> saveOutsideChanges();
+            default -> {
+                if (evenIfUnchanged
+                        || reason == CheckpointReason.LOG_SIZE
+                        || durable.context().measures().changes() > 0
+                        || durable.unsaved().mayHaveChanged()) {
+                    object.locked(() -> writeFile(reason, evenIfUnchanged));
+                }
+            }
+        }
+    }
+
+    /** Runs under the row lock. */
+    private boolean writeFile(CheckpointReason reason, boolean evenIfUnchanged) {
+        DurableObject durable = copy.durable();
+        // A request that is due to the journal's size may have become obsolete while it waited for the row.
+        boolean isDue =
+                reason != CheckpointReason.LOG_SIZE || (durable.calls().needsFile() && !copy.postponesCheckpoint());
+        if (evenIfUnchanged || (isDue && !copy.hasEnded())) {
+            durable.checkpointer().writeNow(object.object(), reason, evenIfUnchanged);
+            copy.checkpointed();
+        }
+        return isDue;
+    }
+
+    /**
+     * Saves the changes made outside of calls. Searches under the Java lock first, to lock the row only if there are
+     * any.
+     */
+    void saveOutsideChanges() {
+        if (BetweenCalls.run(lock, () -> !copy.image().isDiscarded() && copy.findChanges(/* isThorough= */ true))) {
+            object.locked(() -> {
+                if (copy.findChanges(/* isThorough= */ true)) {
+                    copy.durable().calls().save();
+                }
+                return true;
+            });
+        }
+    }
+}
