@@ -134,9 +134,8 @@ public final class Replica {
         for (int attempt = 1; ; attempt++) {
             try {
                 Recovery known = recovery;
-                return (known != null && known.lacksOnlyCalls() ? known : loadCheckpoint(initialState))
-                        .replay()
-                        .entries();
+                Recovery loaded = known != null && known.lacksOnlyCalls() ? known : loadCheckpoint(initialState);
+                return loaded.replay().entries();
             } catch (RuntimeException failure) {
                 recovery = null;
                 if (attempt == MAX_ATTEMPTS || (failure instanceof ReplayException && failure.getCause() != null)) {

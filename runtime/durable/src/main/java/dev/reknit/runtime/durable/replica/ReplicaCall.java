@@ -27,39 +27,43 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call on the proxy of a {@link ReplicaSet}, which holds the proxy's lock and can still be rolled back. Only the
- * changes of the current primary are committed, through the caller's undo log; so the journal, checkpoints and
- * enclosing calls see an ordinary call. Standbys repeat the call with their own undo logs. If they outvote the primary,
- * all roll the call back, and it is retried with another primary. Not thread-safe.
+ * One call of a method of a {@code @Redundant} class. The application calls a proxy, behind which a {@link ReplicaSet}
+ * has several instances: a <i>primary</i>, and <i>standbys</i>. The call holds the proxy's lock, and can still be
+ * rolled back. Not thread-safe.
  *
- * <p>{@link #run} takes one of three paths:
+ * <p>Only the changes of the current primary are committed, through the caller's undo log; so the journal, checkpoints
+ * and enclosing calls see an ordinary call. Standbys repeat the call with their own undo logs. Each execution on a
+ * replica is an {@link Attempt}. {@link #run} takes one of three paths:
  *
  * <ul>
  *   <li>With warm or cold standbys, only the primary executes the call. After a fault, {@link #failOver} rolls it back,
  *       and tries each standby as the primary.
  *   <li>With hot standbys the same happens, and those that are in sync then {@link #repeat} the call.
- *   <li>In a {@link #vote}, all replicas execute the call before any of them commits.
+ *   <li>In a {@link #vote}, all replicas execute the call before any of them commits. If the standbys outvote the
+ *       primary, all roll the call back, and it is retried with another primary.
  * </ul>
  *
  * <p>Standbys do not repeat a call whose arguments cannot be copied for them, or that has effects outside of the
- * replica, which would happen twice. They fall <i>behind</i> if it changes the state, and get a copy of that later.
- *
- * <p>{@code durable} always stands for the current primary, since a promotion exchanges the instance within it. Its
- * {@code drift()} tracks whether it has changes that the standbys lack. Any change counts as such a divergence, unless
- * it is found while the primary executes this call ({@code leads}), or its commit was announced as {@code repeated}.
+ * replica, which would happen twice. They fall <i>behind</i> if it changes the state, and get a copy of that later. The
+ * primary has <i>diverged</i> if it has changes that the standbys lack. Its {@code drift()} counts any change as a
+ * divergence, unless it is found while the primary executes this call ({@code leads}), or its commit was announced as
+ * {@code repeated}.
  *
  * <p>A replica's {@code place()} is its {@code DurableObject}, and its {@code apart} runs a task under its lock,
- * outside of the caller's scope. The pool <i>ejects</i> replicas that keep failing; the others are <i>fit</i>.
+ * outside of the caller's scope. The set's pool <i>ejects</i> replicas that keep failing; the others are <i>fit</i>.
  */
 final class ReplicaCall {
-    private static final Undo REPEATED = new RepeatedUndo();
+    private static final RepeatedUndo REPEATED = new RepeatedUndo();
 
     private final ReplicaSet replicas;
+
+    /** The place of the current primary. It stays the same, since a promotion exchanges the instance within it. */
     private final DurableObject durable;
+
     private final ReplicaMethod method;
     private final UndoLog log;
 
-    /** The end of the undo log when the call began. While {@code log.mark()} equals it, nothing has changed. */
+    /** The end of the undo log when the call began. */
     private final int undoStart;
 
     /** Gives the standbys the time and randomness that the primary has seen. */
@@ -69,7 +73,8 @@ final class ReplicaCall {
     /** The arguments. When a vote replaces the primary, parts of its state among them become those of the new one. */
     private @Nullable Object[] arguments;
 
-    private Round round; // Collects the replicas' outcomes and votes for the pool, which ejects unfit ones.
+    /** Reports the replicas' outcomes and votes to the pool. Each repetition of a vote has a new round. */
+    private Round round;
 
     /** Whether the primary has called the proxy. */
     private boolean reentered;
@@ -100,13 +105,17 @@ final class ReplicaCall {
     @Nullable
     Object run() throws Throwable {
         Attempt answer = replicas.isHot() ? runOnAll() : failOver(runOnPrimary());
-        if (answer.keepsChanges() && log.mark() != undoStart) {
+        if (answer.keepsChanges() && hasWritten()) {
             replicas.changedBy(log.unit());
         }
         if (answer.failure != null) {
             throw answer.failure;
         }
         return answer.result;
+    }
+
+    private boolean hasWritten() {
+        return log.mark() != undoStart;
     }
 
     /** Notes that a replica calls the proxy, for instance through a listener. Only the primary is allowed to do so. */
@@ -117,6 +126,8 @@ final class ReplicaCall {
         }
         reentered = true;
     }
+
+    // ---- hot standbys
 
     /** Executes the call with hot standbys, and returns the attempt whose outcome the caller gets. */
     private Attempt runOnAll() throws Throwable {
@@ -155,7 +166,8 @@ final class ReplicaCall {
         } else {
             round.failed(standby.number(), Objects.requireNonNull(attempt.failure));
         }
-        if (!attempt.keepsChanges() || (attempt.failure == null) != (answer.failure == null)) {
+        boolean endsAlike = attempt.keepsChanges() && (attempt.failure == null) == (answer.failure == null);
+        if (!endsAlike) {
             standby.fallBehind();
         }
     }
@@ -166,7 +178,7 @@ final class ReplicaCall {
 
     /** Finishes a call that no standby repeats. */
     private Attempt finishUnreplicated(Attempt answer, String why) {
-        boolean changed = answer.keepsChanges() && log.mark() != undoStart;
+        boolean changed = answer.keepsChanges() && hasWritten();
         if (changed) {
             durable.unsaved().drift().markDiverged();
         }
@@ -187,7 +199,7 @@ final class ReplicaCall {
      * executed it are ahead of the primary.
      */
     private void recordRepetition(List<Replica> followers) {
-        if (log.mark() == undoStart && !inputs.isJournaled()) {
+        if (!hasWritten() && !inputs.isJournaled()) {
             return;
         }
         for (Replica each : replicas.standbys()) {
@@ -198,10 +210,7 @@ final class ReplicaCall {
         // Announce the commit as repeated only if it has nothing but this call. That of a transaction or an enclosing
         // call on the object may include other changes.
         durable.unsaved().drift().repeated(log.unit() == null && durable.lock().getHoldCount() == 1);
-        // Add an undo entry, so that a later rollback marks the primary as diverged.
-        log.begin(1, 0);
-        log.put(durable);
-        log.end(REPEATED);
+        REPEATED.addTo(log, durable); // A later rollback marks the primary as diverged.
     }
 
     // ---- failover
@@ -221,6 +230,7 @@ final class ReplicaCall {
             return first;
         }
         long began = now();
+        // Every replica that has failed is in failures. Those that got as far as running the call are also in failed.
         Map<Replica, Throwable> failures =
                 new LinkedHashMap<>(Map.of(first.replica, Objects.requireNonNull(first.failure)));
         List<Attempt> failed = new ArrayList<>(List.of(first));
@@ -247,20 +257,29 @@ final class ReplicaCall {
     }
 
     private boolean hasMajorityFailedAlike(List<Attempt> failed) {
-        return 2 * failed.size() > replicas.size()
-                && failed.stream()
-                                .map(each -> String.valueOf(each.failure))
-                                .distinct()
-                                .count()
-                        == 1;
+        boolean isMajority = 2 * failed.size() > replicas.size();
+        return isMajority && countDistinctFailures(failed) == 1;
+    }
+
+    private static long countDistinctFailures(List<Attempt> failed) {
+        return failed.stream()
+                .map(each -> String.valueOf(each.failure))
+                .distinct()
+                .count();
     }
 
     /** Returns the standbys: first the hot ones that are in sync, and last the ejected ones. */
     private List<Replica> successors() {
         List<Replica> standbys = replicas.standbys();
-        standbys.sort(Comparator.comparing(
-                each -> !round.isFit(each.number()) ? 2 : replicas.isHot() && each.isInSync() ? 0 : 1));
+        standbys.sort(Comparator.comparing(this::successionRank));
         return standbys;
+    }
+
+    private int successionRank(Replica standby) {
+        if (!round.isFit(standby.number())) {
+            return 2;
+        }
+        return replicas.isHot() && standby.isInSync() ? 0 : 1;
     }
 
     /** Executes the call on a standby as the new primary. That replica stays the primary unless it fails too. */
@@ -270,6 +289,7 @@ final class ReplicaCall {
         lock.lock();
         try {
             ReplicaArguments given = new ReplicaArguments(replicas, arguments);
+            // If arguments are parts of the state, moveTo copies the primary's state together with them.
             Source source = given.hasParts() ? Source.PRIMARY : alignment.prepare(next);
             @Nullable Object[] passed = given.hasParts() ? given.moveTo(next) : arguments;
             long took = now() - began;
@@ -371,7 +391,7 @@ final class ReplicaCall {
     private Attempt vote(ReplicaArguments first) throws Throwable {
         ReplicaArguments copies = first;
         boolean ejectedToo = false;
-        for (int left = replicas.size(); ; left--) {
+        for (int repetitionsLeft = replicas.size(); ; repetitionsLeft--) {
             Poll poll = new Poll(copies, ejectedToo);
             Attempt ofPrimary = runOnPrimary();
             if (ofPrimary.hasOutsideEffects) {
@@ -389,12 +409,17 @@ final class ReplicaCall {
                 }
                 return ofPrimary;
             }
-            // Give up if no repetition is left, or if there is no majority and no further replica to ask.
-            if (left == 0 || (majority.isEmpty() && (ejectedToo || poll.voters.size() == replicas.size() - 1))) {
+            if (repetitionsLeft == 0) {
                 throw round.noMajority();
             }
-            ejectedToo = majority.isEmpty(); // Without a majority, the ejected replicas vote next time too.
-            if (!majority.isEmpty()) {
+            if (majority.isEmpty()) {
+                boolean hasAskedAll = ejectedToo || poll.voters.size() == replicas.size() - 1;
+                if (hasAskedAll) {
+                    throw round.noMajority();
+                }
+                ejectedToo = true;
+            } else {
+                ejectedToo = false;
                 replaceOutvotedPrimary(ofPrimary, poll, copies);
             }
             round = newRound();
@@ -416,7 +441,9 @@ final class ReplicaCall {
         poll.judge();
         Replica next =
                 poll.voters.stream().filter(Replica::isInSync).findFirst().orElseThrow();
-        arguments = copies.hasParts() ? copies.moveTo(next) : arguments;
+        if (copies.hasParts()) {
+            arguments = copies.moveTo(next);
+        }
         next.apart(() -> promote(next));
         // Save the whole state again, since the store may have checkpoints of the outvoted primary's wrong state.
         durable.unsaved().pending().replaced();
@@ -443,6 +470,7 @@ final class ReplicaCall {
 
         Poll(ReplicaArguments copies, boolean ejectedToo) {
             voters = alignment.synchronizeStandbys(round, ejectedToo);
+            // If arguments are parts of the state, each voter loads the primary's state, and gets its own such parts.
             StateImage image = copies.hasParts() ? replicas.image(replicas.primary(), arguments) : null;
             // Copy outside of the scope, because inside it the copies would count as changes of the primary.
             UndoLog.apart(() -> voters.forEach(each -> given.add(image == null ? copies.copy() : each.load(image))));
@@ -459,7 +487,10 @@ final class ReplicaCall {
             return majority;
         }
 
-        /** Runs the next voter recursively, so that all scopes are still open when the votes are counted. */
+        /**
+         * Runs the voters after an attempt, and then ends that attempt. The recursion keeps all scopes open until the
+         * votes are counted.
+         */
         private void runRemainingVoters(Attempt attempt) {
             int next = attempts.size();
             attempts.add(attempt);
@@ -508,6 +539,7 @@ final class ReplicaCall {
 
     private Attempt runOnPrimary(@Nullable Object[] given) {
         durable.unsaved().drift().leads(true);
+        // The time and randomness are recorded only if a hot standby or a replay will need them.
         try (SameInputs.Use ignored = replicas.isHot() || inputs.isJournaled() ? inputs.lead() : () -> {}) {
             Attempt attempt = new Attempt(replicas.primary(), given);
             attempt.hasOutsideEffects = replicas.isHot() && (reentered || alignment.hasChangedOthers(undoStart));
@@ -545,7 +577,7 @@ final class ReplicaCall {
             this.scope = method.attempts().open(replica.self(), given);
             try {
                 result = replicas.invoke(replica, method, given);
-                failure = round.wrong(replica.number(), result);
+                failure = round.wrong(replica.number(), result); // Null if the result is acceptable.
                 rejected = failure != null;
             } catch (Throwable thrown) {
                 failure = thrown;
@@ -580,6 +612,13 @@ final class ReplicaCall {
 
     /** Marks the primary as diverged if it rolls back a call that the standbys have already committed. */
     private static final class RepeatedUndo extends Undo {
+        /** Adds an entry for the current call to an undo log. */
+        void addTo(UndoLog log, DurableObject primary) {
+            log.begin(1, 0);
+            log.put(primary);
+            log.end(this);
+        }
+
         @Override
         protected void undo(UndoLog log) {
             UnsavedState state = ((DurableObject) Objects.requireNonNull(log.takeReference())).unsaved();

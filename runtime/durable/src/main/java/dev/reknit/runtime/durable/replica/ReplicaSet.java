@@ -179,7 +179,10 @@ public final class ReplicaSet implements ObjectExtension {
      * the checkpoint.
      */
     public void ship() {
-        for (int i = 0; standby == Standby.WARM && i < all.size(); i++) {
+        if (standby != Standby.WARM) {
+            return;
+        }
+        for (int i = 0; i < all.size(); i++) {
             Replica replica = all.get(i);
             DurableObject place = replica.place();
             // Skip the primary, and any standby that is busy.

@@ -73,13 +73,16 @@ public final class ReplicatedHome implements ObjectHome {
         Activation activation = Activation.of(identity);
         if (holder == null) {
             return false;
-        } else if (holder.isProvisional()) {
+        }
+        if (holder.isProvisional()) {
             holder.release();
             return false;
-        } else if (activation != null) {
-            activation.lostTo(holder.self());
         }
-        return activation == null;
+        if (activation != null) {
+            activation.lostTo(holder.self());
+            return false;
+        }
+        return true;
     }
 
     /** Loads an object's state from the local store that was used before the cluster, if that store has a state. */

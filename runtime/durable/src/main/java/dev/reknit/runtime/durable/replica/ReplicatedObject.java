@@ -51,9 +51,9 @@ import org.jspecify.annotations.Nullable;
  *       their effects before they commit. It transfers whole states by {@link #save} and {@link #load}.
  * </ul>
  *
- * <p>The lock normally rejects changes: {@code lock.refuse} sets the reason, and null allows them. Only {@code make},
- * {@code tentatively} and {@code load} allow them, while they hold the lock. The cluster's log has every change, so
- * the local {@code journal} has no store, and the callbacks that would write to it do nothing.
+ * <p>The lock normally rejects changes. Only {@code make}, {@code tentatively} and {@code load} allow them, while they
+ * hold the lock. The cluster's log has every change, so the local {@code journal} has no store, and the callbacks that
+ * would write to it do nothing.
  *
  * <p>The object is in use from {@link #construct} until {@link #release}, {@link #close} or {@link #removed} sets
  * {@code whyClosed}. It is <i>spoiled</i> if its state may differ from that of the other members, and then needs a
@@ -130,9 +130,11 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         this.type = type;
         this.member = identity.member();
         this.parts = new ReplicaParts(self, identity, types);
-        journal.close(
-                CALL_HOLDS_MONITOR); // Calls go to the cluster; one that reaches this journal directly is rejected.
+        // Calls go to the cluster; one that reaches this journal directly is rejected.
+        journal.close(CALL_HOLDS_MONITOR);
     }
+
+    // ---- life cycle
 
     /**
      * Takes control of a constructed object. The result has yet to {@linkplain ReplicatedStore#join join} its store.
@@ -150,7 +152,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         replica.lock.lock();
         try {
             replica.lock.listener(replica);
-            replica.lock.refuse(UNJOURNALED_CHANGE);
+            replica.rejectChanges();
         } finally {
             replica.lock.unlock();
         }
@@ -192,18 +194,6 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         }
     }
 
-    public ReplicatedStore store() {
-        return store;
-    }
-
-    public Object self() {
-        return self;
-    }
-
-    public DurableClass type() {
-        return type;
-    }
-
     public boolean isProvisional() {
         return provisional;
     }
@@ -215,26 +205,13 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         factory = by;
     }
 
-    /** Returns the size of the state that was last loaded or saved. */
-    public int stateBytes() {
-        return stateBytes;
-    }
-
-    /**
-     * Returns whether the object's constructor has set final fields to values that differ from those in the last loaded
-     * state.
-     */
-    boolean finalFieldsDiffer() {
-        return finalFieldsDiffer;
-    }
-
     public boolean isClosed() {
         return whyClosed != null;
     }
 
     /** Detaches the instance from its store, so that another can be constructed. */
     public void release() {
-        lock.refuse(UNJOURNALED_CHANGE); // Waits for readers, and detects a deadlock with a reader.
+        rejectChanges(); // Waits for readers, and detects a deadlock with a reader.
         store.leave(this);
         ClosedParts.mark(self, parts.keeper()); // Later writes to these parts are reported as lost.
         close("was released; construct another object, which gets the current state");
@@ -244,6 +221,57 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     void close(String why) {
         whyClosed = identity + " " + why;
         parts.keeper().retire();
+    }
+
+    @Override
+    public void removed() {
+        whyClosed = identity + " was removed; construct another object";
+        parts.keeper().endFinalState();
+    }
+
+    /** An object that was obtained by key starts again with a {@link #newState} if another member removes it. */
+    @Override
+    public boolean outlivesRemoval() {
+        return factory != null;
+    }
+
+    /** Returns the initial state, which it saves from a temporary instance that the factory constructs. */
+    @Override
+    public byte @Nullable [] newState() {
+        Function<Object, ?> by = Objects.requireNonNull(factory);
+        Object key = Objects.requireNonNull(lookupKey);
+        try (Environment.Binding ignored = Environment.current() == environment ? null : environment.bind()) {
+            return new StandIn(identity, store, environment).with(() -> by.apply(key), ReplicatedObject::save);
+        }
+    }
+
+    // ---- the application's calls (JournalOwner)
+
+    @Override
+    public OrderedCalls ordered() {
+        return calls;
+    }
+
+    /** Before a local call takes the lock, waits until this replica has the newest state. */
+    @Override
+    public void entering(Site site) {
+        checkInUse(site.toString());
+        if (JournalOwner.isInCall()) {
+            throw new IllegalStateException(
+                    site + " of " + identity + " is called by a journaled call on another object, whose replay"
+                            + " could see a different state. Read the value before that call, and pass it in");
+        }
+        if (!LOCAL_METHODS.contains(site.member())) {
+            beginUse(site.toString());
+            store.awaitNewest(this, site.toString());
+        }
+    }
+
+    private void checkInUse(String method) {
+        String why = whyClosed;
+        if (why != null) {
+            throw new IllegalStateException(method + " was not called: " + why);
+        }
     }
 
     /** Checks that this thread may wait for the cluster, and records that the object has been used. */
@@ -265,35 +293,6 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
             throw new IllegalStateException(
                     method + " of " + identity + " is called by a method of another replicated object,"
                             + " which could deadlock. Call both from outside");
-        }
-    }
-
-    private void checkInUse(String method) {
-        String why = whyClosed;
-        if (why != null) {
-            throw new IllegalStateException(method + " was not called: " + why);
-        }
-    }
-
-    // ---- for the application's calls
-
-    @Override
-    public OrderedCalls ordered() {
-        return calls;
-    }
-
-    /** Before a local call takes the lock, waits until this replica has the newest state. */
-    @Override
-    public void entering(Site site) {
-        checkInUse(site.toString());
-        if (JournalOwner.isInCall()) {
-            throw new IllegalStateException(
-                    site + " of " + identity + " is called by a journaled call on another object, whose replay"
-                            + " could see a different state. Read the value before that call, and pass it in");
-        }
-        if (!LOCAL_METHODS.contains(site.member())) {
-            beginUse(site.toString());
-            store.awaitNewest(this, site.toString());
         }
     }
 
@@ -368,23 +367,13 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         return "is replicated";
     }
 
-    // ---- for the store
-
-    @Override
-    public Member member() {
-        return member;
-    }
-
-    @Override
-    public List<String> formerNames() {
-        return type.formerNames();
-    }
+    // ---- executing the calls of the cluster's log (ReplicatedStore.Replica)
 
     /** Executes an encoded call of the cluster's log. Changes are allowed only for its duration. */
     @Override
     public Outcome make(byte[] call, long millis) {
         return locked(() -> {
-            lock.refuse(/* why= */ null);
+            allowChanges();
             isExecuting = true;
             // The fingerprints, by which members compare effects, follow only tentative calls.
             parts.fingerprints().changedOtherwise();
@@ -392,7 +381,7 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
                 return calls.run(self, call, millis, parts::watch);
             } finally {
                 isExecuting = false;
-                lock.refuse(UNJOURNALED_CHANGE);
+                rejectChanges();
             }
         });
     }
@@ -401,16 +390,16 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
     @Override
     public boolean tentatively(Predicate<ReplicatedStore.Trial> task) {
         return locked(() -> {
-            long hash = journal.hash();
+            long replayHash = journal.hash();
             parts.fingerprints().begin();
-            lock.refuse(/* why= */ null);
+            allowChanges();
             isExecuting = true;
             try {
                 return runTrial(task);
             } finally {
                 isExecuting = false;
-                lock.refuse(UNJOURNALED_CHANGE);
-                journal.hash(hash); // Restores the replay hash.
+                rejectChanges();
+                journal.hash(replayHash);
             }
         });
     }
@@ -443,10 +432,117 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         }
     }
 
+    @Override
+    public byte @Nullable [] encode(@Nullable Object result) {
+        return calls.encode(result);
+    }
+
+    @Override
+    public @Nullable Object decode(byte[] result) {
+        return calls.decode(result);
+    }
+
     /** Returns whether the state must be reloaded, after a write outside of calls or an incomplete rollback. */
     @Override
     public boolean isSpoiled() {
         return parts.isSpoiled();
+    }
+
+    // ---- saving and loading the whole state
+
+    /** Returns whether a checkpoint is due, given the number of unsaved calls and the age of the oldest. */
+    @Override
+    public boolean isDue(long unsavedCalls, long nanos) {
+        return (type.every() > 0 && unsavedCalls >= type.every())
+                || (type.intervalNanos() > 0 && nanos >= type.intervalNanos());
+    }
+
+    @Override
+    public byte[] save() {
+        return locked(() -> {
+            byte[] state = parts.save(journal.hash(), types).bytes();
+            stateBytes = state.length;
+            return state;
+        });
+    }
+
+    @Override
+    public void load(byte[] state) {
+        exclusively(() -> {
+            // Check and parse the new state before the object is changed.
+            ReplicaImage image = ReplicaImage.read(state);
+            image.check(types);
+            GraphDecoding decoding = new GraphDecoding(types);
+            image.records().forEach(decoding::record);
+            ClosedParts.mark(self, parts.keeper()); // Later writes to these parts are reported as lost.
+            fill(decoding, image);
+            checkFinalFields(decoding);
+            stateBytes = state.length;
+            // Retire the keeper only now: filling the parts of a retired keeper is reported as a lost write.
+            parts.keeper().retire();
+            parts = new ReplicaParts(self, identity, types);
+            parts.watchAll();
+            parts.fingerprints().loadLabels(image.labels(), decoding);
+            calls.goOnFrom(image.hash()); // Continues with the replay hash of the loaded state.
+        });
+    }
+
+    private void fill(GraphDecoding decoding, ReplicaImage image) {
+        allowChanges(); // Methods with @AfterRecovery may write.
+        try {
+            decoding.fill(self, image.root());
+            Settling.recovered(self);
+        } finally {
+            rejectChanges();
+        }
+    }
+
+    /** Reports the final fields that differ from the loaded state, or whose objects were replaced. */
+    private void checkFinalFields(GraphDecoding decoding) {
+        List<String> differing = decoding.differingFinalFields();
+        finalFieldsDiffer = !differing.isEmpty();
+        if (finalFieldsDiffer) {
+            reportOnce(StoreCode.RECOVERY_FINAL_FIELDS_DIFFER, differing);
+        }
+        for (String field : decoding.replacedFinalFields()) {
+            reportOnce(StoreCode.RECOVERY_FINAL_OBJECT_REPLACED, List.of(field));
+        }
+    }
+
+    private void reportOnce(StoreCode code, List<String> fields) {
+        if (isClosed()) {
+            return;
+        }
+        Reported reported = environment.part(Reported.class, any -> new Reported(ConcurrentHashMap.newKeySet()));
+        if (reported.fields().add(fields)) {
+            environment.publish(code.at(store, this, String.join(", ", fields)));
+        }
+    }
+
+    /** The lists of final fields that were reported in an environment, so that each is reported once. */
+    private record Reported(Set<List<String>> fields) {}
+
+    /** Returns the size of the state that was last loaded or saved. */
+    public int stateBytes() {
+        return stateBytes;
+    }
+
+    /**
+     * Returns whether the object's constructor has set final fields to values that differ from those in the last loaded
+     * state.
+     */
+    boolean finalFieldsDiffer() {
+        return finalFieldsDiffer;
+    }
+
+    // ---- locking
+
+    private void allowChanges() {
+        lock.refuse(/* why= */ null);
+    }
+
+    private void rejectChanges() {
+        lock.refuse(UNJOURNALED_CHANGE);
     }
 
     @Override
@@ -475,104 +571,6 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         }
     }
 
-    /** An object that was obtained by key starts again with a {@link #newState} if another member removes it. */
-    @Override
-    public boolean outlivesRemoval() {
-        return factory != null;
-    }
-
-    /** Returns the initial state, which it saves from a temporary instance that the factory constructs. */
-    @Override
-    public byte @Nullable [] newState() {
-        Function<Object, ?> by = Objects.requireNonNull(factory);
-        Object key = Objects.requireNonNull(lookupKey);
-        try (Environment.Binding ignored = Environment.current() == environment ? null : environment.bind()) {
-            return new StandIn(identity, store, environment).with(() -> by.apply(key), ReplicatedObject::save);
-        }
-    }
-
-    @Override
-    public void removed() {
-        whyClosed = identity + " was removed; construct another object";
-        parts.keeper().endFinalState();
-    }
-
-    /** Returns whether a checkpoint is due, given the number of unsaved calls and the age of the oldest. */
-    @Override
-    public boolean isDue(long unsavedCalls, long nanos) {
-        return (type.every() > 0 && unsavedCalls >= type.every())
-                || (type.intervalNanos() > 0 && nanos >= type.intervalNanos());
-    }
-
-    @Override
-    public byte[] save() {
-        return locked(() -> {
-            byte[] state = parts.save(journal.hash(), types).bytes();
-            stateBytes = state.length;
-            return state;
-        });
-    }
-
-    @Override
-    public void load(byte[] state) {
-        exclusively(() -> {
-            // Check and parse the new state before the object is changed.
-            ReplicaImage image = ReplicaImage.read(state);
-            image.check(types);
-            GraphDecoding decoding = new GraphDecoding(types);
-            image.records().forEach(decoding::record);
-            ClosedParts.mark(self, parts.keeper()); // Later writes to these parts are reported as lost.
-            lock.refuse(/* why= */ null); // Methods with @AfterRecovery may write.
-            try {
-                decoding.fill(self, image.root());
-                Settling.recovered(self);
-            } finally {
-                lock.refuse(UNJOURNALED_CHANGE);
-            }
-            checkFinalFields(decoding.differingFinalFields());
-            for (String field : decoding.replacedFinalFields()) {
-                reportOnce(StoreCode.RECOVERY_FINAL_OBJECT_REPLACED, List.of(field));
-            }
-            stateBytes = state.length;
-            // Retire the keeper only now: filling the parts of a retired keeper is reported as a lost write.
-            parts.keeper().retire();
-            parts = new ReplicaParts(self, identity, types);
-            parts.watchAll();
-            parts.fingerprints().loadLabels(image.labels(), decoding);
-            calls.goOnFrom(image.hash()); // Continues with the replay hash of the loaded state.
-        });
-    }
-
-    /** The lists of final fields that were reported in an environment, so that each is reported once. */
-    private record Reported(Set<List<String>> fields) {}
-
-    private void checkFinalFields(List<String> differing) {
-        finalFieldsDiffer = !differing.isEmpty();
-        if (finalFieldsDiffer) {
-            reportOnce(StoreCode.RECOVERY_FINAL_FIELDS_DIFFER, differing);
-        }
-    }
-
-    private void reportOnce(StoreCode code, List<String> fields) {
-        if (!isClosed()
-                && environment
-                        .part(Reported.class, any -> new Reported(ConcurrentHashMap.newKeySet()))
-                        .fields()
-                        .add(fields)) {
-            environment.publish(code.at(store, this, String.join(", ", fields)));
-        }
-    }
-
-    @Override
-    public byte @Nullable [] encode(@Nullable Object result) {
-        return calls.encode(result);
-    }
-
-    @Override
-    public @Nullable Object decode(byte[] result) {
-        return calls.decode(result);
-    }
-
     /** Runs a task with the object's lock and environment, and outside of any scope of this thread. */
     private <T> T locked(Supplier<T> task) {
         @Nullable Object[] result = new Object[1];
@@ -590,6 +588,30 @@ public final class ReplicatedObject implements JournalOwner, ReplicatedStore.Rep
         } finally {
             lock.unlock();
         }
+    }
+
+    // ---- accessors
+
+    public ReplicatedStore store() {
+        return store;
+    }
+
+    public Object self() {
+        return self;
+    }
+
+    public DurableClass type() {
+        return type;
+    }
+
+    @Override
+    public Member member() {
+        return member;
+    }
+
+    @Override
+    public List<String> formerNames() {
+        return type.formerNames();
     }
 
     /** Returns the object's identity, such as {@code Inventory "main"}. */
