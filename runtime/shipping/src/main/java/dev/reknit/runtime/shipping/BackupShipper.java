@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
  * Not thread-safe.
  */
 final class BackupShipper {
+    /** The name of the file that holds the id of a repository. */
     static final String ID = "shipping-id";
+
+    private static final int HEARTBEATS_PER_SWEEP = 10;
 
     private final Path path;
     private final Folder folder;
@@ -91,19 +94,32 @@ final class BackupShipper {
     /** Chooses a repository by its name, or for an empty name the one that was shipped last. */
     static Download choose(Site site, String name) throws IOException {
         List<String> all = cargoes(site);
-        if (!name.isEmpty() && !all.contains(name)) {
+        if (name.isEmpty()) {
+            return new Download(site, shippedLast(site, all));
+        }
+        if (!all.contains(name)) {
             throw new IOException("no repository " + name + " was shipped there; there are: " + all);
         }
-        String chosen = !name.isEmpty() ? name : all.isEmpty() ? ObjectName.BACKUPS : all.get(0);
+        return new Download(site, name);
+    }
+
+    private static String shippedLast(Site site, List<String> cargoes) throws IOException {
+        if (cargoes.isEmpty()) {
+            return ObjectName.BACKUPS;
+        }
+        String chosen = cargoes.get(0);
+        if (cargoes.size() == 1) {
+            return chosen;
+        }
         long millis = 0;
-        for (String each : name.isEmpty() && all.size() > 1 ? all : List.<String>of()) {
+        for (String each : cargoes) {
             Manifest latest = new Download(site, each).latest();
             if (latest != null && latest.millis() >= millis) {
                 millis = latest.millis();
                 chosen = each;
             }
         }
-        return new Download(site, chosen);
+        return chosen;
     }
 
     static boolean hasId(Manifest manifest, byte[] id) {
@@ -124,13 +140,11 @@ final class BackupShipper {
     void ship(Terms.Term currentTerm, long millis) throws IOException {
         try {
             Map<String, Stamp> now = scan();
-            if ((shipped == null || !currentTerm.equals(term) || !now.equals(localStamps))
-                    && !BackupFile.BACKUP.in(folder).isEmpty()) {
+            boolean isOutdated = shipped == null || !currentTerm.equals(term) || !now.equals(localStamps);
+            if (isOutdated && !BackupFile.BACKUP.in(folder).isEmpty()) {
                 send(currentTerm, millis);
             }
-            if (shipped != null
-                    && upload != null
-                    && millis - sweptMillis >= 10 * settings.heartbeat(site).toMillis()) {
+            if (shipped != null && upload != null && isSweepDue(millis)) {
                 Set<String> lost = sweeper.sweep(shipped, millis);
                 sweptMillis = millis;
                 if (!lost.isEmpty()) {
@@ -141,6 +155,11 @@ final class BackupShipper {
         } catch (NoSuchFileException changedMeanwhile) {
             shipped = null;
         }
+    }
+
+    private boolean isSweepDue(long millis) {
+        return millis - sweptMillis
+                >= HEARTBEATS_PER_SWEEP * settings.heartbeat(site).toMillis();
     }
 
     /** Uploads the changed files, audits the local repository, and writes a new index. */
@@ -175,13 +194,14 @@ final class BackupShipper {
                     .map(to::retained)
                     .forEach(parts::add);
         }
-        Upload.Generation generation = to.index(0, millis, parts, () -> {
-            checkUnchanged(now);
-            confirm(currentTerm);
-        });
+        Upload.Generation generation = to.index(
+                /* position= */ 0, millis, parts, () -> {
+                    checkUnchanged(now);
+                    confirm(currentTerm);
+                });
         confirm(currentTerm);
         shipped = generation;
-        sweptMillis = 0;
+        sweptMillis = 0; // Makes a sweep due.
         newest = audit.newest() == null ? newest : audit.newest();
     }
 
@@ -192,6 +212,7 @@ final class BackupShipper {
         }
     }
 
+    /** Throws the exception by which {@link #ship} recognizes a concurrent change, if a local file has changed. */
     private void checkUnchanged(Map<String, Stamp> before) throws IOException {
         if (!scan().equals(before)) {
             throw new NoSuchFileException(path.toString(), null, "it has changed");

@@ -89,6 +89,8 @@ final class Download {
         objects.clear();
     }
 
+    // ---- Reading states
+
     /** Returns the first and the last readable state of each generation, oldest first. */
     List<Manifest> generations() throws IOException {
         List<Manifest> found = new ArrayList<>();
@@ -97,16 +99,17 @@ final class Download {
             List<Tail> tails = new ArrayList<>();
             try {
                 found.add(index(each));
-                for (ObjectName next = each.next(ObjectName.TAIL);
-                        all.contains(next);
-                        next = next.next(ObjectName.TAIL)) {
+                ObjectName next = each.next(ObjectName.TAIL);
+                while (all.contains(next)) {
                     tails.add(tail(next.toString()));
+                    next = next.next(ObjectName.TAIL);
                 }
             } catch (DamageException e) {
                 // Stop at the damage. The states before it are still readable.
             }
             if (!tails.isEmpty()) {
-                found.add(found.get(found.size() - 1).with(tails));
+                Manifest index = found.get(found.size() - 1);
+                found.add(index.with(tails));
             }
         }
         Set<String> existing = all.stream().map(ObjectName::toString).collect(Collectors.toSet());
@@ -143,17 +146,21 @@ final class Download {
         for (int i = all.size() - 1; i >= 0; i--) {
             Manifest index = all.get(i).isIndex() ? indexIfIntact(all.get(i)) : null;
             if (index != null && !found.containsKey(index.history().id())) {
-                ObjectName last = index.name();
-                while (all.contains(last.next(ObjectName.TAIL))) {
-                    last = last.next(ObjectName.TAIL);
-                }
-                Download download = new Download(site, cargo);
-                download.choose(last.generation());
-                found.put(
-                        index.history().id(), Objects.requireNonNullElse(download.latestIfWhole(damage -> {}), index));
+                found.put(index.history().id(), lastStateOf(index, all));
             }
         }
         return List.copyOf(found.values());
+    }
+
+    /** Returns an index with all its tails, or the index alone if that state is damaged. */
+    private Manifest lastStateOf(Manifest index, List<ObjectName> all) throws IOException {
+        ObjectName last = index.name();
+        while (all.contains(last.next(ObjectName.TAIL))) {
+            last = last.next(ObjectName.TAIL);
+        }
+        Download download = new Download(site, cargo);
+        download.choose(last.generation());
+        return Objects.requireNonNullElse(download.latestIfWhole(damage -> {}), index);
     }
 
     /** Returns the latest shipped state, or null if nothing was shipped. */
@@ -172,6 +179,75 @@ final class Download {
             return null;
         }
     }
+
+    /** Runs a task until it succeeds or meets the same damage twice, since the primary may be replacing objects. */
+    private <T> T retryingAfterDamage(IoThread.Task<T> task) throws IOException {
+        Set<String> seen = new HashSet<>();
+        while (true) {
+            try {
+                return task.run();
+            } catch (DamageException e) {
+                if (!seen.add(e.damage)) {
+                    throw e;
+                }
+
+                objects.clear();
+            }
+        }
+    }
+
+    /** Reads the chosen or newest state once, as an index plus its tails; empty if nothing was shipped. */
+    private Optional<Manifest> tryRead() throws IOException {
+        // Find the last index or tail, stopping at the chosen generation, and the index that it builds on.
+        ObjectName index = null;
+        ObjectName last = null;
+        for (ObjectName each : ObjectName.list(site, cargo)) {
+            if (each.isIndex()) {
+                index = each;
+            }
+            if (each.isIndex() || each.isTail()) {
+                last = each;
+                if (last.generation().equals(generation)) {
+                    break;
+                }
+            }
+        }
+        if (last == null) {
+            return Optional.empty();
+        }
+        if (!generation.isEmpty() && !last.generation().equals(generation)) {
+            throw new IOException("there is no generation " + generation + "; list them with reknit generations");
+        }
+        if (index == null || index.token() != last.token()) {
+            throw new DamageException("the index before " + last + " is missing");
+        }
+        return Optional.of(readState(index, last));
+    }
+
+    /** Reads an index with its tails up to {@code last}, and continues from the cached state if possible. */
+    private Manifest readState(ObjectName index, ObjectName last) throws IOException {
+        // Read the index each time, because a site that was emptied may reuse the same object names.
+        Manifest first = index(index);
+        Manifest manifest = cachedState;
+        if (manifest == null || !first.equals(cachedIndex)) {
+            manifest = first;
+            objects.clear();
+        }
+        while (manifest.name().number() < last.number()) {
+            List<String> names = Stream.iterate(manifest.name(), each -> each.next(ObjectName.TAIL))
+                    .skip(1)
+                    .limit(Math.min(
+                            TAILS_AT_ONCE, last.number() - manifest.name().number()))
+                    .map(ObjectName::toString)
+                    .toList();
+            manifest = manifest.with(Parallel.map(names, Parallel.TRANSFERS, this::tail));
+        }
+        cachedIndex = first;
+        cachedState = manifest;
+        return manifest;
+    }
+
+    // ---- Writing a folder
 
     /**
      * Brings a folder up to the latest shipped state.
@@ -201,64 +277,6 @@ final class Download {
         written.clear();
     }
 
-    /** Runs a task until it succeeds or meets the same damage twice, since the primary may be replacing objects. */
-    private <T> T retryingAfterDamage(IoThread.Task<T> task) throws IOException {
-        Set<String> seen = new HashSet<>();
-        while (true) {
-            try {
-                return task.run();
-            } catch (DamageException e) {
-                if (!seen.add(e.damage)) {
-                    throw e;
-                }
-
-                objects.clear();
-            }
-        }
-    }
-
-    /** Reads the chosen or newest state once, as an index plus its tails; empty if nothing was shipped. */
-    private Optional<Manifest> tryRead() throws IOException {
-        // Find the last index or tail, stopping at the chosen generation, and the index that it builds on.
-        ObjectName index = null;
-        ObjectName last = null;
-        for (ObjectName each : ObjectName.list(site, cargo)) {
-            if ((each.isIndex() || each.isTail())
-                    && (last == null || !last.generation().equals(generation))) {
-                index = each.isIndex() ? each : index;
-                last = each;
-            }
-        }
-        if (last == null) {
-            return Optional.empty();
-        }
-        if (!generation.isEmpty() && !last.generation().equals(generation)) {
-            throw new IOException("there is no generation " + generation + "; list them with reknit generations");
-        }
-        if (index == null || index.token() != last.token()) {
-            throw new DamageException("the index before " + last + " is missing");
-        }
-        // Read the index each time, because a site that was emptied may reuse the same object names.
-        Manifest first = index(index);
-        Manifest manifest = cachedState;
-        if (manifest == null || !first.equals(cachedIndex)) {
-            manifest = first;
-            objects.clear();
-        }
-        while (manifest.name().number() < last.number()) {
-            List<String> names = Stream.iterate(manifest.name(), each -> each.next(ObjectName.TAIL))
-                    .skip(1)
-                    .limit(Math.min(
-                            TAILS_AT_ONCE, last.number() - manifest.name().number()))
-                    .map(ObjectName::toString)
-                    .toList();
-            manifest = manifest.with(Parallel.map(names, Parallel.TRANSFERS, this::tail));
-        }
-        cachedIndex = first;
-        cachedState = manifest;
-        return Optional.of(manifest);
-    }
-
     /** Writes the files of a state that the folder lacks, and then deletes those of ours that the state lacks. */
     private void write(Manifest manifest, Folder folder, Predicate<String> ours) throws IOException {
         Set<String> there = Set.copyOf(folder.list());
@@ -280,6 +298,8 @@ final class Download {
         }
         folder.sync();
     }
+
+    // ---- Reading the site's objects
 
     /** Returns verified bytes. Unlike the other methods, it may be called concurrently. */
     byte[] fetch(Extent extent) throws IOException {

@@ -15,9 +15,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store whose files can be pinned at one moment while calls continue: deletions are deferred until the pin is
- * released. The journal is pruned only as far as the last shipped state allows. Records that a takeover leaves
- * unshipped therefore remain, together with the declarations needed to read them.
+ * A store whose files can be <i>pinned</i> at one moment while calls continue, so that a shipment can read them: the
+ * deletion of a pinned snapshot is deferred until the pin is released. There is at most one pin at a time. Thread-safe.
+ *
+ * <p>The journal is pruned only as far as the last shipped state allows. Records that a takeover leaves unshipped
+ * therefore remain, together with the declarations needed to read them.
  */
 final class PinnedStore extends ForwardingStore {
     private final SortedMap<Long, Snapshot> snapshots = new TreeMap<>();
@@ -27,18 +29,22 @@ final class PinnedStore extends ForwardingStore {
     private List<Snapshot> listed = List.of();
 
     private boolean pinned;
+
+    /** The number of the newest snapshot in the pin. Later ones may be deleted at once. */
     private long newestPinned;
 
-    /**
-     * The position of the latest pruning request. Of the related fields, {@link #needed} is the highest position ever
-     * requested, and {@link #prunable} is the highest requested position that is part of a shipped state.
-     */
-    private long wanted;
+    private long lastPruneRequest;
 
-    private long needed;
+    /** The highest durable position to which pruning was ever requested. A pin needs no journal before it. */
+    private long firstNeeded;
+
+    /** The first journal position of the last shipped state, beyond which nothing is pruned. */
     private long prunable;
+
+    /** The number of erasures that have begun. */
     private long erasures;
-    private int erasing;
+
+    private int runningErasures;
 
     /**
      * A crash-consistent state of the store.
@@ -56,10 +62,12 @@ final class PinnedStore extends ForwardingStore {
 
     /** Pins the current state. Returns null while records are being erased. */
     synchronized @Nullable Pin pin() {
-        pinned = erasing == 0;
+        pinned = runningErasures == 0;
         newestPinned = snapshots.isEmpty() ? 0 : snapshots.lastKey();
-        listed = listed.isEmpty() ? List.copyOf(snapshots.values()) : listed;
-        return pinned ? new Pin(listed, Math.max(store.first(), needed), store.durable(), erasures) : null;
+        if (listed.isEmpty()) {
+            listed = List.copyOf(snapshots.values());
+        }
+        return pinned ? new Pin(listed, Math.max(store.first(), firstNeeded), store.durable(), erasures) : null;
     }
 
     /** Returns whether a pin is still valid, so that everything read so far belongs to its state. */
@@ -133,8 +141,8 @@ final class PinnedStore extends ForwardingStore {
 
     @Override
     public synchronized void prune(long before) {
-        needed = Math.max(needed, Math.min(before, store.durable()));
-        wanted = before;
+        firstNeeded = Math.max(firstNeeded, Math.min(before, store.durable()));
+        lastPruneRequest = before;
         store.prune(Math.min(before, prunable));
     }
 
@@ -143,7 +151,7 @@ final class PinnedStore extends ForwardingStore {
      * journal.
      */
     synchronized void pruneRest() {
-        prune(wanted);
+        prune(lastPruneRequest);
     }
 
     /** Erases records. Invalidates the current pin instead of waiting for its release, since the site may hang. */
@@ -152,13 +160,13 @@ final class PinnedStore extends ForwardingStore {
         synchronized (this) {
             erasures++;
             unpin();
-            erasing++;
+            runningErasures++;
         }
         try {
             store.erase(eraser);
         } finally {
             synchronized (this) {
-                erasing--;
+                runningErasures--;
             }
         }
     }

@@ -53,12 +53,17 @@ final class Shipper {
     /** The generation that the site is confirmed to have, for sweeps; null before the first of a term. */
     private volatile Upload.@Nullable Generation generation;
 
+    // ---- Used only by the thread that ships
+
+    /** Created together with {@link #upload}, by the first shipment of a term. */
     private @Nullable LossGuard guard;
+
     private @Nullable Upload upload;
     private LogCursor cursor;
     /** The store's count of erasures in the latest pin that a shipment has used. */
     private long erasures;
 
+    /** The journal position that the site is confirmed to have. */
     private long position;
 
     /** The state that the site has; null if that is unknown. */
@@ -122,7 +127,7 @@ final class Shipper {
             if (store.holds(pin)) {
                 throw e;
             }
-            return false;
+            return false; // The failure may be due to an erasure, which has changed the files.
         } finally {
             store.unpin();
         }
@@ -130,7 +135,7 @@ final class Shipper {
 
     private void shipPinned(Term currentTerm, Pin pin, long millis) throws IOException {
         Shipped before = lastShipped;
-        lastShipped = null;
+        lastShipped = null; // Stays unknown if this shipment fails.
         if (mustConfirmTerm.getAndSet(false) || before == null) {
             confirm(currentTerm); // A request may have failed because the site was taken over, or is gone.
         }
@@ -246,7 +251,7 @@ final class Shipper {
         } catch (IOException e) {
             isSent = false;
         }
-        mustConfirmTerm.compareAndSet(false, !isSent);
+        mustConfirmTerm.compareAndSet(false, !isSent); // Never clears the flag.
         return isSent;
     }
 }

@@ -25,13 +25,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads that ship one store, and the methods that wait for them. Sweeping, backups and the lease have their own
- * threads, so that none of them delays the log. Thread-safe.
+ * The threads that ship one store to a site, and the methods that wait for them. Thread-safe.
  *
- * <p>After {@link #start}, calls pass {@link #awaitAcknowledgeable}, which waits for the lease and the loss limit. To
- * close, {@link #settle} makes the final shipment, and {@link #stop} ends the threads. If the process is about to exit,
- * {@link #resign} follows {@code settle} instead, and gives up the lease. A failed round is repeated; only
- * {@link #fail} stops the store for good.
+ * <p>Each job has a {@link Worker}, a thread that runs it in repeated <i>rounds</i>. The log worker ships the store by
+ * its {@link Shipper}. The heartbeat, the lease, the backups and the sweeping of the site have their own workers, so
+ * that none of them delays the log. A failed round is repeated; only {@link #fail} stops the store for good.
+ *
+ * <ol>
+ *   <li>{@link #start} takes the quorum's lease, if one is configured, and waits for the first contact with the site.
+ *   <li>Calls then pass {@link #awaitAcknowledgeable}, which waits for the lease and for the <i>loss limit</i>: the
+ *       maximum age of an acknowledged record that the site lacks.
+ *   <li>To close, {@link #settle} makes the final shipment, and {@link #stop} ends the threads. If the process is about
+ *       to exit, {@link #resign} follows {@code settle} instead, and gives up the lease.
+ * </ol>
  */
 final class Shipping implements ShippingListener {
     private static final Duration BACKUP_POLL = Duration.ofSeconds(5);
@@ -40,6 +46,9 @@ final class Shipping implements ShippingListener {
     private static final long OPTIONAL_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long POLL_MILLIS = 50;
+
+    /** The value of {@code settings.maxLossNanos()} if calls never wait for the site. */
+    private static final long NO_LOSS_LIMIT = Long.MAX_VALUE;
 
     private final String name;
     private final PinnedStore store;
@@ -54,12 +63,22 @@ final class Shipping implements ShippingListener {
 
     private final Backlog backlog;
     private final MeterSet meters;
-    private final Worker log;
+
+    // ---- Workers
+
+    private final Worker logWorker;
     private final Worker heartbeat;
     /** The workers that sweep the site and ship backups. */
     private final List<Worker> maintenanceWorkers = new ArrayList<>();
 
+    /** Renews the lease; null if none is configured, or it has not been taken yet. */
+    private volatile @Nullable Worker renewal;
+
+    /** All of the above. */
     private final List<Worker> workers = new CopyOnWriteArrayList<>();
+
+    // ---- The condition of the site
+
     /** Completes with whether the first shipping round has reached the site. */
     private final CompletableFuture<Boolean> firstContact = new CompletableFuture<>();
 
@@ -67,22 +86,24 @@ final class Shipping implements ShippingListener {
     private volatile long progressNanos = System.nanoTime();
     /** The failure of the last shipping round, which may be temporary; null after a success. */
     private volatile @Nullable Throwable trouble;
-    /** Why the store has stopped for good; null while it works. */
-    private volatile @Nullable StoreFailedException failure;
-
-    private volatile @Nullable Worker renewal;
-    /** Whether {@link #resign} has given up the lease, so that calls wait for the site instead. */
-    private volatile boolean resigned;
-
-    private volatile boolean closed;
-    /** Whether {@link #settle} has run, so that the next heartbeat is marked as the last. */
-    private volatile boolean isSettled;
 
     /**
      * Whether a wait for the site has timed out since the last shipping round ended. While this is set, further waits
      * are skipped.
      */
     private volatile boolean siteHangs;
+
+    // ---- The end of shipping
+
+    /** Why the store has stopped for good; null while it works. */
+    private volatile @Nullable StoreFailedException failure;
+
+    /** Whether {@link #resign} has given up the lease, so that calls wait for the site instead. */
+    private volatile boolean resigned;
+
+    private volatile boolean closed;
+    /** Whether {@link #settle} has run, so that the next heartbeat is marked as the last. */
+    private volatile boolean isSettled;
 
     private Shipping(
             String name,
@@ -113,10 +134,10 @@ final class Shipping implements ShippingListener {
         shipper = new Shipper(store, site, tenure, environment.clock(), settings.keys(), this);
         // With a loss limit, the site must be reachable at start. Otherwise each restart without the site would
         // increase the possible loss by that limit.
-        needsSite = tenure.isNew() || settings.maxLossNanos() != Long.MAX_VALUE;
+        needsSite = tenure.isNew() || settings.maxLossNanos() != NO_LOSS_LIMIT;
         backlog = new Backlog(environment.clock());
         meters = new MeterSet(environment.metrics(), name);
-        log = worker("log", settings.pause(), this::ship, StoreCode.SHIPPING_INTERRUPTED);
+        logWorker = worker("log", settings.pause(), this::ship, StoreCode.SHIPPING_INTERRUPTED);
         heartbeat = worker(
                 "heartbeat",
                 settings.heartbeat(site),
@@ -138,12 +159,12 @@ final class Shipping implements ShippingListener {
             ShippingSettings settings,
             Environment environment,
             @Nullable ClassLoader loader) {
-        Runnable undo = site::close;
+        Runnable cleanUp = site::close; // Releases what has been acquired so far, if a step fails.
         try {
             Shipping shipping = new Shipping(name, store, site, settings, environment, loader);
-            undo = shipping::stop;
+            cleanUp = shipping::stop;
             shipping.start();
-            undo = () -> {};
+            cleanUp = () -> {};
             return shipping;
         } catch (IOException e) {
             throw new StoreException(
@@ -151,33 +172,37 @@ final class Shipping implements ShippingListener {
                             + ".",
                     e);
         } finally {
-            undo.run();
+            cleanUp.run();
         }
     }
 
     private void start() throws IOException {
         StoreLease needed = lease;
         if (needed != null) {
-            IoThread.call(() -> {
-                tenure.check(); // A store that was taken over must not keep the lease from its successor.
-                needed.take();
-                return true;
-            });
-            Duration pause = settings.guard().length().dividedBy(3);
-            renewal = worker("lease", pause, () -> renew(needed), StoreCode.SHIPPING_LEASE_RENEWAL_FAILED);
-            renewal.start();
+            takeLease(needed);
         }
 
-        log.start();
+        logWorker.start();
         boolean reached = await(firstContact, needsSite ? settings.patience().toNanos() : OPTIONAL_WAIT_NANOS);
         check();
         if (needsSite && !reached) {
-            throw new IOException(trouble(), trouble);
+            throw new IOException(describeTrouble(), trouble);
         }
         startMaintenance();
         meters.gauge(Catalogue.SHIP_LAG, () -> closed ? 0 : backlog.lagNanos());
         meters.gauge(Catalogue.SHIP_BEHIND, () -> closed ? 0 : Math.max(0, store.durable() - backlog.shipped()));
         environment.metrics().show(meters);
+    }
+
+    private void takeLease(StoreLease needed) throws IOException {
+        IoThread.call(() -> {
+            tenure.check(); // A store that was taken over must not keep the lease from its successor.
+            needed.take();
+            return true;
+        });
+        Duration pause = settings.guard().length().dividedBy(3);
+        renewal = worker("lease", pause, () -> renew(needed), StoreCode.SHIPPING_LEASE_RENEWAL_FAILED);
+        renewal.start();
     }
 
     private void startMaintenance() {
@@ -194,29 +219,28 @@ final class Shipping implements ShippingListener {
             maintenanceWorkers.add(
                     worker("backups", BACKUP_POLL, () -> shipBackups(backups), StoreCode.SHIPPING_BACKUPS_FAILED));
             Instant started = environment.clock().instant();
-            meters.gauge(
-                    Catalogue.BACKUP_OFFSITE_AGE,
-                    () -> closed
-                            ? 0
-                            : Duration.between(
-                                            Objects.requireNonNullElse(backups.newest(), started),
-                                            environment.clock().instant())
-                                    .toSeconds());
+            meters.gauge(Catalogue.BACKUP_OFFSITE_AGE, () -> closed ? 0 : ageSeconds(backups, started));
         }
         maintenanceWorkers.forEach(Worker::start);
     }
 
-    private void wakeLogUnless(boolean siteIsIntact) {
-        if (!siteIsIntact) {
-            log.wake();
-        }
+    /** Returns the age of the newest backup at the site, or the time since the start if none has been seen there. */
+    private long ageSeconds(BackupShipper backups, Instant started) {
+        Instant newest = Objects.requireNonNullElse(backups.newest(), started);
+        return Duration.between(newest, environment.clock().instant()).toSeconds();
     }
+
+    PinnedStore store() {
+        return store;
+    }
+
+    // ---- The workers' rounds
 
     private Worker worker(String job, Duration pause, Worker.Job work, StoreCode onFailure) {
         Worker worker = new Worker("reknit-ship-" + job + " " + name, pause, work, why -> {
             if (why instanceof StoreFailedException ended) {
                 fail(ended);
-            } else if (!needsSite || firstContact.getNow(false)) {
+            } else if (!needsSite || firstContact.getNow(false)) { // Otherwise start() throws.
                 if (why instanceof StoreCorruptException) {
                     localDamage(explain(why));
                 }
@@ -268,6 +292,12 @@ final class Shipping implements ShippingListener {
         signal();
     }
 
+    private void wakeLogUnless(boolean siteIsIntact) {
+        if (!siteIsIntact) {
+            logWorker.wake();
+        }
+    }
+
     // ---- Waiting for the lease and the site
 
     /**
@@ -298,13 +328,9 @@ final class Shipping implements ShippingListener {
                 // A site that makes progress without failures may take any time.
                 long waited = waitsForSite && trouble == null ? silentNanos(began) : System.nanoTime() - began;
                 if (waited > settings.patience().toNanos()) {
-                    fail(rejection("calls have waited "
-                            + Nanos.text(settings.patience().toNanos()) + " for "
-                            + (waitsForSite
-                                    ? site + ": " + trouble()
-                                    : "a majority of the quorum to renew its lease")));
+                    fail(waitedTooLong(waitsForSite));
                 } else if (waitsForSite) {
-                    log.wake();
+                    logWorker.wake();
                 }
                 try {
                     wait(POLL_MILLIS);
@@ -322,9 +348,9 @@ final class Shipping implements ShippingListener {
     /** Returns whether the loss limit allows a position to be acknowledged. */
     private boolean isShippedEnough(long position) {
         long limit = resigned ? 0 : settings.maxLossNanos();
-        return limit == Long.MAX_VALUE
+        return limit == NO_LOSS_LIMIT
                 || position <= backlog.shipped()
-                || hasShippedOnce() && backlog.lagNanos() < limit;
+                || (hasShippedOnce() && backlog.lagNanos() < limit);
     }
 
     /** Returns whether this run has completed a shipment. Until then, the age of the unshipped records is unknown. */
@@ -336,17 +362,13 @@ final class Shipping implements ShippingListener {
         return lease == null || lease.isHeld() || resigned;
     }
 
-    /**
-     * Releases the lease, so that the next run need not wait for it to expire. Later calls wait for the site instead of
-     * relying on the lease.
-     */
-    void resign() {
-        Worker renewing = renewal;
-        if (lease != null && renewing != null) {
-            resigned = true;
-            await(renewing.stop(), OPTIONAL_WAIT_NANOS);
-            lease.close();
-        }
+    private synchronized void signal() {
+        notifyAll();
+    }
+
+    /** Returns the last position that counts as durable with regard to the site. */
+    long safe() {
+        return settings.maxLossNanos() == 0 ? backlog.shipped() : Long.MAX_VALUE;
     }
 
     /**
@@ -354,47 +376,7 @@ final class Shipping implements ShippingListener {
      * succeeded.
      */
     boolean catchUp() {
-        return !siteHangs && await(log.round(), OPTIONAL_WAIT_NANOS);
-    }
-
-    /** Throws if the store has failed, or cannot record that the site must erase too. */
-    void beforeErasure() {
-        check();
-        try {
-            IoThread.call(() -> {
-                tenure.beginErasure();
-                return true;
-            });
-        } catch (IOException e) {
-            throw StoreException.on("Cannot erase records of the journal in " + store, e);
-        }
-    }
-
-    /**
-     * Ships right after an erasure, before the next erasure can invalidate the pin again. Does not wait for a site that
-     * is known to be unavailable.
-     */
-    void afterErasure() {
-        if (trouble == null) {
-            catchUp();
-        }
-    }
-
-    /**
-     * Performs the final shipment, including backups, and removes the files from the site that were deleted locally.
-     */
-    void settle() {
-        if (catchUp()) {
-            maintenanceWorkers.stream().map(Worker::round).toList().forEach(each -> await(each, OPTIONAL_WAIT_NANOS));
-            catchUp(); // Replaces the objects that the sweep found damaged.
-            store.pruneRest();
-        } else if (failure == null) {
-            report(StoreCode.SHIPPING_INCOMPLETE, trouble());
-        }
-        isSettled = true;
-        if (!siteHangs) {
-            await(heartbeat.round(), OPTIONAL_WAIT_NANOS);
-        }
+        return !siteHangs && await(logWorker.round(), OPTIONAL_WAIT_NANOS);
     }
 
     /** Waits for some work and returns its result. Returns false if the site makes no progress for the given time. */
@@ -423,31 +405,74 @@ final class Shipping implements ShippingListener {
         progressNanos = System.nanoTime();
     }
 
-    @Override
-    public void localDamage(String reason) {
-        report(StoreCode.SHIPPING_LOCAL_DAMAGE, reason);
+    // ---- Erasing records
+
+    /** Throws if the store has failed, or cannot record that the site must erase too. */
+    void beforeErasure() {
+        check();
+        try {
+            IoThread.call(() -> {
+                tenure.beginErasure();
+                return true;
+            });
+        } catch (IOException e) {
+            throw StoreException.on("Cannot erase records of the journal in " + store, e);
+        }
     }
 
-    @Override
-    public void siteDamage(String reason) {
-        report(StoreCode.SHIPPING_SITE_DAMAGE, reason);
+    /**
+     * Ships right after an erasure, before the next erasure can invalidate the pin again. Does not wait for a site that
+     * is known to be unavailable.
+     */
+    void afterErasure() {
+        if (trouble == null) {
+            catchUp();
+        }
     }
 
-    @Override
-    public void abandoned(String reason) {
-        report(StoreCode.SHIPPING_HISTORY_ABANDONED, reason);
+    // ---- Closing
+
+    /**
+     * Performs the final shipment, including backups, and removes the files from the site that were deleted locally.
+     */
+    void settle() {
+        if (catchUp()) {
+            maintenanceWorkers.stream().map(Worker::round).toList().forEach(each -> await(each, OPTIONAL_WAIT_NANOS));
+            catchUp(); // Replaces the objects that the sweep found damaged.
+            store.pruneRest();
+        } else if (failure == null) {
+            report(StoreCode.SHIPPING_INCOMPLETE, describeTrouble());
+        }
+        isSettled = true;
+        if (!siteHangs) {
+            await(heartbeat.round(), OPTIONAL_WAIT_NANOS);
+        }
     }
 
-    private synchronized void signal() {
-        notifyAll();
+    /**
+     * Releases the lease, so that the next run need not wait for it to expire. Later calls wait for the site instead of
+     * relying on the lease.
+     */
+    void resign() {
+        Worker renewing = renewal;
+        if (lease != null && renewing != null) {
+            resigned = true;
+            await(renewing.stop(), OPTIONAL_WAIT_NANOS);
+            lease.close();
+        }
     }
 
-    private StoreFailedException rejection(String why) {
-        return new StoreFailedException(
-                "The store in " + store + " rejects writes: " + why
-                        + ". It contains every acknowledged call; fix the cause, then open it again.",
-                trouble);
+    /** Stops the threads, and releases the lease. */
+    void stop() {
+        closed = true;
+        workers.stream().map(Worker::stop).toList().forEach(each -> await(each, siteHangs ? 0 : OPTIONAL_WAIT_NANOS));
+        if (lease != null) {
+            lease.close();
+        }
+        site.close();
     }
+
+    // ---- Failures and reports
 
     private synchronized void fail(StoreFailedException why) {
         if (failure == null) {
@@ -473,26 +498,34 @@ final class Shipping implements ShippingListener {
         return failure;
     }
 
-    PinnedStore store() {
-        return store;
+    @Override
+    public void localDamage(String reason) {
+        report(StoreCode.SHIPPING_LOCAL_DAMAGE, reason);
     }
 
-    /** Returns the last position that counts as durable with regard to the site. */
-    long safe() {
-        return settings.maxLossNanos() == 0 ? backlog.shipped() : Long.MAX_VALUE;
+    @Override
+    public void siteDamage(String reason) {
+        report(StoreCode.SHIPPING_SITE_DAMAGE, reason);
     }
 
-    /** Stops the threads, and releases the lease. */
-    void stop() {
-        closed = true;
-        workers.stream().map(Worker::stop).toList().forEach(each -> await(each, siteHangs ? 0 : OPTIONAL_WAIT_NANOS));
-        if (lease != null) {
-            lease.close();
-        }
-        site.close();
+    @Override
+    public void abandoned(String reason) {
+        report(StoreCode.SHIPPING_HISTORY_ABANDONED, reason);
     }
 
-    private String trouble() {
+    private StoreFailedException waitedTooLong(boolean waitsForSite) {
+        return rejection("calls have waited " + Nanos.text(settings.patience().toNanos()) + " for "
+                + (waitsForSite ? site + ": " + describeTrouble() : "a majority of the quorum to renew its lease"));
+    }
+
+    private StoreFailedException rejection(String why) {
+        return new StoreFailedException(
+                "The store in " + store + " rejects writes: " + why
+                        + ". It contains every acknowledged call; fix the cause, then open it again.",
+                trouble);
+    }
+
+    private String describeTrouble() {
         Throwable why = trouble;
         return why == null ? "it does not answer" : explain(why);
     }

@@ -136,7 +136,8 @@ public final class ShippingDecorator implements StoreDecorator {
         if (!settings.text(ShippingSettings.TO, "").isEmpty()) {
             return settings;
         }
-        if (settings.text(ShippingSettings.TO, "unset").isEmpty()) {
+        boolean isSetToEmpty = settings.text(ShippingSettings.TO, "unset").isEmpty();
+        if (isSetToEmpty) {
             return null;
         }
         for (String each : ShippingSettings.WORDS) {

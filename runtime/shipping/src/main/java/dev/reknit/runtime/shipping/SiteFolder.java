@@ -135,8 +135,10 @@ final class SiteFolder implements RemoteFolder {
     /** Waits for the oldest uploads, until at most the given number remain. */
     private void awaitUploads(int remaining) throws IOException {
         try {
-            for (var oldest = uploads.values().iterator(); uploads.size() > remaining; oldest.remove()) {
+            var oldest = uploads.values().iterator();
+            while (uploads.size() > remaining) {
                 IoThread.await(oldest.next());
+                oldest.remove();
             }
         } catch (IOException e) {
             List<FutureTask<Boolean>> rest = List.copyOf(uploads.values());

@@ -32,14 +32,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a folder at the standby site up to date with the shipped store, and performs the takeover. Until the takeover,
- * the folder is marked as a standby, and no application opens it for writing. An interrupted operation resumes when it
- * is repeated.
+ * the folder has a {@link StandbyMark}, and no application opens it for writing. An interrupted operation resumes when
+ * it is repeated.
+ *
+ * <p>The <i>site</i> is the storage to which the <i>primary</i> ships its store, and the repositories with its backups.
+ * It retains several states of the store, called <i>generations</i>. The primary ships during a numbered {@linkplain
+ * Terms term}, and writes a heartbeat meanwhile. A takeover has these steps:
+ *
+ * <ol>
+ *   <li>It fetches and checks the store, and acquires the lease from the quorum if the primary needed one.
+ *   <li>It <i>fences</i> the primary by beginning the next term, and fetches what has arrived meanwhile.
+ *   <li>It writes that state to the site as the first index of its own term, and removes the standby mark.
+ * </ol>
  *
  * <p>Methods throw a {@link StoreException} if they fail. Must be used by one thread at a time.
- *
- * <p>A takeover fetches and checks the store, and acquires the lease if the primary needed one. It then <i>fences</i>
- * the primary by beginning the next {@linkplain Terms term}, and fetches what has arrived meanwhile. Finally it writes
- * that state as the first index of its own term, and removes the standby mark.
  *
  * @hidden Internal; not part of the API.
  */
@@ -107,10 +113,12 @@ public final class Standby implements AutoCloseable {
         repository = name;
     }
 
+    // ---- Inspecting the site
+
     /** Returns the states of the store that the site retains, oldest first, by their names. */
     public Map<String, Shipment> generations() {
         return attempt("list the generations", () -> {
-            lastTerm();
+            lastTerm(); // Throws if nothing was shipped.
             Map<String, Shipment> all = new LinkedHashMap<>();
             for (Manifest each : store.generations()) {
                 all.put(each.name().generation(), shipment(each, each.name().token()));
@@ -120,7 +128,8 @@ public final class Standby implements AutoCloseable {
     }
 
     /**
-     * Returns the states of the store that the site retains, oldest first, by their names. Their files are valid while this standby is open.
+     * Returns the states of the store that the site retains, oldest first, by their names. Their files are valid while
+     * this standby is open.
      */
     @SuppressWarnings("exports")
     public Map<String, JournalCopy> states() {
@@ -157,11 +166,29 @@ public final class Standby implements AutoCloseable {
         return attempt("list the repositories", () -> BackupShipper.cargoes(site));
     }
 
-    private Shipment shipment(Manifest manifest, long token) throws IOException {
-        return new Shipment(token, manifest.position(), manifest.asOf(site), manifest.dataBytes());
+    /** Returns the length of the lease that a takeover has to wait out; zero if there is none. */
+    public Duration lease() {
+        return attempt("read the term", () -> guard().length());
     }
 
-    // ---- Updating and taking over
+    /**
+     * Returns the position up to which the site has a store's log. This is the position of the takeover if there was
+     * one, and otherwise that of the last shipment.
+     *
+     * @param first the folder of the store at the primary site, which may be in use
+     */
+    public long reach(Folder first) {
+        return attempt("read the position of " + first, () -> {
+            Ticket ticket = Ticket.in(first);
+            if (!ticket.owns(terms.read(ticket.token()))) {
+                throw new IOException("that store was not shipped there; name the site that its ship.to names");
+            }
+            long cut = terms.cutAfter(ticket.token());
+            return cut >= 0 ? cut : requireShipped(store.latest()).position();
+        });
+    }
+
+    // ---- Updating a folder
 
     /**
      * Brings a folder up to date.
@@ -183,7 +210,9 @@ public final class Standby implements AutoCloseable {
     public boolean updateBackups(Folder folder) {
         return attempt("fetch the backups", () -> {
             Download chosen = BackupShipper.choose(site, repository);
-            backups = chosen.cargo().equals(backups.cargo()) ? backups : chosen;
+            if (!chosen.cargo().equals(backups.cargo())) {
+                backups = chosen; // Otherwise keep the download that knows what the folder has.
+            }
             Manifest latest = backups.latest();
             if (latest == null || latest.files().isEmpty()) {
                 return false;
@@ -197,6 +226,52 @@ public final class Standby implements AutoCloseable {
             return fetched != null;
         });
     }
+
+    private Manifest fetchStore(Folder folder) throws IOException {
+        Manifest fetched = fetch(folder, store, name -> StoreLayout.isData(name.replaceFirst("\\.tmp$", "")));
+        if (fetched == null && StandbyMark.in(folder).token() > 0) {
+            throw new IOException("nothing is there. If it is lost, " + AS_IT_IS);
+        }
+        return requireShipped(fetched);
+    }
+
+    /**
+     * Downloads into a folder, whose {@link StandbyMark} shows it as incomplete while its files change. Returns null if
+     * nothing was shipped.
+     *
+     * @param ours selects the files that are deleted if the shipped state lacks them
+     */
+    private @Nullable Manifest fetch(Folder folder, Download download, Predicate<String> ours) throws IOException {
+        StandbyMark before = StandbyMark.in(folder);
+        if (!before.equals(marks.get(download))) {
+            download.forgetFolder();
+        }
+        Manifest fetched = download.into(folder, ours, next -> {
+            checkContinued(before, next, folder);
+            before.changing().saveIn(folder);
+            StoreLayout.deleteBounds(folder);
+        });
+        if (fetched != null && !StandbyMark.in(folder).whole()) {
+            Term term = Objects.requireNonNullElse(
+                    terms.read(fetched.name().token()), Term.lost(fetched.name().token()));
+            StoreLayout.resetBounds(folder);
+            fetched.history().saveIn(folder);
+            StandbyMark after = new StandbyMark(
+                    term.token(), term.claim(), fetched.position(), true, new SecureRandom().nextLong());
+            after.saveIn(folder);
+            marks.put(download, after);
+        }
+        return fetched;
+    }
+
+    private void checkContinued(StandbyMark mark, Manifest next, Folder folder) throws IOException {
+        if (!mark.isContinuedBy(next, terms)) {
+            throw new IOException("it is at position " + next.position() + ", and older than " + folder + " at "
+                    + mark.position() + ", or of another store. Name an empty folder, or " + AS_IT_IS);
+        }
+    }
+
+    // ---- Taking over
 
     /**
      * Takes over: afterwards the folder is the store, and further shipments of the former primary are ignored.
@@ -214,12 +289,8 @@ public final class Standby implements AutoCloseable {
      */
     Optional<Shipment> takeOverIfAbandoned(Folder folder, Consumer<Folder> check, Clock clock) {
         return attempt("restore " + folder, () -> {
-            Term last = folder.list().contains(FolderStore.STANDBY) || StandbyMark.hasNoRecords(folder)
-                    ? terms.last()
-                    : null;
-            if (last == null
-                    || (!folder.list().contains(FolderStore.STANDBY)
-                            && Ticket.in(folder).owns(last))) {
+            Term last = lastTermToTakeOver(folder);
+            if (last == null) {
                 return Optional.empty();
             }
             IOException alive = new IOException(
@@ -229,15 +300,28 @@ public final class Standby implements AutoCloseable {
             }
             Heartbeat heartbeatBefore = Heartbeat.read(site, last.token());
             return Optional.of(performTakeover(folder, check, () -> {
-                // Check the heartbeat again, because the holder of the last term may have become active again during
-                // the download.
                 Term term = takeoverTerm(last, folder);
-                if (!Objects.equals(heartbeatBefore, Heartbeat.read(site, last.token())) || !terms.begin(term)) {
+                // The holder of the last term may have become active again during the download.
+                boolean hasNewHeartbeat = !Objects.equals(heartbeatBefore, Heartbeat.read(site, last.token()));
+                if (hasNewHeartbeat || !terms.begin(term)) {
                     throw alive;
                 }
                 return term;
             }));
         });
+    }
+
+    /** Returns the last term at the site; null if there is none, or the folder is a store that must not be replaced. */
+    private @Nullable Term lastTermToTakeOver(Folder folder) throws IOException {
+        if (!isStandby(folder) && !StandbyMark.hasNoRecords(folder)) {
+            return null;
+        }
+        Term last = terms.last();
+        if (last == null) {
+            return null;
+        }
+        boolean isShippingStore = !isStandby(folder) && Ticket.in(folder).owns(last);
+        return isShippingStore ? null : last;
     }
 
     /** Runs the steps that the class comment lists. {@code fence} begins the takeover's term, and returns it. */
@@ -256,32 +340,8 @@ public final class Standby implements AutoCloseable {
                 check.accept(folder);
             }
             Shipment shipment = shipment(last, term.token());
-            // The site's newest history differs from the fetched one if an earlier generation was chosen.
-            Manifest newest = Objects.requireNonNullElse(store.newestIndex(), last);
-            History history = last.history()
-                    .branch(History.Cause.TAKEOVER, last.position(), shipment.time(), List.of(newest.history()));
-            publishTakeover(term, last, history);
-            history.saveIn(folder);
-            copyHolderMetadata(folder, term, last);
-            Ticket.NONE.holding(term, site, history).saveIn(folder);
-            release(folder);
+            becomePrimary(folder, term, last, shipment.time());
             return shipment;
-        }
-    }
-
-    /**
-     * Copies the previous holder's metadata from its heartbeat into a folder, because that metadata is not shipped as
-     * files.
-     */
-    private void copyHolderMetadata(Folder folder, Term takeover, Manifest state) throws IOException {
-        Heartbeat beat = Heartbeat.latest(site, takeover.token() - 1);
-        StoreLayout.setCopyId(folder, beat == null ? "" : beat.copyId());
-        if (beat != null
-                && beat.term().token() == takeover.token() - 1
-                && beat.letsRunsResume()
-                && !isEarlierState
-                && beat.position() <= state.position()) {
-            SmallFiles.replace(folder, StoreLayout.WORKFLOWS, new byte[0]);
         }
     }
 
@@ -300,8 +360,13 @@ public final class Standby implements AutoCloseable {
         return fetched;
     }
 
-    private Term takeoverTerm(Term last, Folder folder) {
-        return new Term(last.token() + 1, claim, true, Tenure.holder(folder), last.guard());
+    /** Returns the lease that a takeover must acquire: that of the last term, as {@link #useQuorum} overrides it. */
+    private Terms.Guard guard() throws IOException {
+        Terms.Guard named = lastTerm().guard();
+        if (quorum == null || !named.exists()) {
+            return named;
+        }
+        return quorum.isEmpty() ? Terms.Guard.NONE : new Terms.Guard(quorum, named.length());
     }
 
     private static void take(StoreLease lease) throws IOException {
@@ -319,6 +384,23 @@ public final class Standby implements AutoCloseable {
                 return term;
             }
         }
+    }
+
+    private Term takeoverTerm(Term last, Folder folder) {
+        return new Term(last.token() + 1, claim, /* isTakeover= */ true, Tenure.holder(folder), last.guard());
+    }
+
+    /** Begins a new history at a fetched state, first at the site and then in the folder. */
+    private void becomePrimary(Folder folder, Term term, Manifest state, Instant time) throws IOException {
+        // The site's newest history differs from the fetched one if an earlier generation was chosen.
+        Manifest newest = Objects.requireNonNullElse(store.newestIndex(), state);
+        History history =
+                state.history().branch(History.Cause.TAKEOVER, state.position(), time, List.of(newest.history()));
+        publishTakeover(term, state, history);
+        history.saveIn(folder);
+        copyHolderMetadata(folder, term, state);
+        Ticket.NONE.holding(term, site, history).saveIn(folder);
+        release(folder);
     }
 
     /** Writes the first indexes of a takeover, for the backups and the store, and records where it cuts the journal. */
@@ -339,70 +421,32 @@ public final class Standby implements AutoCloseable {
 
     private void writeFirstIndex(Term term, String cargo, Manifest state, History history) throws IOException {
         ObjectName name = new ObjectName(cargo, term.token(), 1, ObjectName.INDEX);
-        site.create(
-                name.toString(),
-                new Manifest(
-                                name,
-                                state.position(),
-                                state.millis(),
-                                System.currentTimeMillis(),
-                                state.files(),
-                                false,
-                                history)
-                        .bytes());
+        Manifest index = new Manifest(
+                name,
+                state.position(),
+                state.millis(),
+                System.currentTimeMillis(),
+                state.files(),
+                /* followsErasure= */ false,
+                history);
+        site.create(name.toString(), index.bytes());
     }
 
     /**
-     * Makes a standby a store, at the last position of its journal. Nobody is fenced, so it counts as a copy.
+     * Copies the previous holder's metadata from its heartbeat into a folder, because that metadata is not shipped as
+     * files.
      */
-    public static void promote(Folder folder, long position) throws IOException {
-        History.of(folder).branch(History.Cause.COPY, position, Instant.EPOCH).saveIn(folder);
-        release(folder);
-    }
-
-    /** Removes the standby mark, so that nothing more is fetched into a folder. */
-    public static void release(Folder folder) throws IOException {
-        if (folder.list().contains(FolderStore.STANDBY)) {
-            folder.delete(FolderStore.STANDBY);
-            folder.sync();
+    private void copyHolderMetadata(Folder folder, Term takeover, Manifest state) throws IOException {
+        Heartbeat beat = Heartbeat.latest(site, takeover.token() - 1);
+        StoreLayout.setCopyId(folder, beat == null ? "" : beat.copyId());
+        if (beat == null || beat.term().token() != takeover.token() - 1) {
+            return;
         }
-    }
-
-    /** Returns the address of the site that a store was last shipped to; empty if there is none, or it is unknown. */
-    public static String siteOf(Folder store) {
-        try {
-            return Ticket.in(store).site();
-        } catch (IOException damaged) {
-            return "";
+        // Workflow runs may resume here only if this state has everything that the previous holder has shipped.
+        boolean isComplete = !isEarlierState && beat.position() <= state.position();
+        if (beat.letsRunsResume() && isComplete) {
+            SmallFiles.replace(folder, StoreLayout.WORKFLOWS, new byte[0]);
         }
-    }
-
-    /**
-     * Records the copies that a restore has seen, before it writes to a folder. The restored store abandons no other
-     * records at its site.
-     *
-     * @param ownEnd the last position of the store that is replaced; it counts if that store was shipped
-     */
-    @Internal
-    @SuppressWarnings("exports")
-    public static void recordSeen(Folder target, long ownEnd, List<CopyInfo> copies) throws IOException {
-        Ticket ticket;
-        try {
-            ticket = Ticket.in(target);
-        } catch (IOException damaged) {
-            ticket = Ticket.NONE;
-        }
-        Map<Long, Long> seen = new HashMap<>(Objects.requireNonNullElse(ticket.seen(), Map.of()));
-        if (ticket.token() != 0) {
-            seen.merge(
-                    History.isUnknown(target)
-                            ? ticket.history()
-                            : History.of(target).id(),
-                    ownEnd,
-                    Math::max);
-        }
-        copies.forEach(each -> seen.merge(each.history().id(), each.lastRecord(), Math::max));
-        ticket.withSeen(seen).saveIn(target);
     }
 
     /**
@@ -439,81 +483,72 @@ public final class Standby implements AutoCloseable {
         });
     }
 
-    /** Returns the length of the lease that a takeover has to wait out; zero if there is none. */
-    public Duration lease() {
-        return attempt("read the term", () -> guard().length());
+    // ---- Operations on a folder alone
+
+    /**
+     * Makes a standby a store, at the last position of its journal. Nobody is fenced, so it counts as a copy.
+     */
+    public static void promote(Folder folder, long position) throws IOException {
+        History.of(folder).branch(History.Cause.COPY, position, Instant.EPOCH).saveIn(folder);
+        release(folder);
+    }
+
+    /** Removes the standby mark, so that nothing more is fetched into a folder. */
+    public static void release(Folder folder) throws IOException {
+        if (isStandby(folder)) {
+            folder.delete(FolderStore.STANDBY);
+            folder.sync();
+        }
+    }
+
+    private static boolean isStandby(Folder folder) throws IOException {
+        return folder.list().contains(FolderStore.STANDBY);
+    }
+
+    /** Returns the address of the site that a store was last shipped to; empty if there is none, or it is unknown. */
+    public static String siteOf(Folder store) {
+        try {
+            return Ticket.in(store).site();
+        } catch (IOException damaged) {
+            return "";
+        }
     }
 
     /**
-     * Returns the position up to which the site has a store's log. This is the position of the takeover if there was
-     * one, and otherwise that of the last shipment.
+     * Records the copies that a restore has seen, before it writes to a folder. The restored store abandons no other
+     * records at its site.
      *
-     * @param first the folder of the store at the primary site, which may be in use
+     * @param ownEnd the last position of the store that is replaced; it counts if that store was shipped
      */
-    public long reach(Folder first) {
-        return attempt("read the position of " + first, () -> {
-            Ticket ticket = Ticket.in(first);
-            if (!ticket.owns(terms.read(ticket.token()))) {
-                throw new IOException("that store was not shipped there; name the site that its ship.to names");
-            }
-            long cut = terms.cutAfter(ticket.token());
-            return cut >= 0 ? cut : requireShipped(store.latest()).position();
-        });
+    @Internal
+    @SuppressWarnings("exports")
+    public static void recordSeen(Folder target, long ownEnd, List<CopyInfo> copies) throws IOException {
+        Ticket ticket;
+        try {
+            ticket = Ticket.in(target);
+        } catch (IOException damaged) {
+            ticket = Ticket.NONE;
+        }
+        Map<Long, Long> seen = new HashMap<>(Objects.requireNonNullElse(ticket.seen(), Map.of()));
+        boolean wasShipped = ticket.token() != 0;
+        if (wasShipped) {
+            long ownHistory = History.isUnknown(target)
+                    ? ticket.history()
+                    : History.of(target).id();
+            seen.merge(ownHistory, ownEnd, Math::max);
+        }
+        copies.forEach(each -> seen.merge(each.history().id(), each.lastRecord(), Math::max));
+        ticket.withSeen(seen).saveIn(target);
     }
 
-    /** Returns the lease that a takeover must acquire: that of the last term, as {@link #useQuorum} overrides it. */
-    private Terms.Guard guard() throws IOException {
-        Terms.Guard named = lastTerm().guard();
-        if (quorum == null || !named.exists()) {
-            return named;
-        }
-        return quorum.isEmpty() ? Terms.Guard.NONE : new Terms.Guard(quorum, named.length());
-    }
+    // ---- Common steps
 
     private Term lastTerm() throws IOException {
         return requireShipped(terms.last());
     }
 
-    private Manifest fetchStore(Folder folder) throws IOException {
-        Manifest fetched = fetch(folder, store, name -> StoreLayout.isData(name.replaceFirst("\\.tmp$", "")));
-        if (fetched == null && StandbyMark.in(folder).token() > 0) {
-            throw new IOException("nothing is there. If it is lost, " + AS_IT_IS);
-        }
-        return requireShipped(fetched);
-    }
-
-    /**
-     * Downloads into a folder, whose {@link StandbyMark} shows it as incomplete while its files change. Returns null if
-     * nothing was shipped.
-     */
-    private @Nullable Manifest fetch(Folder folder, Download download, Predicate<String> ours) throws IOException {
-        StandbyMark before = StandbyMark.in(folder);
-        if (!before.equals(marks.get(download))) {
-            download.forgetFolder();
-        }
-        Manifest fetched = download.into(folder, ours, next -> {
-            checkContinued(before, next, folder);
-            before.changing().saveIn(folder);
-            StoreLayout.deleteBounds(folder);
-        });
-        if (fetched != null && !StandbyMark.in(folder).whole()) {
-            Term term = Objects.requireNonNullElse(
-                    terms.read(fetched.name().token()), Term.lost(fetched.name().token()));
-            StoreLayout.resetBounds(folder);
-            fetched.history().saveIn(folder);
-            StandbyMark after = new StandbyMark(
-                    term.token(), term.claim(), fetched.position(), true, new SecureRandom().nextLong());
-            after.saveIn(folder);
-            marks.put(download, after);
-        }
-        return fetched;
-    }
-
-    private void checkContinued(StandbyMark mark, Manifest next, Folder folder) throws IOException {
-        if (!mark.isContinuedBy(next, terms)) {
-            throw new IOException("it is at position " + next.position() + ", and older than " + folder + " at "
-                    + mark.position() + ", or of another store. Name an empty folder, or " + AS_IT_IS);
-        }
+    private Shipment shipment(Manifest manifest, long token) throws IOException {
+        return new Shipment(token, manifest.position(), manifest.asOf(site), manifest.dataBytes());
     }
 
     private static <T> T requireShipped(@Nullable T found) throws IOException {

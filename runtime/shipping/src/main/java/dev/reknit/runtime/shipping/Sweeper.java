@@ -23,12 +23,17 @@ import org.jspecify.annotations.Nullable;
  * Maintains one cargo at its site: detects lost and damaged objects, and deletes old generations once the current
  * generation has been read back. Not thread-safe.
  *
- * <p>It keeps a bounded sample of the generations that were superseded within the grace period: the previous
- * generation, the last generation of the previous run, and, for each quarter of the period, the first generation and the first generation that ended a run. It also keeps the last generation of each history.
- *
  * <p>A <i>cargo</i> is a store or a backup repository, and a <i>generation</i> is an index with its tails; see {@link
  * Download}. A <i>run</i> is one term of a primary, identified by its token. To <i>scrub</i> is to read back a sample
  * of the objects, once an hour.
+ *
+ * <p>Of the generations that were superseded within the grace period, and that no erasure has followed, these are kept:
+ *
+ * <ul>
+ *   <li>the previous generation, and the last generation of the previous run;
+ *   <li>for each quarter of the period, the first generation that ended a run, and the first that did not;
+ *   <li>the last generation of each history.
+ * </ul>
  */
 final class Sweeper {
     private static final int SAMPLES = 4;
@@ -174,18 +179,19 @@ final class Sweeper {
         for (int i = 0; i < oldestFirst.size() - 1 && graceMillis > 0; i++) {
             Summary each = oldestFirst.get(i);
             Summary next = oldestFirst.get(i + 1);
-            boolean endsRun = each.name.token() != next.name.token();
-            boolean isLatestOfItsKind =
-                    next.name.equals(current.name) || (endsRun && next.name.token() == current.name.token());
-            // In each quarter, sampled.add is true for the first generation that ends a run, and for the first other.
             if (next.followsErasure) {
                 kept.clear();
                 sampled.clear();
-            } else if (now - next.millis < graceMillis
-                    && (sampled.add(List.of(each.millis * SAMPLES / graceMillis, endsRun))
-                            || isLatestOfItsKind
-                            || each.history != next.history)) {
-                kept.add(each);
+            } else if (now - next.millis < graceMillis) {
+                boolean endsRun = each.name.token() != next.name.token();
+                long quarter = each.millis * SAMPLES / graceMillis;
+                boolean isFirstInQuarter = sampled.add(List.of(quarter, endsRun));
+                boolean isPrevious = next.name.equals(current.name);
+                boolean endsPreviousRun = endsRun && next.name.token() == current.name.token();
+                boolean endsHistory = each.history != next.history;
+                if (isFirstInQuarter || isPrevious || endsPreviousRun || endsHistory) {
+                    kept.add(each);
+                }
             }
         }
         kept.add(current);
@@ -208,15 +214,15 @@ final class Sweeper {
      * deleted before newer ones, so that the record of an erasure outlives the erased data.
      */
     private void delete(List<ObjectName> obsolete) throws IOException {
-        for (boolean indexes : List.of(true, false)) {
-            Parallel.map(
-                    obsolete.stream().filter(each -> each.isIndex() == indexes).toList(),
-                    indexes ? 1 : Parallel.TRANSFERS,
-                    each -> {
-                        site.delete(each.toString());
-                        listener.progress();
-                        return true;
-                    });
-        }
+        delete(obsolete.stream().filter(ObjectName::isIndex).toList(), /* threads= */ 1);
+        delete(obsolete.stream().filter(each -> !each.isIndex()).toList(), Parallel.TRANSFERS);
+    }
+
+    private void delete(List<ObjectName> objects, int threads) throws IOException {
+        Parallel.map(objects, threads, each -> {
+            site.delete(each.toString());
+            listener.progress();
+            return true;
+        });
     }
 }

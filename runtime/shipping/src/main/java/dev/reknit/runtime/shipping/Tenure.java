@@ -1,6 +1,5 @@
 package dev.reknit.runtime.shipping;
 
-import dev.reknit.runtime.internal.OperatingSystem;
 import dev.reknit.runtime.shipping.Terms.Term;
 import dev.reknit.runtime.store.DiskFolder;
 import dev.reknit.runtime.store.Folder;
@@ -25,18 +24,26 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The right of one store to ship to one site, as determined by the site's {@link Terms}. A {@link StoreFailedException}
- * from this class means that the store does not have this right, and must stop. A store that was restored as the
- * successor of its original may continue at its site, unless the original is running, or the site has records or a
- * {@link History} that the restore has not seen. Only one thread begins terms; any thread may confirm them.
+ * The right of one store to ship to one site. A {@link StoreFailedException} from this class means that the store does
+ * not have this right, and must stop. Only one thread begins terms; any thread may confirm them.
  *
- * <p>The store's {@link Ticket} records which terms are its own. {@link #begin} checks that shipping would displace no
- * other store and lose no records, and then creates the next term. {@link #confirm} checks that no later term exists.
- * Throughout, {@code last} is the last term at the site, and {@code there} is the state or index that the site has.
+ * <p>A <i>term</i> is one holder's period of shipping; see {@link Terms}. Its <i>token</i> is its sequence number, and
+ * its <i>claim</i> a random id, by which the store's {@link Ticket} recognizes the term as its own. The <i>guard</i>
+ * describes the quorum lease that the holder needs, if any. A {@link History} is one line of a store's journal; a
+ * restore or a takeover branches off a new one. Throughout, {@code last} is the last term at the site, and {@code
+ * there} is the state or index that the site has.
  *
- * <p>A <i>term</i> is one holder's period of shipping. Its <i>token</i> is its sequence number, and its <i>claim</i> a
- * random id, by which a ticket recognizes it. The <i>guard</i> describes the quorum lease that the holder needs, if
- * any.
+ * <p>{@link #begin} creates the next term after three checks:
+ *
+ * <ol>
+ *   <li>{@link #check}: the last term is the store's own, or the store was restored as the successor of the one that
+ *       the site has.
+ *   <li>{@link #checkContinues}: the store has all records of the site, or its restore has seen the missing ones.
+ *   <li>{@link #checkIsAbandoned}: no process that runs on a copy of this folder still holds the last term.
+ * </ol>
+ *
+ * <p>During the term, {@link #confirm} checks that no later term exists, and {@link #beat} shows that the holder is
+ * alive.
  */
 final class Tenure {
     /** The name of the object that an operator creates to confirm that the site is empty because its data was lost. */
@@ -48,19 +55,28 @@ final class Tenure {
     /** A holder that has no heartbeat object, and has shipped nothing for this long, is not waited for. */
     private static final Duration LONG_AGO = Duration.ofMinutes(10);
 
+    private static final long NO_CUT = -1;
+
     private final Site site;
     private final Terms terms;
     private final Folder folder;
     private final Terms.Guard guard;
     private final Duration heartbeat;
     private final Clock clock;
+    private final ShippingRefusals refusals;
     /** Identifies this folder on this machine in heartbeats, to distinguish it from a copy. */
     private final String place;
 
+    /** Distinguishes this store from its copies. A successor adopts the id of the last holder. */
     private volatile String copyId;
+
     private volatile History history;
     private volatile boolean isSynchronous;
     private volatile @Nullable KeyProvider keys;
+    private ShippingListener listener = () -> {};
+
+    // ---- Changed under this object's monitor
+
     private Ticket ticket;
     private long shippedPosition;
     private long shippedMillis;
@@ -68,13 +84,16 @@ final class Tenure {
     /** The number of erasures that have begun since the store was opened. */
     private long erasures;
 
-    /** The last position that the store shares with the history that it replaces at the site; -1 if it replaces none. */
-    private long cut = -1;
+    // ---- Set by checkContinues, for the term that is about to begin
+
+    /**
+     * The last position that the store shares with the history that it replaces at the site, or {@link #NO_CUT} if it
+     * replaces none.
+     */
+    private long cut = NO_CUT;
 
     /** The position up to which the site had that history. */
     private long abandonedUpTo;
-
-    private ShippingListener listener = () -> {};
 
     /**
      * Creates the tenure of a store that was just opened, without contacting the site.
@@ -89,6 +108,7 @@ final class Tenure {
         this.guard = guard;
         this.heartbeat = heartbeat;
         this.clock = clock;
+        refusals = new ShippingRefusals(folder, site);
         place = place(folder);
         copyId = StoreLayout.copyId(folder);
         history = History.of(folder);
@@ -96,7 +116,7 @@ final class Tenure {
         if (isRestored() && !ticket.ending().isEmpty()) {
             ticket = Ticket.NONE.withSeen(ticket.seen()); // The store that had to stop has been replaced.
         }
-        if (!ticket.ending().isEmpty()) {
+        if (!ticket.ending().isEmpty()) { // The ticket says why the store has stopped permanently.
             throw new StoreFailedException(ticket.ending(), null);
         }
         if (!isNew()) {
@@ -118,64 +138,14 @@ final class Tenure {
         return history.isPromotedSince(ticket().history());
     }
 
-    /**
-     * Returns the last term at the site, or null if the site is empty. Throws if that term does not belong to this
-     * store.
-     */
-    @Nullable
-    Term check() throws IOException {
-        Term last = terms.last();
-        if (last == null || ticket().owns(last)) {
-            return last;
-        }
-        Download download = new Download(site, ObjectName.STORE);
-        Manifest there = isRestored() || isNew() ? download.newestIndex() : null;
-        if (there != null && isCopyOf(last, download, there)) {
-            throw cannotShip("it has another store, last shipped by " + last.holder()
-                    + ", of which this is a copy. To replace" + " that store, restore again with --replace --site "
-                    + quoted(site) + " while no primary is running");
-        }
-        if (there != null && isRestored() && supersedesTheSite(download, there)) {
-            return last;
-        }
-        rejectUnreplacedHistory(download, there);
-        Term next = terms.read(ticket().token() + 1);
-        throw ticket().owns(terms.read(ticket().token()))
-                ? takenOver(next == null || ticket().owns(next) ? last : next)
-                : cannotShip("it has another store, last shipped by " + last.holder());
+    /** Declares, before the first term, that no call is acknowledged before the site has it. */
+    void shipSynchronously() {
+        isSynchronous = true;
     }
 
-    /** Returns whether this is a copy of the store at the site, which no restore has declared its successor. */
-    private boolean isCopyOf(Term last, Download download, Manifest there) throws IOException {
-        Map<Long, Long> seen = ticket().seen();
-        if (isRestored() && (seen == null || seen.containsKey(there.history().id()))) {
-            return false;
-        }
-        Heartbeat beat = Heartbeat.latest(site, last.token());
-        return !copyId.equals(beat == null ? "" : beat.copyId()) && isSameStore(download, there);
-    }
-
-    /** Returns whether the site has this store, in a history that a restore has replaced with the store's own. */
-    private boolean supersedesTheSite(Download download, Manifest there) throws IOException {
-        // The ticket names the folder's former history, even if an interrupted restore has deleted the history files.
-        boolean wasInThisFolder = isRestored() && there.history().id() == ticket().history();
-        return (wasInThisFolder || history.supersedes(there.history())) && isSameStore(download, there);
-    }
-
-    /** Throws if this store was restored, and the site has it in a history that the restore has not replaced. */
-    private void rejectUnreplacedHistory(Download download, @Nullable Manifest there) throws IOException {
-        if (there != null && isRestored() && there.history().id() != history.id() && isSameStore(download, there)) {
-            throw new StoreFailedException(
-                    "The store in " + folder + " cannot be shipped to " + site + ": the site has history "
-                            + there.history() + ", which the restore of this store has not replaced. To abandon that"
-                            + " history, restore again with --replace --site " + quoted(site)
-                            + ". To continue with it, run: reknit takeover " + quoted(site) + " --to FOLDER",
-                    null);
-        }
-    }
-
-    private boolean isSameStore(Download download, Manifest there) throws IOException {
-        return StoreLayout.id(new ShippedFolder(download, there.files())) == StoreLayout.id(folder);
+    /** Sets, before the first term, the keys with which the journal at the site can be read. */
+    void useKeys(@Nullable KeyProvider provider) {
+        keys = provider;
     }
 
     // ---- Beginning a term
@@ -189,38 +159,51 @@ final class Tenure {
         }
         while (true) {
             Term last = check();
-            // An unmounted folder looks empty too, and anything written there would stay on the local disk.
-            if (last == null && hasShippedThere && site.read(REFILL) == null) {
-                throw new IOException(GONE);
-            }
             if (last != null) {
-                checkContinues(last);
-                if (mayBelongToAnotherProcess(last)) {
-                    checkIsAbandoned(last);
-                }
-                if (!ticket().owns(last)) {
-                    becomeSuccessor(last);
-                }
+                prepareToFollow(last);
             } else {
+                // An unmounted folder looks empty too, and anything written there would stay on the local disk.
+                if (hasShippedThere && site.read(REFILL) == null) {
+                    throw new IOException(GONE);
+                }
                 shipped(0, 0);
             }
-            // Record the claim before the term is written, so that the term is recognized as this store's after a
-            // crash.
-            long token = 1 + (last == null ? ticket().token() : last.token());
-            Term term = new Term(token, new SecureRandom().nextLong(), false, holder(folder), guard);
-            updateTicket(known ->
-                    (last == null || last.isLost() ? known : known.claiming(last.claim())).claiming(term.claim()));
+            Term term = claimTermAfter(last);
             if (terms.begin(term)) {
                 updateTicket(known -> known.holding(term, site, history));
                 if (last == null) {
                     site.delete(REFILL);
-                } else if (cut >= 0) {
+                } else if (replacesHistoryAtSite()) {
                     recordCut(term);
                 }
                 sendHeartbeat(term, /* isLast= */ false);
                 return term;
             }
         }
+    }
+
+    private void prepareToFollow(Term last) throws IOException {
+        checkContinues(last);
+        if (mayBelongToAnotherProcess(last)) {
+            checkIsAbandoned(last);
+        }
+        if (!ticket().owns(last)) {
+            becomeSuccessor(last);
+        }
+    }
+
+    /**
+     * Returns the next term, which the site does not have yet. Records its claim first, so that the term is recognized
+     * as this store's after a crash. The last term counts as this store's from now on too.
+     */
+    private Term claimTermAfter(@Nullable Term last) throws IOException {
+        long token = 1 + (last == null ? ticket().token() : last.token());
+        Term term = new Term(token, new SecureRandom().nextLong(), /* isTakeover= */ false, holder(folder), guard);
+        updateTicket(known -> {
+            Ticket withLast = last == null || last.isLost() ? known : known.claiming(last.claim());
+            return withLast.claiming(term.claim());
+        });
+        return term;
     }
 
     /** Makes a store that was restored to another folder the successor of the last holder, and of its backups. */
@@ -246,60 +229,131 @@ final class Tenure {
         }
     }
 
+    private boolean replacesHistoryAtSite() {
+        return cut >= 0;
+    }
+
+    // ---- Check 1: whose store the site has
+
+    /**
+     * Returns the last term at the site, or null if the site is empty. Throws if that term does not belong to this
+     * store.
+     */
+    @Nullable
+    Term check() throws IOException {
+        Term last = terms.last();
+        if (last == null || ticket().owns(last)) {
+            return last;
+        }
+        Download download = new Download(site, ObjectName.STORE);
+        Manifest there = isRestored() || isNew() ? download.newestIndex() : null;
+        if (there != null && isCopyOf(last, download, there)) {
+            throw refusals.copyOfShippedStore(last);
+        }
+        if (there != null && isRestored() && supersedesTheSite(download, there)) {
+            return last;
+        }
+        rejectUnreplacedHistory(download, there);
+        Term next = terms.read(ticket().token() + 1);
+        boolean hadTermThere = ticket().owns(terms.read(ticket().token()));
+        if (!hadTermThere) {
+            throw refusals.anotherStore(last);
+        }
+        throw takenOver(next == null || ticket().owns(next) ? last : next);
+    }
+
+    /** Returns whether this is a copy of the store at the site, which no restore has declared its successor. */
+    private boolean isCopyOf(Term last, Download download, Manifest there) throws IOException {
+        Map<Long, Long> seen = ticket().seen();
+        boolean hasRestoreSeenSite = isRestored()
+                && (seen == null || seen.containsKey(there.history().id()));
+        if (hasRestoreSeenSite) {
+            return false;
+        }
+        Heartbeat beat = Heartbeat.latest(site, last.token());
+        return !copyId.equals(beat == null ? "" : beat.copyId()) && isSameStore(download, there);
+    }
+
+    /** Returns whether the site has this store, in a history that a restore has replaced with the store's own. */
+    private boolean supersedesTheSite(Download download, Manifest there) throws IOException {
+        // The ticket names the folder's former history, even if an interrupted restore has deleted the history files.
+        boolean wasInThisFolder = isRestored() && there.history().id() == ticket().history();
+        return (wasInThisFolder || history.supersedes(there.history())) && isSameStore(download, there);
+    }
+
+    /** Throws if this store was restored, and the site has it in a history that the restore has not replaced. */
+    private void rejectUnreplacedHistory(Download download, @Nullable Manifest there) throws IOException {
+        if (there != null && isRestored() && there.history().id() != history.id() && isSameStore(download, there)) {
+            throw refusals.unreplacedHistory(there.history());
+        }
+    }
+
+    private boolean isSameStore(Download download, Manifest there) throws IOException {
+        return StoreLayout.id(new ShippedFolder(download, there.files())) == StoreLayout.id(folder);
+    }
+
+    // ---- Check 2: which records the site has
+
     /** Rejects this store if shipping it would remove data that the site has, unless a restore has asked for that. */
     private void checkContinues(Term last) throws IOException {
         Download download = new Download(site, ObjectName.STORE);
         Heartbeat beat = Heartbeat.read(site, last.token());
         Manifest there = download.latestIfWhole(reportedByTheUpload -> {});
+        // If the latest state is damaged, an index may still show its history, and the heartbeat its last position.
         Manifest index = there == null ? download.newestIndex() : there;
-        long position = Math.max(there == null ? 0 : there.position(), beat == null ? 0 : beat.position());
-        if (index != null && History.isUnknown(folder) && index.history().id() == ticket().history()) {
-            history = index.history();
-            history.saveIn(folder);
+        long siteEnd = Math.max(there == null ? 0 : there.position(), beat == null ? 0 : beat.position());
+        if (index != null) {
+            adoptHistoryIfUnknown(index);
         }
         // The last position up to which the journal at the site and this store's have the same history.
         long shared = index == null ? Long.MAX_VALUE : history.sharedWith(index.history());
-        cut = -1;
+        cut = NO_CUT;
+
         // A restored store replaces the history at the site, from the shared position on.
-        if (index == null ? isRestored() : supersedesTheSite(download, index)) {
-            rejectUnseenRecords(download, index, shared, position);
-            cut = Math.min(shared, position);
-            abandonedUpTo = position;
+        boolean isReplacement = index == null ? isRestored() : supersedesTheSite(download, index);
+        if (isReplacement) {
+            rejectUnseenRecords(download, index, shared, siteEnd);
+            cut = Math.min(shared, siteEnd);
+            abandonedUpTo = siteEnd;
             shipped(0, 0);
             return;
         }
+
         // Any other store must have everything that the site has.
-        if (position > Math.min(shared, ticket().resumedAt())) {
+        if (siteEnd > Math.min(shared, ticket().resumedAt())) {
             rejectUnreplacedHistory(download, index);
-            throw cannotShip("its journal goes up to position " + position + ", and this is an older copy, of position "
-                    + Math.min(shared, ticket().resumedAt()));
+            throw refusals.olderCopy(siteEnd, Math.min(shared, ticket().resumedAt()));
         }
         if (last.isLost() && there != null && !isSameStore(download, there)) {
-            throw cannotShip("it has another store");
+            throw refusals.anotherStoreOfUnknownHolder();
         }
-        if (there != null && there.position() < position) {
+        if (there != null && there.position() < siteEnd) {
             listener.siteDamage("the shipments after position " + there.position() + " are missing");
         }
-        shipped(position, there == null ? 0 : there.millis());
+        shipped(siteEnd, there == null ? 0 : there.millis());
+    }
+
+    /** Takes the history from the site if the folder's own is unknown, and the ticket names that of the site. */
+    private void adoptHistoryIfUnknown(Manifest index) throws IOException {
+        if (History.isUnknown(folder) && index.history().id() == ticket().history()) {
+            history = index.history();
+            history.saveIn(folder);
+        }
     }
 
     /** Throws if the site has records that the restored store lacks, and that its restore has not seen. */
-    private void rejectUnseenRecords(Download download, @Nullable Manifest there, long shared, long position) {
+    private void rejectUnseenRecords(Download download, @Nullable Manifest there, long shared, long siteEnd) {
         Map<Long, Long> seen = ticket().seen();
         if (seen == null || there == null) {
             return;
         }
         long known = Math.max(shared, seen.getOrDefault(there.history().id(), 0L));
-        if (position > known
-                && (there.position() < position
-                        || hasChangesAfter(known, new ShippedFolder(download, there.files())))) {
-            throw new StoreFailedException(
-                    "The store in " + folder + " cannot be shipped to " + site + ": the site has calls from position "
-                            + (known + 1) + " to " + position + ", which the restore of this store has not seen. To get"
-                            + " them, run: reknit takeover " + quoted(site)
-                            + " --to EMPTY_FOLDER. To abandon them, restore"
-                            + " again with --replace --site " + quoted(site),
-                    null);
+        if (siteEnd <= known) {
+            return;
+        }
+        // If the heartbeat is ahead of the shipped state, the last records cannot be inspected.
+        if (there.position() < siteEnd || hasChangesAfter(known, new ShippedFolder(download, there.files()))) {
+            throw refusals.unseenCalls(known + 1, siteEnd);
         }
     }
 
@@ -312,6 +366,8 @@ final class Tenure {
         }
     }
 
+    // ---- Check 3: whether the last holder is still running
+
     /**
      * Returns whether the last term may belong to a process that runs on a copy of this folder, since a copy has the
      * same ticket. The last holder is known to be gone if it used this very folder, which this process has locked, or
@@ -319,22 +375,25 @@ final class Tenure {
      */
     private boolean mayBelongToAnotherProcess(Term last) throws IOException {
         boolean isOwnAttempt = ticket().owns(last) && last.token() > ticket().token();
-        if (last.isTakeover() || isOwnAttempt || (guard.exists() && last.guard().exists())) {
+        boolean isExcludedByLease = guard.exists() && last.guard().exists();
+        if (last.isTakeover() || isOwnAttempt || isExcludedByLease) {
             return false;
         }
         Heartbeat beat = Heartbeat.read(site, last.token());
         if (beat != null) {
             return !beat.place().equals(place);
         }
+        // Without a heartbeat, only the description of the holder shows where it ran.
         boolean isHere = last.holder().startsWith(folder + " (")
                 && last.holder().contains(" on " + SharedFiles.thisHost() + ",");
-        return !isHere && (cut >= 0 || clock.instant().toEpochMilli() - shippedMillis < LONG_AGO.toMillis());
+        return !isHere
+                && (replacesHistoryAtSite() || clock.instant().toEpochMilli() - shippedMillis < LONG_AGO.toMillis());
     }
 
     /** Throws if the last holder is alive. Otherwise checks the site again, since it may have shipped meanwhile. */
     private void checkIsAbandoned(Term last) throws IOException {
         if (Heartbeat.isAlive(site, last.token(), clock, listener)) {
-            throw cannotShip("this is a copy of " + last.holder() + ", which is running and ships there");
+            throw refusals.copyOfRunningStore(last);
         }
         checkContinues(last);
     }
@@ -345,6 +404,10 @@ final class Tenure {
                         + Files.readAttributes(disk.path(), BasicFileAttributes.class)
                                 .fileKey() + " " + boot()
                 : folder.toString();
+    }
+
+    static String holder(Folder folder) {
+        return folder + " (" + SharedFiles.thisProcess() + ")";
     }
 
     /**
@@ -365,80 +428,6 @@ final class Tenure {
     }
 
     // ---- During a term
-
-    /** Records the position up to which the log has been shipped, for the next heartbeat. */
-    synchronized void shipped(long position, long millis) {
-        shippedPosition = position;
-        shippedMillis = millis;
-    }
-
-    /** Durably records that an erasure begins, so that it reaches the site even if the process ends first. */
-    synchronized void beginErasure() throws IOException {
-        if (!ticket.hasUnshippedErasure()) {
-            updateTicket(known -> known.withUnshippedErasure(true));
-        }
-        erasures++;
-    }
-
-    boolean hasUnshippedErasure() {
-        return ticket().hasUnshippedErasure();
-    }
-
-    /** Records that the site has a state after the given number of erasures, counted since the store was opened. */
-    synchronized void shippedErasures(long count) throws IOException {
-        if (ticket.hasUnshippedErasure() && count == erasures) {
-            updateTicket(known -> known.withUnshippedErasure(false));
-        }
-    }
-
-    /** Sends a heartbeat if the given term is still valid, and returns whether it is valid. */
-    boolean beat(Term term, boolean isLast) throws IOException {
-        boolean holds = terms.isLast(term) || (confirm(term) && term.equals(check()));
-        if (holds) {
-            sendHeartbeat(term, isLast);
-        }
-        return holds;
-    }
-
-    private void sendHeartbeat(Term term, boolean isLast) throws IOException {
-        boolean letsRunsResume = isSynchronous && hasWorkflowMark();
-        Heartbeat beat;
-        synchronized (this) {
-            beat = new Heartbeat(
-                    term,
-                    place,
-                    clock.instant().toEpochMilli(),
-                    heartbeat,
-                    shippedPosition,
-                    shippedMillis,
-                    isLast,
-                    letsRunsResume,
-                    copyId);
-        }
-        beat.send(site);
-    }
-
-    private boolean hasWorkflowMark() {
-        try {
-            return SmallFiles.read(folder, StoreLayout.WORKFLOWS) != null;
-        } catch (IOException unknown) {
-            return false;
-        }
-    }
-
-    /** Declares, before the first term, that no call is acknowledged before the site has it. */
-    void shipSynchronously() {
-        isSynchronous = true;
-    }
-
-    /** Sets, before the first term, the keys with which the journal at the site can be read. */
-    void useKeys(@Nullable KeyProvider provider) {
-        keys = provider;
-    }
-
-    static String holder(Folder folder) {
-        return folder + " (" + SharedFiles.thisProcess() + ")";
-    }
 
     /**
      * Returns whether a takeover is guaranteed to include everything shipped in the given term so far.
@@ -473,15 +462,7 @@ final class Tenure {
 
     /** Records in the ticket that another holder has displaced this store, and returns the exception. */
     private StoreFailedException takenOver(Term by) {
-        String why = "The store in " + folder + " rejects writes: " + by.holder()
-                + (by.isTakeover() ? " has taken over" : ", of which this is an older copy, has advanced")
-                + ", with token " + by.token()
-                + (by.isTakeover()
-                        ? ""
-                        : ". To return to this store, stop the other, back this one up, and restore that backup here with --replace --site "
-                                + quoted(site))
-                + ". Acknowledged calls that were not shipped stay in this store; list them: reknit stranded "
-                + quoted(folder) + " " + quoted(site);
+        String why = refusals.whyTakenOver(by);
         try {
             updateTicket(known -> known.ended(why));
             return new StoreFailedException(why, null);
@@ -490,16 +471,67 @@ final class Tenure {
         }
     }
 
-    private StoreFailedException cannotShip(String why) {
-        return new StoreFailedException(
-                "The store in " + folder + " cannot be shipped to " + site + ": " + why
-                        + ". Ship this one to an empty site, or continue with the store that is there: reknit takeover "
-                        + quoted(site) + " --to FOLDER",
-                null);
+    /** Sends a heartbeat if the given term is still valid, and returns whether it is valid. */
+    boolean beat(Term term, boolean isLast) throws IOException {
+        // One listing of the site usually suffices; only otherwise are the terms read.
+        boolean holds = terms.isLast(term) || (confirm(term) && term.equals(check()));
+        if (holds) {
+            sendHeartbeat(term, isLast);
+        }
+        return holds;
     }
 
-    private static String quoted(Object place) {
-        return OperatingSystem.shellArgument(place.toString());
+    private void sendHeartbeat(Term term, boolean isLast) throws IOException {
+        boolean letsRunsResume = isSynchronous && hasWorkflowMark();
+        Heartbeat beat;
+        synchronized (this) {
+            beat = new Heartbeat(
+                    term,
+                    place,
+                    clock.instant().toEpochMilli(),
+                    heartbeat,
+                    shippedPosition,
+                    shippedMillis,
+                    isLast,
+                    letsRunsResume,
+                    copyId);
+        }
+        beat.send(site);
+    }
+
+    private boolean hasWorkflowMark() {
+        try {
+            return SmallFiles.read(folder, StoreLayout.WORKFLOWS) != null;
+        } catch (IOException unknown) {
+            return false;
+        }
+    }
+
+    /** Records the position up to which the log has been shipped, for the next heartbeat. */
+    synchronized void shipped(long position, long millis) {
+        shippedPosition = position;
+        shippedMillis = millis;
+    }
+
+    // ---- The ticket
+
+    /** Durably records that an erasure begins, so that it reaches the site even if the process ends first. */
+    synchronized void beginErasure() throws IOException {
+        if (!ticket.hasUnshippedErasure()) {
+            updateTicket(known -> known.withUnshippedErasure(true));
+        }
+        erasures++;
+    }
+
+    boolean hasUnshippedErasure() {
+        return ticket().hasUnshippedErasure();
+    }
+
+    /** Records that the site has a state after the given number of erasures, counted since the store was opened. */
+    synchronized void shippedErasures(long count) throws IOException {
+        if (ticket.hasUnshippedErasure() && count == erasures) {
+            updateTicket(known -> known.withUnshippedErasure(false));
+        }
     }
 
     private synchronized Ticket ticket() {

@@ -23,21 +23,32 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one cargo to a site during one term. Bytes that the site has are not sent again, even after a restart, and a
- * local file replaces the site's copy only if its checksums hold. Not thread-safe.
+ * Writes one <i>cargo</i>, a store or a backup repository, to a site during one term. Bytes that the site has are not
+ * sent again, even after a restart, and a local file replaces the site's copy only if its checksums hold. Not
+ * thread-safe.
  *
- * <p>A shipment first passes its files through {@link #verify}. It then writes either an {@link #index}, which lists
- * all files, or a {@link #tail}, which adds their growth. At the site, a file is a list of {@linkplain Extent extents}:
- * ranges of bytes within objects, into which a {@link Bundler} packs the data.
+ * <p>At the site, a file is a list of {@linkplain Extent extents}: ranges of bytes within the site's <i>objects</i>,
+ * into which a {@link Bundler} packs the data. A {@code Part} describes a file to ship, by its size ({@code bytes}) and
+ * the end of its valid content ({@code end}). A shipment has two steps:
  *
- * <p>A <i>cargo</i> is a store or a backup repository. A <i>segment</i> is a file of the journal. A {@code Part}
- * describes a file to ship, by its size ({@code bytes}) and the end of its valid content ({@code end}).
+ * <ol>
+ *   <li>{@link #verify} compares the files with the extents that were sent. If a local file is damaged, the site's copy
+ *       is <i>substituted</i> for it. If a <i>segment</i>, a file of the journal, has lost records that the site has,
+ *       the site keeps them, so the later records are <i>shifted</i> to higher offsets there.
+ *   <li>It writes either an {@link #index}, which lists all files and begins a <i>generation</i>, or a {@link #tail},
+ *       which adds their growth to the current generation.
+ * </ol>
  */
 final class Upload {
+    /** The size up to which an index may send an extent again, only to merge it with the following bytes. */
     private static final int SMALL_EXTENT = 256 << 10;
+
+    /** An index is due after one tail for every {@code FILES_PER_TAIL} files, but within these bounds. */
     private static final int MIN_TAILS = 100;
+
     private static final int MAX_TAILS = 2_000;
     private static final int FILES_PER_TAIL = 5;
     private static final long TOLERATED_GARBAGE = 1 << 20;
@@ -79,6 +90,7 @@ final class Upload {
     /** Whether a file no longer begins with the bytes that were sent, which a tail cannot express. */
     private boolean isRewritten;
 
+    /** Whether records were erased since the last index, so that the site must drop them too. */
     private boolean followsErasure;
 
     /** Whether the site still has another history, in which the same names may stand for other files. */
@@ -100,6 +112,7 @@ final class Upload {
         this.listener = listener;
         download = new Download(site, cargo);
         List<ObjectName> existing = ObjectName.list(site, cargo);
+        // The last object of this term; number 0 if it has none yet.
         lastObjectName = existing.stream()
                 .filter(each -> each.token() == token)
                 .reduce(new ObjectName(cargo, token, 0, ObjectName.INDEX), (one, later) -> later);
@@ -172,6 +185,8 @@ final class Upload {
         return sent.getOrDefault(name, ShippedFile.EMPTY);
     }
 
+    // ---- Step 1: verifying the local files
+
     /**
      * Checks local files before they are shipped. The caller has verified the records of segments.
      *
@@ -193,25 +208,6 @@ final class Upload {
         return verified;
     }
 
-    private long shift(String name) {
-        return shifts.getOrDefault(name, 0L);
-    }
-
-    private StoreFiles.Part shifted(StoreFiles.Part part) {
-        return shifted(part, shift(part.name()));
-    }
-
-    private StoreFiles.Part shifted(StoreFiles.Part part, long shift) {
-        return shift == 0
-                ? part
-                : new StoreFiles.Part(part.name(), sent(part.name()).size(), part.end() + shift, part.next());
-    }
-
-    /** Returns whether the content of a file ends within its size, which a shift may prevent. */
-    private static boolean fits(StoreFiles.Part part) {
-        return part.end() <= part.bytes();
-    }
-
     /**
      * Verifies a local file, and compares it with the extents that were sent. If it is damaged, the site's copy is
      * substituted. If it differs, it is sent again, unless the site can keep the records that were lost locally.
@@ -219,12 +215,7 @@ final class Upload {
     private void compare(StoreFiles.Part part) throws IOException {
         String name = part.name();
         boolean wasShifted = shifts.remove(name) != null;
-        Flaw flaw;
-        try {
-            flaw = StoreLayout.verify(folder, name);
-        } catch (NoSuchFileException gone) {
-            flaw = Flaw.damaged(name, 0, "the file is missing");
-        }
+        Flaw flaw = findFlaw(name);
         if (flaw != null) {
             if (!names().contains(name)) {
                 throw new StoreCorruptException(folder.toString(), flaw);
@@ -235,30 +226,52 @@ final class Upload {
         substituted.remove(name);
         List<Extent> extents = sent(name).extents();
         try (DataFile file = folder.open(name)) {
-            long end = 0;
-            for (int i = 0; i < extents.size(); end += extents.get(i++).length()) {
-                if (end + extents.get(i).length() > part.end()
-                        || !extents.get(i).isIn(file, end)) {
-                    // The local file differs from this extent. Keep the site's records if possible, or else send the
-                    // file again: a segment from this extent on, any other file whole.
-                    long shift = bytesToKeep(part, file);
-                    if (shift > 0) {
-                        shifts.put(name, shift);
-                        if (!wasShifted) {
-                            listener.localDamage(name + " in " + folder + ": some records are lost");
-                        }
-                        return;
-                    }
-                    if (StoreLayout.isSegment(name)) {
-                        sent.put(name, new ShippedFile(part.bytes(), extents.subList(0, i)));
-                    } else {
-                        sent.remove(name);
-                    }
-                    isRewritten = true;
-                    return;
+            int matching = countMatching(extents, file, part.end());
+            if (matching == extents.size()) {
+                return;
+            }
+            long shift = bytesToKeep(part, file);
+            if (shift > 0) {
+                shifts.put(name, shift);
+                if (!wasShifted) {
+                    listener.localDamage(name + " in " + folder + ": some records are lost");
                 }
+            } else {
+                sendAgain(part, extents.subList(0, matching));
             }
         }
+    }
+
+    /** Verifies the checksums of a local file. Returns null if it is intact. */
+    private @Nullable Flaw findFlaw(String name) throws IOException {
+        try {
+            return StoreLayout.verify(folder, name);
+        } catch (NoSuchFileException gone) {
+            return Flaw.damaged(name, 0, "the file is missing");
+        }
+    }
+
+    /** Returns how many leading extents a local file has within its valid content. */
+    private static int countMatching(List<Extent> extents, DataFile file, long contentEnd) throws IOException {
+        long at = 0;
+        for (int i = 0; i < extents.size(); i++) {
+            Extent each = extents.get(i);
+            if (at + each.length() > contentEnd || !each.isIn(file, at)) {
+                return i;
+            }
+            at += each.length();
+        }
+        return extents.size();
+    }
+
+    /** Makes the next index send a file again: a segment after its matching extents, any other file whole. */
+    private void sendAgain(StoreFiles.Part part, List<Extent> matching) {
+        if (StoreLayout.isSegment(part.name())) {
+            sent.put(part.name(), new ShippedFile(part.bytes(), matching));
+        } else {
+            sent.remove(part.name());
+        }
+        isRewritten = true;
     }
 
     /**
@@ -278,10 +291,31 @@ final class Upload {
         }
     }
 
+    private long shift(String name) {
+        return shifts.getOrDefault(name, 0L);
+    }
+
+    private StoreFiles.Part shifted(StoreFiles.Part part) {
+        return shifted(part, shift(part.name()));
+    }
+
+    private StoreFiles.Part shifted(StoreFiles.Part part, long shift) {
+        return shift == 0
+                ? part
+                : new StoreFiles.Part(part.name(), sent(part.name()).size(), part.end() + shift, part.next());
+    }
+
+    /** Returns whether the content of a file ends within its size, which a shift may prevent. */
+    private static boolean fits(StoreFiles.Part part) {
+        return part.end() <= part.bytes();
+    }
+
+    // ---- Step 2: writing a tail or an index
+
     /** Returns whether tails have piled up, or cannot express the change. A large index is written less often. */
     boolean needsIndex() {
-        int mostTails = Math.min(MAX_TAILS, Math.max(MIN_TAILS, sent.size() / FILES_PER_TAIL));
-        return tails >= mostTails || garbageLeft <= 0 || isRewritten || followsErasure || !lost.isEmpty();
+        int maxTails = Math.min(MAX_TAILS, Math.max(MIN_TAILS, sent.size() / FILES_PER_TAIL));
+        return tails >= maxTails || garbageLeft <= 0 || isRewritten || followsErasure || !lost.isEmpty();
     }
 
     /**
@@ -330,6 +364,12 @@ final class Upload {
         check.run();
         objects = new ConcurrentHashMap<>(index.objects());
         write(lastObjectName.toString(), index.bytes());
+        continueFrom(index);
+        return new Generation(index, objects);
+    }
+
+    /** Resets the bookkeeping to an index that the site now has. */
+    private void continueFrom(Manifest index) {
         sent.clear();
         sent.putAll(index.files());
         compared.retainAll(sent.keySet());
@@ -343,7 +383,6 @@ final class Upload {
         isRewritten = false;
         isOfOtherHistory = false;
         followsErasure = false;
-        return new Generation(index, objects);
     }
 
     /**
@@ -382,29 +421,20 @@ final class Upload {
     private final class FilePlan {
         private final StoreFiles.Part part;
         private final Bundler bundler;
+        /** Each supplier may be called once the bundler has finished. */
         private final List<Supplier<Extent>> extents = new ArrayList<>();
         /** The adjacent bytes that will form the next extent. */
-        private final ByteArrayOutputStream run = new ByteArrayOutputStream();
+        private final ByteArrayOutputStream pending = new ByteArrayOutputStream();
 
         FilePlan(StoreFiles.Part part, Bundler bundler) {
             this.part = part;
             this.bundler = bundler;
         }
 
-        /**
-         * Plans the file's existing extents. A small extent is merged with the bytes that follow it if they are of
-         * comparable size, so that a segment consists of few extents.
-         */
+        /** Plans the file's existing extents. Those that must move, or are to be merged, are sent again. */
         FilePlan compacting(Predicate<Extent> mustMove) throws IOException {
             List<Extent> sentExtents = sent(part.name()).extents();
-            int firstMerged = sentExtents.size();
-            for (long followingBytes = part.end() - sent(part.name()).end(); firstMerged > 0; firstMerged--) {
-                Extent before = sentExtents.get(firstMerged - 1);
-                if (!mustMove.test(before) && before.length() > Math.min(4 * followingBytes, SMALL_EXTENT)) {
-                    break;
-                }
-                followingBytes += before.length();
-            }
+            int firstMerged = firstToMerge(sentExtents, mustMove);
             long at = 0;
             for (int i = 0; i < sentExtents.size(); i++) {
                 Extent each = sentExtents.get(i);
@@ -417,6 +447,24 @@ final class Upload {
                 at += each.length();
             }
             return this;
+        }
+
+        /**
+         * Returns the index from which the last extents are merged with the file's growth. A small extent is merged
+         * with the bytes that follow it if they are of comparable size, so that a segment consists of few extents.
+         */
+        private int firstToMerge(List<Extent> sentExtents, Predicate<Extent> mustMove) {
+            long followingBytes = part.end() - sent(part.name()).end();
+            int first = sentExtents.size();
+            while (first > 0) {
+                Extent before = sentExtents.get(first - 1);
+                if (!mustMove.test(before) && before.length() > Math.min(4 * followingBytes, SMALL_EXTENT)) {
+                    break;
+                }
+                followingBytes += before.length();
+                first--;
+            }
+            return first;
         }
 
         /**
@@ -445,16 +493,16 @@ final class Upload {
         }
 
         private void send(byte[] bytes) throws IOException {
-            if (run.size() + bytes.length > Bundler.LARGEST) {
+            if (pending.size() + bytes.length > Bundler.LARGEST) {
                 flushExtent();
             }
-            run.writeBytes(bytes);
+            pending.writeBytes(bytes);
         }
 
         private void flushExtent() throws IOException {
-            if (run.size() > 0) {
-                extents.add(bundler.add(run.toByteArray()));
-                run.reset();
+            if (pending.size() > 0) {
+                extents.add(bundler.add(pending.toByteArray()));
+                pending.reset();
             }
         }
     }
