@@ -28,16 +28,16 @@ import org.jspecify.annotations.Nullable;
  * shows a decided value that the function leaves unchanged, nothing is written, so processes waiting for a lease do not
  * interfere with its renewal. A change takes effect at most once, however often it is retried.
  *
+ * <p>A <i>register</i> is a named value that each member stores. The <i>epoch</i> numbers the memberships, a
+ * <i>place</i> is a member's address, and the <i>seeds</i> are the places that the user has named. A failed round
+ * throws a {@link Setback}, after which {@code Rounds.persist} tries again until the timeout.
+ *
  * <p>Never blocks. Safe for use by several threads.
  *
  * <ol>
  *   <li>Rystsov, "CASPaxos: Replicated State Machines without logs", arXiv:1802.07000, 2018
  *   <li>Lamport, "Paxos Made Simple", ACM SIGACT News 32(4), 2001
  * </ol>
- *
- * <p>A <i>register</i> is a named value that each member stores. The <i>epoch</i> numbers the memberships, a
- * <i>place</i> is a member's address, and the <i>seeds</i> are the places that the user has named. A failed round
- * throws a {@link Setback}, after which {@code Rounds.persist} tries again until the timeout.
  */
 final class Proposer {
     private final Rounds rounds;
@@ -98,18 +98,22 @@ final class Proposer {
      */
     private CompletableFuture<Outcome> enqueue(Operation operation) {
         long began = rounds.clock().nanoTime();
-        CompletableFuture<@Nullable Throwable> over = new CompletableFuture<>();
-        CompletableFuture<@Nullable Throwable> before = queueTails.put(operation.name, over);
+        CompletableFuture<@Nullable Throwable> ended = new CompletableFuture<>();
+        CompletableFuture<@Nullable Throwable> before = queueTails.put(operation.name, ended);
         Supplier<CompletableFuture<Outcome>> run =
                 () -> rounds.persist(began, () -> membership().thenCompose(operation::attempt));
-        CompletableFuture<Outcome> outcome = before == null
-                ? run.get()
-                : before.thenCompose(failure -> failure != null && rounds.isOverdue(began)
-                        ? CompletableFuture.failedFuture(failure)
-                        : run.get());
+        CompletableFuture<Outcome> outcome;
+        if (before == null) {
+            outcome = run.get();
+        } else {
+            // An operation whose time has run out in the queue shares the failure of the one before it.
+            outcome = before.thenCompose(failure ->
+                    failure != null && rounds.isOverdue(began) ? CompletableFuture.failedFuture(failure) : run.get());
+        }
         return outcome.whenComplete((done, failure) -> {
-            if (!queueTails.remove(operation.name, over)) {
-                var unused = rounds.scheduler().schedule(0, () -> over.complete(failure));
+            // If another operation has queued up behind this one, start it as a separate task.
+            if (!queueTails.remove(operation.name, ended)) {
+                var unused = rounds.scheduler().schedule(0, () -> ended.complete(failure));
             }
         });
     }
@@ -138,6 +142,7 @@ final class Proposer {
          */
         private boolean mustWrite;
 
+        /** The round of the last ballot that this operation has used. */
         private long round;
 
         Operation(String name, Change change) {
@@ -145,21 +150,27 @@ final class Proposer {
             this.change = change;
         }
 
+        /** Runs the read phase, and the other two phases unless nothing has to be written. */
         CompletableFuture<Outcome> attempt(Membership members) {
             return vote(new Request(Step.READ, members, name, Ballot.NONE, Value.NONE))
                     .thenCompose(votes -> {
                         Value value = latest(votes);
                         if (!mustWrite && isDecided(votes, members) && apply(value, votes) == null) {
-                            return CompletableFuture.completedFuture(new Outcome(false, value.bytes()));
+                            return CompletableFuture.completedFuture(new Outcome(/* changed= */ false, value.bytes()));
                         }
-                        for (Reply each : votes) {
-                            round = Math.max(round, each.register().promised().round());
-                        }
-                        Ballot ballot = new Ballot(
-                                members.epoch(), ++round, rounds.random().nextLong());
-                        return vote(new Request(Step.PREPARE, members, name, ballot, Value.NONE))
-                                .thenCompose(promises -> propose(members, ballot, promises));
+                        return prepare(members, votes);
                     });
+        }
+
+        /** Runs the prepare phase, with a ballot above all that the read has seen, and then the accept phase. */
+        private CompletableFuture<Outcome> prepare(Membership members, List<Reply> read) {
+            for (Reply each : read) {
+                round = Math.max(round, each.register().promised().round());
+            }
+            round++;
+            Ballot ballot = new Ballot(members.epoch(), round, rounds.random().nextLong());
+            return vote(new Request(Step.PREPARE, members, name, ballot, Value.NONE))
+                    .thenCompose(promises -> propose(members, ballot, promises));
         }
 
         /** Runs the accept phase. The change is applied, unless an earlier attempt has already taken effect. */

@@ -177,26 +177,31 @@ public final class Quorum implements AutoCloseable {
         List<Holder> holders = new ArrayList<>();
         for (String each : await(proposer.names())) {
             if (each.startsWith(LeaseRegisters.PREFIX) || each.startsWith(KeyedLeases.PREFIX)) {
-                AtomicLong age = new AtomicLong();
-                Proposer.Change look = (bytes, ageMillis) -> {
-                    age.set(ageMillis);
-                    return null;
-                };
-                byte[] content = await(proposer.change(each, look)).bytes();
-                if (each.startsWith(KeyedLeases.PREFIX)) {
-                    new KeyedLeases(content, age.get())
-                            .held()
-                            .forEach((name, held) -> holders.add(new Holder(name, held.token(), held.holder())));
-                    continue;
-                }
-                LeaseRegisters.Grant grant = LeaseRegisters.Grant.of(content);
-                if (grant.isHeld(age.get())) {
-                    holders.add(
-                            new Holder(each.substring(LeaseRegisters.PREFIX.length()), grant.token(), grant.holder()));
-                }
+                addHolders(each, holders);
             }
         }
         return holders;
+    }
+
+    /** Reads a register of one lease, or of several keyed ones, and adds the holders of those that are held. */
+    private void addHolders(String register, List<Holder> holders) {
+        AtomicLong age = new AtomicLong();
+        Proposer.Change noteAge = (bytes, ageMillis) -> {
+            age.set(ageMillis);
+            return null;
+        };
+        byte[] content = await(proposer.change(register, noteAge)).bytes();
+        if (register.startsWith(KeyedLeases.PREFIX)) {
+            new KeyedLeases(content, age.get())
+                    .held()
+                    .forEach((name, held) -> holders.add(new Holder(name, held.token(), held.holder())));
+        } else {
+            LeaseRegisters.Grant grant = LeaseRegisters.Grant.of(content);
+            if (grant.isHeld(age.get())) {
+                holders.add(
+                        new Holder(register.substring(LeaseRegisters.PREFIX.length()), grant.token(), grant.holder()));
+            }
+        }
     }
 
     /**
@@ -223,6 +228,7 @@ public final class Quorum implements AutoCloseable {
             members.add(new Member(place, reply.isGranted() ? null : reply.trouble()));
             votes.add(reply.roll().incarnation());
         });
+        // Ask again if the replies have revealed a newer membership.
         return proposer.known().equals(asked)
                 ? new Status(members, asked.isMajority(votes), asked.isJoint())
                 : status();

@@ -33,7 +33,10 @@ final class StoreNetwork implements Network, AutoCloseable {
     private final Map<String, Link> links = new ConcurrentHashMap<>();
     private final @Nullable ClassLoader loader;
     private final long timeoutNanos;
+
+    /** The number of the newest membership that a request has named. */
     private volatile long epoch;
+
     private volatile boolean closed;
 
     StoreNetwork(@Nullable ClassLoader loader, long timeoutNanos) {
@@ -128,7 +131,10 @@ final class StoreNetwork implements Network, AutoCloseable {
         private final ThreadPoolExecutor thread;
         private final MeterSet meters;
         private final AtomicBoolean available = new AtomicBoolean(true);
+
+        /** When the running request began; valid while {@link #busy} is set. */
         private volatile long askedNanos;
+
         private volatile boolean busy;
 
         Link(String place, MemberStore store) {
