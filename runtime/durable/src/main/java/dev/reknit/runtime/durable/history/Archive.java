@@ -17,8 +17,8 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.function.LongPredicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -68,20 +68,36 @@ public record Archive(
      * @param only the objects that are restored; null for all
      */
     public boolean lacksErasedRecords(Timeline timeline, @Nullable List<ObjectHistory.Recipe> only) {
-        LongPredicate isRestored = number -> only == null
-                || only.stream().anyMatch(each -> each.object().numbers().contains(number));
+        return hasLaterErasure(timeline, only) || hasErasureInLaterBranch(timeline.last());
+    }
+
+    /** Returns whether the journal shows the erasure of a restored object that may have existed at the moment. */
+    private boolean hasLaterErasure(Timeline timeline, @Nullable List<ObjectHistory.Recipe> only) {
         long last = timeline.last();
+        for (Map.Entry<Long, Long> each : timeline.erasures().entrySet()) {
+            long number = each.getKey(); // Also the position of the object's creation; 0 if it is unknown.
+            long removedAt = each.getValue();
+            boolean mayHaveExisted = number == 0 || (number <= last && removedAt > last);
+            if (removedAt > from() && mayHaveExisted && isRestored(number, only)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isRestored(long number, @Nullable List<ObjectHistory.Recipe> only) {
+        return only == null
+                || only.stream().anyMatch(each -> each.object().numbers().contains(number));
+    }
+
+    /**
+     * Returns whether records after the base are needed, and a branch that begins at or after the moment has inherited
+     * a journal from which records were erased.
+     */
+    private boolean hasErasureInLaterBranch(long last) {
         long inherited = moment.isTime() ? limit : last;
-        // The first test looks for a restored object that existed at the moment, and was erased later. A key is its id,
-        // which is the position of its creation, or 0 if unknown; a value is the position of its removal. The second
-        // test applies if records after the base are needed: it looks for a branch that begins at or after the moment,
-        // and has inherited a journal from which records were erased.
-        return timeline.erasures().entrySet().stream()
-                        .filter(each -> each.getValue() > from() && isRestored.test(each.getKey()))
-                        .anyMatch(each -> each.getKey() == 0 || (each.getKey() <= last && each.getValue() > last))
-                || (last > from()
-                        && history.branches().stream()
-                                .anyMatch(each -> each.lacksErased() && each.position() >= inherited));
+        return last > from()
+                && history.branches().stream().anyMatch(each -> each.lacksErased() && each.position() >= inherited);
     }
 
     /** Returns whether some of the files come from another copy than a backup. */

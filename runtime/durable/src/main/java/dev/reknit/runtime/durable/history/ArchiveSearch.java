@@ -78,7 +78,11 @@ public final class ArchiveSearch {
             long limit,
             Instant asOf,
             @Nullable Backup backup,
-            @Nullable JournalCopy copy) {}
+            @Nullable JournalCopy copy) {
+        Candidate limitedTo(long position, Instant time) {
+            return new Candidate(history, position, time, backup, copy);
+        }
+    }
 
     public ArchiveSearch(BackupRepository backups, String source, Moment moment, @Nullable KeyProvider keys) {
         this.backups = backups;
@@ -103,19 +107,8 @@ public final class ArchiveSearch {
         }
         others.forEach(this::correctStartTimes);
         List<CopyInfo> infos = others.stream().map(JournalCopy::info).toList();
-        List<Candidate> candidates =
-                candidates(historyName == null ? requireUnique(select(infos)) : named(historyName, infos), others);
-        List<Candidate> reaching = candidates.stream().filter(this::reaches).toList();
-        // The three steps of the class comment follow. Each applies only if nothing was found yet.
-        Archive found = ofBackups(reaching);
-        for (Candidate each : reaching) {
-            found = found == null && each.copy != null ? open(each) : found;
-        }
-        if (found == null && moment.isTime() && reaching.stream().allMatch(each -> each.backup == null)) {
-            for (Candidate each : furthestFirst(candidates)) {
-                found = found == null ? open(each) : found;
-            }
-        }
+        History selected = historyName == null ? requireUnique(select(infos)) : named(historyName, infos);
+        Archive found = openBest(candidates(selected, others));
         if (found == null) {
             throw Archive.nowhere(
                     backups, source, moment, "the journal between the preceding backup and that moment is incomplete");
@@ -128,6 +121,7 @@ public final class ArchiveSearch {
         if (!moment.isTime() || hasBegun(copy)) {
             return;
         }
+        // The ids of the copy's histories, by the position after which each begins.
         NavigableMap<Long, Long> ids = new TreeMap<>();
         copy.info().history().branches().forEach(each -> ids.put(each.position(), each.id()));
         try {
@@ -171,47 +165,12 @@ public final class ArchiveSearch {
                 .orElseThrow(() -> Archive.nowhere(backups, source, moment, "it has no history " + name));
     }
 
-    /**
-     * Throws if a backup shows that an earlier history may have gone on beyond the moment, as it does if the original
-     * keeps running after a restore to another folder.
-     */
-    private History requireUnique(History selected) {
-        Map<Long, Long> lastRecordByHistory = new HashMap<>();
-        for (Details each : moment.isTime() ? allBackups : List.<Details>of()) {
-            CopyInfo info = each.info();
-            Long before = lastRecordByHistory.put(info.history().id(), info.lastRecord());
-            // The backup must have records that the selected history lacks, and more than the previous backup of its
-            // own history. The backup that a restore makes of the store it replaces is no such evidence.
-            if (isEarlier(info.history(), selected)
-                    && !each.backup().isOfReplacedStore()
-                    && moment.isBehind(each.backup()) // The backup began after the moment.
-                    && !info.leadsTo(selected)
-                    && (before == null || before < info.lastRecord())) {
-                throw new StoreException(
-                        "Nothing was restored: two histories of " + source
-                                + " may have been in use at that time. Backup "
-                                + each.backup().number() + " continues history " + name(info.history()) + ", although "
-                                + name(selected) + " had begun. Choose one with --history.",
-                        null);
-            }
-        }
-        return selected;
-    }
-
     /** Returns the history that the moment belongs to. */
     private History select(List<CopyInfo> others) {
         List<CopyInfo> copies = Stream.concat(allBackups.stream().map(Details::info), others.stream())
                 .toList();
         if (!moment.isTime()) {
-            return Objects.requireNonNullElseGet(
-                    ofNamedBackup(),
-                    () -> latest(
-                            copies.stream()
-                                    .filter(each -> each.lastRecord() + 1 >= moment.position())
-                                    .map(CopyInfo::history)
-                                    .distinct()
-                                    .toList(),
-                            History::began));
+            return selectByPosition(copies);
         }
         List<History> begun = copies.stream()
                 .map(CopyInfo::history)
@@ -220,6 +179,19 @@ public final class ArchiveSearch {
                 .filter(each -> !began(each).isAfter(moment.time()))
                 .toList();
         return latest(begun, this::began);
+    }
+
+    private History selectByPosition(List<CopyInfo> copies) {
+        History named = ofNamedBackup();
+        if (named != null) {
+            return named;
+        }
+        List<History> reaching = copies.stream()
+                .filter(each -> each.lastRecord() + 1 >= moment.position())
+                .map(CopyInfo::history)
+                .distinct()
+                .toList();
+        return latest(reaching, History::began);
     }
 
     /** Returns the history that no other has replaced. Clocks decide only if there are several. */
@@ -232,12 +204,6 @@ public final class ArchiveSearch {
                 .orElse(History.ORIGINAL);
     }
 
-    /** Returns whether one history precedes another. Clocks decide only if neither has replaced the other. */
-    private static boolean isEarlier(History one, History other) {
-        return other.predecessors().contains(one.id())
-                || (!one.predecessors().contains(other.id()) && one.began().isBefore(other.began()));
-    }
-
     /** Returns the history of the backup whose end the moment is; null if there is no such backup. */
     private @Nullable History ofNamedBackup() {
         return allBackups.stream()
@@ -245,6 +211,48 @@ public final class ArchiveSearch {
                 .map(each -> each.info().history())
                 .findFirst()
                 .orElse(null);
+    }
+
+    /**
+     * Throws if a backup shows that an earlier history may have gone on beyond the moment, as it does if the original
+     * keeps running after a restore to another folder.
+     */
+    private History requireUnique(History selected) {
+        if (!moment.isTime()) {
+            return selected;
+        }
+        Map<Long, Long> lastRecordByHistory = new HashMap<>();
+        for (Details each : allBackups) {
+            CopyInfo info = each.info();
+            Long before = lastRecordByHistory.put(info.history().id(), info.lastRecord());
+            boolean hasGrown = before == null || before < info.lastRecord();
+            if (hasGrown && isOfRivalHistory(each, selected)) {
+                throw new StoreException(
+                        "Nothing was restored: two histories of " + source
+                                + " may have been in use at that time. Backup "
+                                + each.backup().number() + " continues history " + name(info.history()) + ", although "
+                                + name(selected) + " had begun. Choose one with --history.",
+                        null);
+            }
+        }
+        return selected;
+    }
+
+    /**
+     * Returns whether a backup of an earlier history began after the moment, and has records that the selected history
+     * lacks. The backup that a restore makes of the store it replaces is no such evidence.
+     */
+    private boolean isOfRivalHistory(Details backup, History selected) {
+        return isEarlier(backup.info().history(), selected)
+                && !backup.backup().isOfReplacedStore()
+                && moment.isBehind(backup.backup())
+                && !backup.info().leadsTo(selected);
+    }
+
+    /** Returns whether one history precedes another. Clocks decide only if neither has replaced the other. */
+    private static boolean isEarlier(History one, History other) {
+        return other.predecessors().contains(one.id())
+                || (!one.predecessors().contains(other.id()) && one.began().isBefore(other.began()));
     }
 
     // ---- selecting the source of the last records
@@ -284,15 +292,38 @@ public final class ArchiveSearch {
     private void addCandidate(List<Candidate> candidates, History selected, CopyInfo info, Candidate unlimited) {
         History.Branch branch = info.history().leaving(selected);
         if (branch != null) { // The copy is of a later history.
-            candidates.add(new Candidate(
-                    unlimited.history, branch.position(), branch.asOf(), unlimited.backup, unlimited.copy));
+            candidates.add(unlimited.limitedTo(branch.position(), branch.asOf()));
         } else if (info.history().id() == selected.id()) {
             candidates.add(unlimited);
         } else if (info.leadsTo(selected)) {
             // An ancestor says nothing about the calls after the selected history began.
             Instant asOf = Collections.min(List.of(unlimited.asOf, began(selected)));
-            candidates.add(new Candidate(unlimited.history, unlimited.limit, asOf, unlimited.backup, unlimited.copy));
+            candidates.add(unlimited.limitedTo(unlimited.limit, asOf));
         }
+    }
+
+    /** Tries the candidates in the order of the class comment. Returns null if the journal to each has a gap. */
+    private @Nullable Archive openBest(List<Candidate> candidates) throws IOException {
+        List<Candidate> reaching = candidates.stream().filter(this::reaches).toList();
+        Archive found = ofBackups(reaching);
+        if (found == null) {
+            found = openFirst(
+                    reaching.stream().filter(each -> each.copy != null).toList());
+        }
+        if (found == null && moment.isTime() && reaching.stream().allMatch(each -> each.backup == null)) {
+            found = openFirst(furthestFirst(candidates));
+        }
+        return found;
+    }
+
+    private @Nullable Archive openFirst(List<Candidate> candidates) throws IOException {
+        for (Candidate each : candidates) {
+            Archive opened = open(each);
+            if (opened != null) {
+                return opened;
+            }
+        }
+        return null;
     }
 
     private boolean reaches(Candidate end) {
@@ -333,10 +364,10 @@ public final class ArchiveSearch {
         StoreState state = end.copy == null
                 ? backups.findStore(source, moment::isBefore, Objects.requireNonNull(end.backup)::equals)
                 : continuedBy(end.copy);
-        return state == null
-                ? null
-                : Archive.of(state, moment, end.history, keys)
-                        .reaching(end.limit, reaches(end) ? Instant.MAX : end.asOf);
+        if (state == null) {
+            return null;
+        }
+        return Archive.of(state, moment, end.history, keys).reaching(end.limit, reaches(end) ? Instant.MAX : end.asOf);
     }
 
     /** Joins a copy to the backups that it continues; returns null if it is damaged, or continues none. */

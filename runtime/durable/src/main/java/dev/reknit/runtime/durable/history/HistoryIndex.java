@@ -81,7 +81,9 @@ final class HistoryIndex {
         }
     }
 
-    /** Indexes a record of the given size. Commands are only counted; they are read once it is known which are needed. */
+    /**
+     * Indexes a record of the given size. Commands are only counted; they are read once it is known which are needed.
+     */
     void note(JournalRecord record, int bytes, BasePacks packs) {
         noteContent(record, packs);
         if (record instanceof JournalRecord.OfObject ofObject) {
@@ -168,7 +170,7 @@ final class HistoryIndex {
                             /* last= */ 0,
                             base,
                             CheckpointStamp.of(record).isCopy(),
-                            /* counts= */ 0));
+                            /* committedAt= */ 0));
         }
         ObjectHistory.Logged first = part.isLast() ? incomplete.remove(part.object()) : null;
         if (first != null) {
@@ -182,18 +184,27 @@ final class HistoryIndex {
     /** Indexes an entry of the checkpoint directory, and joins the histories of an object that it shows as renamed. */
     private void noteEntry(
             long position, Identity identity, CheckpointDirectory.@Nullable Entry entry, BasePacks packs) {
-        for (String each : entry == null ? List.<String>of() : entry.formerNames()) {
-            // The former name may occur only in a pack, in which case it has no history yet.
-            ObjectHistory former = isIndexed.test(identity) && packs.mayHave(identity.named(each))
-                    ? register(identity.named(each), 0)
-                    : byName.get(identity.named(each));
-            if (former != null && former != byName.get(identity)) {
-                former.continueAs(register(identity, 0));
-                former.names().forEach(name -> byName.put(name, former));
-                former.numbers().forEach(number -> byNumber.put(number, former));
-            }
+        if (entry == null) {
+            register(identity, 0).entered(position, /* entry= */ null);
+            return;
         }
-        register(identity, entry == null ? 0 : entry.number()).entered(position, entry);
+        for (String each : entry.formerNames()) {
+            joinRenamed(identity.named(each), identity, packs);
+        }
+        register(identity, entry.number()).entered(position, entry);
+    }
+
+    /** Makes the history under a former identity that of the current one too. */
+    private void joinRenamed(Identity formerIdentity, Identity identity, BasePacks packs) {
+        // The former name may occur only in a pack, in which case it has no history yet.
+        ObjectHistory former = isIndexed.test(identity) && packs.mayHave(formerIdentity)
+                ? register(formerIdentity, 0)
+                : byName.get(formerIdentity);
+        if (former != null && former != byName.get(identity)) {
+            former.continueAs(register(identity, 0));
+            former.names().forEach(name -> byName.put(name, former));
+            former.numbers().forEach(number -> byNumber.put(number, former));
+        }
     }
 
     /** Returns the history of an object, which is created if necessary. A number of 0 means that none is known. */

@@ -81,9 +81,9 @@ public final class ObjectHistory {
      * also written to a checkpoint file.
      *
      * @param base the position of the state that it builds on; 0 if it is a full state
-     * @param counts the position of its commit; {@link Long#MAX_VALUE} while its transaction is undecided
+     * @param committedAt the position of its commit; {@link Long#MAX_VALUE} while its transaction is undecided
      */
-    public record Logged(long first, long last, long base, boolean isCopy, long counts) {}
+    public record Logged(long first, long last, long base, boolean isCopy, long committedAt) {}
 
     /**
      * The plan for rebuilding a state: a base, then logged states, then the commands after a position.
@@ -132,7 +132,7 @@ public final class ObjectHistory {
         }
 
         Recipe unknown() {
-            return new Recipe(object, base, logged, position, last, false, isCertain, exists);
+            return new Recipe(object, base, logged, position, last, /* isKnown= */ false, isCertain, exists);
         }
     }
 
@@ -218,9 +218,10 @@ public final class ObjectHistory {
 
     /** Notes that the record at {@code position} commits the logged state that ends at {@code checkpoint}. */
     void decided(long checkpoint, long position) {
-        Logged it = logged.get(checkpoint);
-        if (it != null) {
-            add(new Logged(it.first(), checkpoint, it.base(), false, Math.min(position, it.counts())));
+        Logged state = logged.get(checkpoint);
+        if (state != null) {
+            long committedAt = Math.min(position, state.committedAt());
+            add(new Logged(state.first(), checkpoint, state.base(), /* isCopy= */ false, committedAt));
         } else if (checkpoint != 0) {
             decisions = writable(decisions);
             decisions.putIfAbsent(checkpoint, position);
@@ -300,17 +301,24 @@ public final class ObjectHistory {
     @Nullable
     Recipe fromPack(PackedObject packed, long last, Predicate<Snapshot> includesFile) {
         long removedAt = lastRemovalUpTo(last);
-        // The pack's state may include an atomic call that was committed after the position of the pack.
-        Logged merged = logged.get(packed.floor()); // The last state that was merged into the pack.
-        long committed =
-                merged != null && packed.image() != null ? merged.counts() : decisions.getOrDefault(packed.floor(), 0L);
-        if (removedAt > packed.last() || last < Math.max(packed.last(), committed)) {
+        if (removedAt > packed.last() || last < Math.max(packed.last(), commitOf(packed))) {
             return null;
         }
         RecoveryRule.Base base = selectBase(packed, removedAt, last, includesFile);
         return base.isSufficient(() -> false)
                 ? recipe(base, /* hasBase= */ true, last, includesFile, /* recordsFrom= */ 0)
                 : null;
+    }
+
+    /**
+     * Returns the position at which the last state that was merged into a pack entry was committed, or 0. An atomic
+     * call may have been committed after the position of the pack.
+     */
+    private long commitOf(PackedObject packed) {
+        Logged merged = logged.get(packed.floor());
+        return merged != null && packed.image() != null
+                ? merged.committedAt()
+                : decisions.getOrDefault(packed.floor(), 0L);
     }
 
     /**
@@ -323,8 +331,9 @@ public final class ObjectHistory {
     Recipe fromLog(long last, Predicate<Snapshot> includesFile, long logFrom, long compacted) {
         long removedAt = lastRemovalUpTo(last);
         RecoveryRule.Base base = selectBase(/* packed= */ null, removedAt, last, includesFile);
-        boolean hasBase = base.isSufficient(() -> journalHasCreation(removedAt, logFrom))
-                && (!base.hasState() || base.position() >= Math.min(compacted, last));
+        boolean isSufficient = base.isSufficient(() -> journalHasCreation(removedAt, logFrom));
+        boolean lacksLaterRecords = base.hasState() && base.position() < Math.min(compacted, last);
+        boolean hasBase = isSufficient && !lacksLaterRecords;
         return recipe(base, hasBase, last, includesFile, logFrom);
     }
 
@@ -336,13 +345,12 @@ public final class ObjectHistory {
     private Recipe recipe(
             RecoveryRule.Base base, boolean hasBase, long last, Predicate<Snapshot> includesFile, long recordsFrom) {
         long removedAt = lastRemovalUpTo(last);
-        PackedObject packed = base.packed();
         long position = base.hasState() ? base.position() : removedAt;
         boolean isKnown = hasBase;
         long certainUntil = position; // Missing files up to here do not matter.
         List<Logged> used = new ArrayList<>();
         for (Logged each : logged.subMap(position, false, last, true).values()) {
-            if (each.first() < recordsFrom || each.counts() > last || !hasNoAbortedChanges(each.last(), last)) {
+            if (each.first() < recordsFrom || each.committedAt() > last || hasAbortedChanges(each.last(), last)) {
                 continue;
             }
             RecoveryRule.Step step = RecoveryRule.Step.of(each.base(), position);
@@ -358,23 +366,28 @@ public final class ObjectHistory {
         }
         // A declaration has no timestamp, and precedes the first call. So a declaration alone does not prove that the
         // object existed.
-        boolean exists = packed != null
+        boolean exists = base.packed() != null
                 || base.hasState()
                 || position > removedAt
-                || firstCommands.values().stream().anyMatch(each -> each >= removedAt && each <= last)
+                || hasCommandOrListedFile(removedAt, last, includesFile);
+        boolean isCertain = missesNoFile(newestFileOf(base), certainUntil, last, includesFile);
+        return new Recipe(this, base, used, position, last, isKnown, isCertain, exists);
+    }
+
+    private boolean hasCommandOrListedFile(long removedAt, long last, Predicate<Snapshot> includesFile) {
+        return firstCommands.values().stream().anyMatch(each -> each >= removedAt && each <= last)
                 || directoryEntries.subMap(removedAt, true, last, true).values().stream()
                         .anyMatch(each -> !isOfLaterFile(each, includesFile));
+    }
+
+    /** Returns the number of the newest checkpoint file that a base includes or supersedes; 0 if there is none. */
+    private static long newestFileOf(RecoveryRule.Base base) {
         StoredCheckpoint file = base.file();
-        long newestFile = file != null ? file.number() : packed == null ? 0 : packed.file();
-        return new Recipe(
-                this,
-                base,
-                used,
-                position,
-                last,
-                isKnown,
-                missesNoFile(newestFile, certainUntil, last, includesFile),
-                exists);
+        if (file != null) {
+            return file.number();
+        }
+        PackedObject packed = base.packed();
+        return packed == null ? 0 : packed.file();
     }
 
     /** Selects the base by the rule of recovery, among the pack and the files from the removal to {@code last}. */
@@ -388,7 +401,7 @@ public final class ObjectHistory {
                 packed,
                 each -> each.position() <= last
                         && includesFile.test(each.snapshot())
-                        && hasNoAbortedChanges(each.position(), last),
+                        && !hasAbortedChanges(each.position(), last),
                 any -> true);
     }
 
@@ -403,25 +416,27 @@ public final class ObjectHistory {
         return oldest != null && !includesFile.test(oldest.snapshot());
     }
 
-    /** Returns false if the state at a position includes a record that was cancelled later, up to {@code last}. */
-    private boolean hasNoAbortedChanges(long position, long last) {
+    /** Returns whether the state at a position includes a record that was cancelled later, up to {@code last}. */
+    private boolean hasAbortedChanges(long position, long last) {
         return aborted.headMap(position, true).values().stream()
-                .noneMatch(abortPosition -> abortPosition > position && abortPosition <= last);
+                .anyMatch(abortPosition -> abortPosition > position && abortPosition <= last);
     }
 
-    /**
-     * Returns whether the journal reaches back to the object's creation, so that no file is needed. It does if it has
-     * the preceding removal, or was never pruned. Otherwise it must have a creation record, and no sign of an older
-     * object: an earlier removal, or a first directory entry with a number whose creation is missing.
-     */
+    /** Returns whether the journal reaches back to the object's creation, so that no file is needed. */
     private boolean journalHasCreation(long removedAt, long logFrom) {
-        return removedAt > 0
-                || logFrom == 1
-                || (!creations.isEmpty()
-                        && removals.lower(creations.first()) == null
-                        && (directoryEntries.isEmpty()
-                                || creations.contains(
-                                        directoryEntries.firstEntry().getValue().number())));
+        boolean wasNeverPruned = logFrom == 1;
+        if (removedAt > 0 || wasNeverPruned) {
+            return true;
+        }
+        if (creations.isEmpty()) {
+            return false;
+        }
+        // The creation counts only if there is no sign of an older object: an earlier removal, or a first directory
+        // entry with a number whose creation is missing.
+        return removals.lower(creations.first()) == null
+                && (directoryEntries.isEmpty()
+                        || creations.contains(
+                                directoryEntries.firstEntry().getValue().number()));
     }
 
     /**
@@ -436,21 +451,21 @@ public final class ObjectHistory {
         for (Map.Entry<Long, CheckpointDirectory.Entry> each :
                 directoryEntries.subMap(after, false, last, true).entrySet()) {
             long number = each.getValue().newest();
+            if (number <= newest) {
+                continue; // The entry only repeats an earlier one, so that the journal can be pruned past that.
+            }
             StoredCheckpoint file = files.get(number);
-            // A new file is missed if it is gone or is not too late, and no copy was logged since the previous file.
-            if (number > newest
-                    && (file == null || includesFile.test(file.snapshot()))
-                    && logged.subMap(newestListedAt, each.getKey()).values().stream()
-                            .noneMatch(Logged::isCopy)) {
+            boolean isTooLate = file != null && !includesFile.test(file.snapshot());
+            if (!isTooLate && !hasCopyBetween(newestListedAt, each.getKey())) {
                 return false;
             }
-            // An entry without a newer file only repeats an earlier entry, so that the journal can be pruned past the
-            // earlier one.
-            if (number > newest) {
-                newest = number;
-                newestListedAt = each.getKey();
-            }
+            newest = number;
+            newestListedAt = each.getKey();
         }
         return true;
+    }
+
+    private boolean hasCopyBetween(long from, long before) {
+        return logged.subMap(from, before).values().stream().anyMatch(Logged::isCopy);
     }
 }

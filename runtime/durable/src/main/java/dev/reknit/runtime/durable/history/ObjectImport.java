@@ -91,14 +91,7 @@ public final class ObjectImport {
         }
         List<Identity> found;
         try (FolderStore store = FolderStore.open(folder, StoreFiles.settings(folder, keys))) {
-            // Each record overwrites the flag, so it is true only if the journal ends with this import's end mark.
-            AtomicBoolean isWritten = new AtomicBoolean();
-            store.read(
-                    Math.max(store.first(), begunAt),
-                    (position, type, data) -> isWritten.set(position > begunAt
-                            && JournalRecord.read(position, type, data) instanceof JournalRecord.Unit outcome
-                            && outcome.unit().method().equals(ENDS)));
-            if (!isWritten.get()) {
+            if (!endsWithThisImport(store)) {
                 return List.of();
             }
             found = currentTimeline(store).objects().stream()
@@ -112,6 +105,17 @@ public final class ObjectImport {
         }
         folder.finish();
         return found;
+    }
+
+    /** Returns whether the last record of the journal marks the interrupted import as complete. */
+    private boolean endsWithThisImport(Store store) {
+        AtomicBoolean isEndMark = new AtomicBoolean(); // Each record overwrites it.
+        store.read(
+                Math.max(store.first(), begunAt),
+                (position, type, data) -> isEndMark.set(position > begunAt
+                        && JournalRecord.read(position, type, data) instanceof JournalRecord.Unit outcome
+                        && outcome.unit().method().equals(ENDS)));
+        return isEndMark.get();
     }
 
     /**
@@ -131,20 +135,21 @@ public final class ObjectImport {
             if (!isNew) {
                 folder.begin(Math.max(1, store.durable()) + " " + task);
             }
-            // The first record names the existing objects, under their last numbers.
-            appendUnit(
-                    store,
-                    BEGINS,
-                    states.stream()
-                            .filter(each -> !isNew && !each.object().numbers().isEmpty())
-                            .map(each ->
-                                    new UnitRecord.Part(each.object().numbers().last(), 0))
-                            .toList());
+            appendUnit(store, BEGINS, isNew ? List.of() : existingObjects(states));
             states.forEach(each -> write(store, each));
             appendUnit(store, ENDS, List.of());
             deleteObsolete(store);
         }
         folder.finish();
+    }
+
+    /** Names the objects that the journal already has, under their last numbers. */
+    private static List<UnitRecord.Part> existingObjects(List<PastState> states) {
+        return states.stream()
+                .map(each -> each.object().numbers())
+                .filter(numbers -> !numbers.isEmpty())
+                .map(numbers -> new UnitRecord.Part(numbers.last(), /* position= */ 0))
+                .toList();
     }
 
     private String describeTask(Identity object) {
@@ -181,11 +186,16 @@ public final class ObjectImport {
         long number = journal.declared();
         CheckpointHeader old = state.header();
         if (old != null) {
-            writeCheckpoint(
-                    store,
-                    journal,
-                    new CheckpointHeader(identity, number, old.hash(), old.root(), 0, false, 0, 0),
-                    state);
+            CheckpointHeader header = new CheckpointHeader(
+                    identity,
+                    number,
+                    old.hash(),
+                    old.root(),
+                    /* base= */ 0,
+                    /* clean= */ false,
+                    /* failures= */ 0,
+                    /* runMillis= */ 0);
+            writeCheckpoint(store, journal, header, state);
         }
         long unused = appendCalls(store, journal, number, state);
     }
@@ -196,17 +206,17 @@ public final class ObjectImport {
         Map<Long, Long> newPositions = new HashMap<>();
         long[] last = {0};
         state.calls((position, type, data) -> {
-            if (!(JournalRecord.read(position, type, data) instanceof JournalRecord.Abort abort)) {
+            if (JournalRecord.read(position, type, data) instanceof JournalRecord.Abort abort) {
+                // An abort record has to name the new position of the command that it cancels.
+                Long call = newPositions.get(abort.target());
+                if (call != null) {
+                    last[0] = journal.abort(call);
+                }
+            } else {
                 data.position(Long.BYTES); // Skips the object's old number.
                 last[0] = store.append(
                         type, to -> copyRecord(type, data.duplicate(), identity, to.putLong(number)), Durability.ASYNC);
                 newPositions.put(position, last[0]);
-                return;
-            }
-            // An abort record has to name the new position of the command that it cancels.
-            Long call = newPositions.get(abort.target());
-            if (call != null) {
-                last[0] = journal.abort(call);
             }
         });
         return last[0];

@@ -81,6 +81,7 @@ public final class ObjectSalvage {
     public static Result run(Store store, Set<Identity> unrecoverable, Set<Identity> missingFiles) {
         ObjectSalvage salvage = new ObjectSalvage(store);
         List<ObjectHistory.Recipe> withCalls = new ArrayList<>();
+        // An object that only a pack has needs no check if its entry is a whole state without records.
         salvage.timeline
                 .identities(each -> !each.records().isEmpty() || !each.isSelfContained())
                 .forEachOrdered(each -> salvage.checkStates(
@@ -93,25 +94,32 @@ public final class ObjectSalvage {
     /** Decides whether to rewrite an object. Adds it to {@code withCalls} if its commands must be checked too. */
     private void checkStates(
             Identity identity, boolean isUnrecoverable, boolean missesFile, List<ObjectHistory.Recipe> withCalls) {
-        ObjectHistory.Recipe recipe = timeline.of(identity, timeline.last(), anyFile -> true);
-        ObjectHistory.Recipe usable = upToBreak(recipe, isUnrecoverable || missesFile);
+        ObjectHistory.Recipe recipe = recipeAt(identity, timeline.last());
+        boolean isSuspect = isUnrecoverable || missesFile;
+        ObjectHistory.Recipe usable = upToBreak(recipe, isSuspect);
         if (usable.last() < recipe.last()) {
             planRewrite(usable, "loses its changes from position " + (usable.last() + 1) + " to " + recipe.position());
         } else if (isUnrecoverable) {
             plannedStates.put(identity, recipe);
         }
-        if ((isUnrecoverable || missesFile) && !(recipe.isKnown() && recipe.isCertain())) {
+        if (isSuspect && !(recipe.isKnown() && recipe.isCertain())) {
             losses.putIfAbsent(
                     identity, "continues from an older checkpoint, and may lose changes that are not in the journal");
         }
-        // The object is lost if no saved state precedes the break, and the journal cannot rebuild it from its creation.
-        if (plannedStates.containsKey(identity)
-                && !usable.hasCheckpoint()
-                && !timeline.of(identity, usable.last(), anyFile -> true).isKnown()) {
+        if (plannedStates.containsKey(identity) && !canRebuild(identity, usable)) {
             plannedStates.put(identity, null);
         } else if (recipe.object().hasCalls() && isLostBetween(usable.position(), usable.last() + 1)) {
             withCalls.add(usable);
         }
+    }
+
+    /** Returns whether a saved state precedes the break, or the journal can rebuild the object from its creation. */
+    private boolean canRebuild(Identity identity, ObjectHistory.Recipe usable) {
+        return usable.hasCheckpoint() || recipeAt(identity, usable.last()).isKnown();
+    }
+
+    private ObjectHistory.Recipe recipeAt(Identity identity, long last) {
+        return timeline.of(identity, last, anyFile -> true);
     }
 
     /**
@@ -126,22 +134,23 @@ public final class ObjectSalvage {
             ObjectHistory.Logged each = recipe.logged().get(i);
             // Recovery skips a logged state whose base is missing, unless it is a commit. A commit is a single redo
             // record, or a logged checkpoint that takes effect through a later record.
-            boolean isCommit = each.first() == each.last() || each.counts() != each.last();
+            boolean isCommit = each.first() == each.last() || each.committedAt() != each.last();
             boolean isGap = RecoveryRule.Step.of(each.base(), reached) == RecoveryRule.Step.GAP;
             boolean missesRecords =
                     isLostBetween(each.first(), each.last()) || (isGap && isLostBetween(reached, each.base() + 1));
-            if (missesRecords || (isGap && (isCommit || isSuspect))) {
-                if (missesRecords) {
-                    validUpTo.put(recipe.object(), each.first() - 1);
-                }
-                // If the full state at the start is itself incomplete, fall back on the states before it.
-                return i == 0 && each.base() == 0
-                        ? upToBreak(
-                                timeline.of(recipe.object().identity(), each.first() - 1, anyFile -> true),
-                                /* isSuspect= */ true)
-                        : recipe.upTo(i, reached, each.first() - 1);
+            if (missesRecords) {
+                validUpTo.put(recipe.object(), each.first() - 1);
             }
-            reached = isGap ? reached : each.last();
+            if (missesRecords || (isGap && (isCommit || isSuspect))) {
+                // If the full state at the start is itself incomplete, fall back on the states before it.
+                if (i == 0 && each.base() == 0) {
+                    return upToBreak(recipeAt(recipe.object().identity(), each.first() - 1), /* isSuspect= */ true);
+                }
+                return recipe.upTo(i, reached, each.first() - 1);
+            }
+            if (!isGap) {
+                reached = each.last();
+            }
         }
         return recipe;
     }
@@ -206,23 +215,31 @@ public final class ObjectSalvage {
         }
         timeline.forEachTransaction(Collections.min(validUpTo.values()), (position, objects) -> {
             // A transaction is kept unless it follows the break of one of its objects.
-            if (objects.stream().noneMatch(each -> validUpTo.getOrDefault(each, UNBROKEN) < position)) {
+            if (objects.stream().noneMatch(each -> isBrokenBefore(each, position))) {
                 return;
             }
             for (ObjectHistory each : objects) {
                 // An object that was removed since stays removed.
-                if (validUpTo.getOrDefault(each, UNBROKEN) >= position && !each.isRemovedAfter(position)) {
-                    ObjectHistory.Recipe before = timeline.of(each.identity(), position - 1, anyFile -> true);
-                    if (before.isKnown()) {
-                        validUpTo.put(each, position - 1);
-                        planRewrite(
-                                before,
-                                "loses its changes from position " + position
-                                        + " on, where it shared a transaction that is lost");
-                    }
+                if (!isBrokenBefore(each, position) && !each.isRemovedAfter(position)) {
+                    rollBackBefore(each, position);
                 }
             }
         });
+    }
+
+    private boolean isBrokenBefore(ObjectHistory object, long position) {
+        return validUpTo.getOrDefault(object, UNBROKEN) < position;
+    }
+
+    /** Plans an object's state from before a transaction, if that state is known. */
+    private void rollBackBefore(ObjectHistory object, long position) {
+        ObjectHistory.Recipe before = recipeAt(object.identity(), position - 1);
+        if (before.isKnown()) {
+            validUpTo.put(object, position - 1);
+            planRewrite(
+                    before,
+                    "loses its changes from position " + position + " on, where it shared a transaction that is lost");
+        }
     }
 
     private Result write() {

@@ -135,7 +135,9 @@ public final class Timeline {
      * they returned, but their timestamps show when they began.
      */
     private void noteTime(long position, long millis) {
-        firstTimedPosition = millis == 0 ? firstTimedPosition : Math.min(firstTimedPosition, position);
+        if (millis != 0) {
+            firstTimedPosition = Math.min(firstTimedPosition, position);
+        }
         if (moment.isTime()
                 && position > backupEnd
                 && position <= last
@@ -212,17 +214,19 @@ public final class Timeline {
         // The packs of a backup precede the moment. Only the store's own packs have to be checked against the time.
         Instant time = backupFiles.isEmpty() && moment.isTime() ? moment.time() : Instant.MAX;
         Recipe recipe = recipe(object, until, time, includesFile);
-        // The moment may lie in the pruned part of the journal if it precedes the first remaining position or, for a
-        // time, the first remaining timestamp.
-        boolean isPruned = logFrom > 1 && until < (time.equals(Instant.MAX) ? logFrom - 1 : firstTimedPosition);
+        boolean hasNoSavedState = !recipe.hasCheckpoint() && recipe.base().packed() == null;
         // If the log is pruned, a creation record proves nothing: an earlier object with the same key may have been
         // removed.
-        return isPruned
-                        && packs.isAny()
-                        && !recipe.hasCheckpoint()
-                        && recipe.base().packed() == null
-                ? recipe.unknown()
-                : recipe;
+        return hasNoSavedState && mayBePruned(until, time) && packs.isAny() ? recipe.unknown() : recipe;
+    }
+
+    /**
+     * Returns whether a position may lie in the pruned part of the journal: it precedes the first remaining position
+     * or, unless {@code time} is {@link Instant#MAX}, the first remaining timestamp.
+     */
+    private boolean mayBePruned(long until, Instant time) {
+        long firstRemaining = time.equals(Instant.MAX) ? logFrom - 1 : firstTimedPosition;
+        return logFrom > 1 && until < firstRemaining;
     }
 
     /**
@@ -251,12 +255,13 @@ public final class Timeline {
         packed.read(0, JournalRecord.reader(record -> index.noteCarried(object, record)));
         // An entry with changes after the moment cannot be used, since merged changes cannot be separated. An older
         // file and the journal may still yield the state, if the records between them were not pruned.
-        Recipe recipe = Instant.ofEpochMilli(packed.millis()).isAfter(time)
-                ? null
-                : object.fromPack(packed, until, includesFile);
-        return recipe != null
-                ? recipe
-                : object.fromLog(until, includesFile, logFrom, /* compacted= */ Math.min(packed.last(), logFrom - 1));
+        if (!Instant.ofEpochMilli(packed.millis()).isAfter(time)) {
+            Recipe fromPack = object.fromPack(packed, until, includesFile);
+            if (fromPack != null) {
+                return fromPack;
+            }
+        }
+        return object.fromLog(until, includesFile, logFrom, /* compacted= */ Math.min(packed.last(), logFrom - 1));
     }
 
     /**
@@ -264,10 +269,12 @@ public final class Timeline {
      * at its position, and only the file's time shows whether those changes are included.
      */
     private boolean includesFile(Snapshot snapshot) {
-        return backupFiles.contains(Snapshot.file(snapshot.number()))
-                || (moment.time().equals(Instant.MAX)
-                        ? snapshot.position() < last
-                        : !snapshot.created().isAfter(moment.time()));
+        if (backupFiles.contains(Snapshot.file(snapshot.number()))) {
+            return true;
+        }
+        return moment.time().equals(Instant.MAX)
+                ? snapshot.position() < last
+                : !snapshot.created().isAfter(moment.time());
     }
 
     // ---- partners
