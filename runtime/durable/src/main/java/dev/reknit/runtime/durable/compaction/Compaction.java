@@ -99,7 +99,7 @@ final class Compaction {
     Packs write(int maxFileOwners, boolean mergesAll) {
         findChanged(maxFileOwners);
         int wanted = mergesAll ? oldPacks.all().size() : packsToMerge();
-        int earlierTasks = cleanup.size();
+        int earlierTasks = cleanup.size(); // A failed attempt must drop the tasks that it has added.
         while (true) {
             int merged = Math.min(wanted, intactPacks());
             try {
@@ -253,27 +253,33 @@ final class Compaction {
         PackCursor mergedCursor = new PackCursor(merged);
         PackEntry next = mergedCursor.next();
         for (Identity identity : changed) {
-            // Copy the unchanged entries that precede the object, then replace its own entry.
-            for (; next != null && Identity.ORDER.compare(next.identity(), identity) < 0; next = mergedCursor.next()) {
+            // Copy the unchanged entries that precede the object.
+            while (next != null && Identity.ORDER.compare(next.identity(), identity) < 0) {
                 writer.add(next);
+                next = mergedCursor.next();
             }
-            PackEntry oldEntry = next != null && next.identity().equals(identity) ? next : null;
-            next = oldEntry == null ? next : mergedCursor.next();
-            writer.add(
-                    formerNames.contains(identity)
-                            ? PackEntry.tombstone(identity)
-                            : newEntry(
-                                    identity,
-                                    index.source(
-                                            identity,
-                                            oldPacks,
-                                            any -> previousEntry(identity, oldEntry, baseCursor),
-                                            log)));
+            PackEntry oldEntry = null;
+            if (next != null && next.identity().equals(identity)) {
+                oldEntry = next;
+                next = mergedCursor.next();
+            }
+            writer.add(replacement(identity, oldEntry, baseCursor, log));
         }
-        for (; next != null; next = mergedCursor.next()) {
+        while (next != null) {
             writer.add(next);
+            next = mergedCursor.next();
         }
         writer.finish(names);
+    }
+
+    /** Returns the entry that replaces a changed object's entry in the merged packs, which may be null. */
+    private PackEntry replacement(
+            Identity identity, @Nullable PackEntry merged, PackCursor baseCursor, DirectAccess.LogRanges log) {
+        if (formerNames.contains(identity)) {
+            return PackEntry.tombstone(identity);
+        }
+        ObjectSource source = index.source(identity, oldPacks, any -> previousEntry(identity, merged, baseCursor), log);
+        return newEntry(identity, source);
     }
 
     /** Returns the entry that the new one builds on, from the merged packs or else the older ones; null for none. */
@@ -285,19 +291,23 @@ final class Compaction {
             PackEntry found = baseCursor.find(identity);
             return merged == null ? found : merged.over(found);
         } catch (StoreCorruptException damaged) {
-            // Substitute an empty entry if a later full state makes the unreadable one unnecessary. Otherwise use a
-            // continuation, which adds to the unreadable entry once that is repaired.
-            long number = index.log().numberOf(identity.name(), identity.key());
-            long packedUpTo = oldPacks.position();
-            if (isSavedWholeSince(identity, number, packedUpTo)) {
-                return new PackedObject(identity, number, packedUpTo, 0, packedUpTo, 0, 0, null, List.of(), true)
-                        .encode();
-            }
-            return merged != null
-                    ? merged
-                    : new PackedObject(identity, number, PackedObject.CONTINUES, 0, 0, 0, 0, null, List.of(), true)
-                            .encode();
+            return substituteForUnreadable(identity, merged);
         }
+    }
+
+    /**
+     * Returns an empty entry if a later full state makes an object's unreadable entry unnecessary. Otherwise returns a
+     * <i>continuation</i>, an entry that only adds records to the unreadable one, once that is repaired.
+     */
+    private PackEntry substituteForUnreadable(Identity identity, @Nullable PackEntry continuation) {
+        long number = index.log().numberOf(identity.name(), identity.key());
+        long packedUpTo = oldPacks.position();
+        if (isSavedWholeSince(identity, number, packedUpTo)) {
+            return PackedObject.withoutState(identity, number, packedUpTo).encode();
+        }
+        return continuation != null
+                ? continuation
+                : PackedObject.emptyContinuation(identity, number).encode();
     }
 
     /** Returns whether a whole state in the journal, or a file, makes the entry in the old packs unnecessary. */

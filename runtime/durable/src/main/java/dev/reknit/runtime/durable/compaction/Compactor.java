@@ -152,9 +152,10 @@ public final class Compactor implements StoreExtension {
      */
     private void requestIfJournalIsLarge() {
         long bytes = Objects.requireNonNull(access).logBytesFrom(neededFrom);
-        if (maxLogBytes != 0
+        boolean isLarge = maxLogBytes != 0
                 ? bytes > maxLogBytes
-                : bytes > DEFAULT_LOG_BYTES && bytes > store.checkpointIndex().bytes()) {
+                : bytes > DEFAULT_LOG_BYTES && bytes > store.checkpointIndex().bytes();
+        if (isLarge) {
             request();
         }
     }
@@ -201,11 +202,18 @@ public final class Compactor implements StoreExtension {
 
     /** Starts a compaction if the indexes take too much memory. */
     private void requestIfIndexIsLarge() {
-        if (isEnabled()
-                && (store.index().size() - lastIndexSize > maxChangedObjects
-                        || store.checkpointIndex().objects() > 2 * lastFileOwners + Compaction.MAX_FILE_OWNERS)) {
+        if (isEnabled() && (indexGrowth() > maxChangedObjects || hasManyFileOwners())) {
             request();
         }
+    }
+
+    /** Returns the number of objects that the journal's index has gained since the last attempt to compact. */
+    private int indexGrowth() {
+        return store.index().size() - lastIndexSize;
+    }
+
+    private boolean hasManyFileOwners() {
+        return store.checkpointIndex().objects() > 2 * lastFileOwners + Compaction.MAX_FILE_OWNERS;
     }
 
     /**
@@ -231,7 +239,7 @@ public final class Compactor implements StoreExtension {
 
     /** Returns whether the index has grown by twice the amount that triggers a compaction. */
     private boolean isBehind() {
-        return store.index().size() - lastIndexSize > 2 * maxChangedObjects;
+        return indexGrowth() > 2 * maxChangedObjects;
     }
 
     /** Submits a compaction to the checkpoint writer, unless one is pending or running. */
@@ -389,7 +397,10 @@ public final class Compactor implements StoreExtension {
     @Override
     public void checkErasable(Set<Identity> identities) {
         Packs packs = store.contents().leases().current();
-        for (Pack each : hasTraceOf(packs, identities) ? packs.all() : List.<Pack>of()) {
+        if (!hasTraceOf(packs, identities)) {
+            return;
+        }
+        for (Pack each : packs.all()) {
             if (!each.findDamagedBlocks().isEmpty()) {
                 store.context().reportDamagedPacks();
                 throw new StoreException(

@@ -94,6 +94,8 @@ public final class CheckpointDirectory {
         this.index = index;
     }
 
+    // ---- opening a store
+
     /** Applies the next record of the journal. */
     synchronized void read(JournalRecord record) {
         if (!(record instanceof JournalRecord.Directory)) {
@@ -116,65 +118,6 @@ public final class CheckpointDirectory {
         }
     }
 
-    /** Returns the deletions that the journal records and that have not completed. */
-    public synchronized List<Deleted> unfinished() {
-        return List.copyOf(unfinished);
-    }
-
-    /**
-     * Removes objects: appends one record with their tombstones, and drops them from this directory and the index.
-     *
-     * @param objects the objects, each with the numbers that it has in the log
-     * @param erases whether the bytes of the objects must be erased; after a crash, the erasure is done when the store
-     *     is next opened
-     * @return the position of the record, which may not be durable yet
-     */
-    public synchronized long giveUp(Store store, Map<Identity, Set<Long>> objects, boolean erases) {
-        long position = store.append(
-                RecordType.OBJECTS,
-                to -> objects.forEach((identity, numbers) -> DirectoryItem.putRemoval(to, identity, numbers, erases)),
-                Durability.ASYNC);
-        objects.forEach((identity, numbers) -> {
-            entries.remove(identity);
-            index.forget(identity.name(), identity.key(), numbers, position);
-            if (erases) {
-                unfinished.add(new Deleted(identity, List.copyOf(numbers), position));
-            }
-        });
-        return position;
-    }
-
-    /** Drops an entry that a pack has made obsolete, unless it has been replaced meanwhile. */
-    public synchronized void packed(Identity identity, Entry entry) {
-        entries.remove(identity, entry);
-    }
-
-    /** Appends all entries again, if any entry precedes the position up to which the log is about to be pruned. */
-    public synchronized void carryPast(Store store, long position) {
-        if (oldestPosition < position && !entries.isEmpty()) {
-            appendAllAgain(store);
-        }
-    }
-
-    /** Notes that the deletion of some objects is complete. */
-    public synchronized void finished(Collection<Identity> deleted) {
-        unfinished.removeIf(each -> deleted.contains(each.identity()));
-    }
-
-    /**
-     * Stores an entry. Data stored under the object's former names is reassigned to the object, unless a former name
-     * later gets its own entry again.
-     */
-    @GuardedBy("this")
-    private void put(Identity identity, Entry entry) {
-        if (!entry.hasSameNumberAndNames(entries.put(identity, entry))) {
-            for (String each : entry.formerNames()) {
-                entries.remove(identity.named(each));
-                index.renamed(each, identity.name(), identity.key(), entry.number());
-            }
-        }
-    }
-
     /**
      * Enters the checkpoint files that have no entry. A process may have crashed between a checkpoint and its entry,
      * and earlier versions did not record checkpoints.
@@ -185,11 +128,12 @@ public final class CheckpointDirectory {
             List<StoredCheckpoint> newestFirst = checkpointIndex.of(owner);
             Entry known = entries.get(owner);
             // The files of a renamed object belong to the entry of its new name.
-            if (known == null
+            boolean isUnlisted = known == null
                     ? !isFormerName(owner)
-                    : known.newest() < newestFirst.get(0).number()) {
-                // The object's id, from its oldest file. The condition above compares file numbers.
-                long number = newestFirst.get(newestFirst.size() - 1).header().number();
+                    : known.newest() < newestFirst.get(0).number();
+            if (isUnlisted) {
+                StoredCheckpoint oldest = newestFirst.get(newestFirst.size() - 1);
+                long number = oldest.header().number();
                 unlisted.put(owner, updatedEntry(known, number, newestFirst));
             }
         }
@@ -209,6 +153,8 @@ public final class CheckpointDirectory {
         }
         return false;
     }
+
+    // ---- entries
 
     /** Returns the entry of an object, or null if it never had a checkpoint. */
     public synchronized @Nullable Entry find(Identity identity) {
@@ -239,6 +185,21 @@ public final class CheckpointDirectory {
         return position;
     }
 
+    /**
+     * Stores an entry. Data stored under the object's former names is reassigned to the object, unless a former name
+     * later gets its own entry again.
+     */
+    @GuardedBy("this")
+    private void put(Identity identity, Entry entry) {
+        Entry replaced = entries.put(identity, entry);
+        if (!entry.hasSameNumberAndNames(replaced)) {
+            for (String each : entry.formerNames()) {
+                entries.remove(identity.named(each));
+                index.renamed(each, identity.name(), identity.key(), entry.number());
+            }
+        }
+    }
+
     /** Returns an entry for the given files, with the number and former names of the previous entry, if any. */
     private static Entry updatedEntry(@Nullable Entry before, long number, List<StoredCheckpoint> newestFirst) {
         return new Entry(
@@ -262,6 +223,36 @@ public final class CheckpointDirectory {
                 .toList();
     }
 
+    /** Drops an entry that a pack has made obsolete, unless it has been replaced meanwhile. */
+    public synchronized void packed(Identity identity, Entry entry) {
+        entries.remove(identity, entry);
+    }
+
+    // ---- removing objects
+
+    /**
+     * Removes objects: appends one record with their tombstones, and drops them from this directory and the index.
+     *
+     * @param objects the objects, each with the numbers that it has in the log
+     * @param erases whether the bytes of the objects must be erased; after a crash, the erasure is done when the store
+     *     is next opened
+     * @return the position of the record, which may not be durable yet
+     */
+    public synchronized long giveUp(Store store, Map<Identity, Set<Long>> objects, boolean erases) {
+        long position = store.append(
+                RecordType.OBJECTS,
+                to -> objects.forEach((identity, numbers) -> DirectoryItem.putRemoval(to, identity, numbers, erases)),
+                Durability.ASYNC);
+        objects.forEach((identity, numbers) -> {
+            entries.remove(identity);
+            index.forget(identity.name(), identity.key(), numbers, position);
+            if (erases) {
+                unfinished.add(new Deleted(identity, List.copyOf(numbers), position));
+            }
+        });
+        return position;
+    }
+
     /**
      * Appends a durable record for each lost object, so that it starts empty when it is next constructed. Unlike the
      * other {@code giveUp}, this changes nothing in memory: it takes effect when the journal is next read.
@@ -271,6 +262,18 @@ public final class CheckpointDirectory {
             long unused = store.append(RecordType.OBJECTS, to -> DirectoryItem.putReset(to, each), Durability.SYNC);
         }
     }
+
+    /** Returns the deletions that the journal records and that have not completed. */
+    public synchronized List<Deleted> unfinished() {
+        return List.copyOf(unfinished);
+    }
+
+    /** Notes that the deletion of some objects is complete. */
+    public synchronized void finished(Collection<Identity> deleted) {
+        unfinished.removeIf(each -> deleted.contains(each.identity()));
+    }
+
+    // ---- pruning the journal
 
     /**
      * Returns the position before which the journal may be pruned. If old entries would retain much of the journal,
@@ -284,6 +287,13 @@ public final class CheckpointDirectory {
             appendAllAgain(store);
         }
         return Math.min(needed, oldestPosition);
+    }
+
+    /** Appends all entries again, if any entry precedes the position up to which the log is about to be pruned. */
+    public synchronized void carryPast(Store store, long position) {
+        if (oldestPosition < position && !entries.isEmpty()) {
+            appendAllAgain(store);
+        }
     }
 
     @GuardedBy("this")
@@ -303,8 +313,9 @@ public final class CheckpointDirectory {
                 last = append(store, drain(record));
                 first = first == 0 ? last : first;
             }
-            // An entry that exceeds the limit gets a larger buffer.
-            record = next.length > record.remaining() ? ByteBuffer.allocate(next.length) : record;
+            if (next.length > record.remaining()) { // The entry alone exceeds the limit.
+                record = ByteBuffer.allocate(next.length);
+            }
             record.put(next);
         }
         last = append(store, drain(record));

@@ -131,12 +131,13 @@ public final class CheckpointIndex {
      */
     public synchronized long neededFrom(LogIndex index, long end) {
         long from = end;
-        long newest = 0;
+        long newestPosition = 0;
         Set<Long> checkpointed = new HashSet<>();
         for (List<StoredCheckpoint> each : byObject.values()) {
             StoredCheckpoint oldest = each.get(0);
-            newest = Math.max(newest, each.get(each.size() - 1).position());
-            LoggedObject logged = index.find(each.get(each.size() - 1).header().number());
+            StoredCheckpoint newest = each.get(each.size() - 1);
+            newestPosition = Math.max(newestPosition, newest.position());
+            LoggedObject logged = index.find(newest.header().number());
             if (logged != null) {
                 checkpointed.add(logged.number());
                 if (logged.last() > oldest.position()) {
@@ -150,6 +151,6 @@ public final class CheckpointIndex {
             }
         }
         // Verification would treat a journal that starts after all checkpoints as having lost segments.
-        return Math.min(from, newest + 1);
+        return Math.min(from, newestPosition + 1);
     }
 }

@@ -60,8 +60,11 @@ public final class FormerNameResolver {
      */
     public synchronized List<String> begin(Identity identity, List<String> formerNames) {
         List<String> known = linkedNames.get(identity);
-        if (known != null || formerNames.isEmpty()) {
-            return known == null ? List.of() : known;
+        if (known != null) {
+            return known;
+        }
+        if (formerNames.isEmpty()) {
+            return List.of();
         }
         List<Identity> found = new ArrayList<>();
         for (String each : names(identity, formerNames)) {
@@ -133,9 +136,17 @@ public final class FormerNameResolver {
         List<StoredCheckpoint> newestFirst = checkpointIndex.of(identity);
         long number = newestFirst.isEmpty() ? 0 : newestFirst.get(0).header().number();
         CheckpointDirectory.Entry entry = directory.find(identity);
-        long logged = number != 0 ? number : logIndex.numberOf(identity.name(), identity.key());
-        PackedObject packed = logged == 0 ? contents.packed(identity) : null;
-        return packed != null ? packed.number() : logged != 0 || entry == null ? logged : entry.number();
+        if (number == 0) {
+            number = logIndex.numberOf(identity.name(), identity.key());
+        }
+        if (number != 0) {
+            return number;
+        }
+        PackedObject packed = contents.packed(identity);
+        if (packed != null) {
+            return packed.number();
+        }
+        return entry == null ? 0 : entry.number();
     }
 
     /** Moves the found files and records to the object in the indexes, and returns all its former names. */
@@ -161,7 +172,9 @@ public final class FormerNameResolver {
     public synchronized CheckpointDirectory.@Nullable Entry entry(Identity identity) {
         CheckpointDirectory.Entry entry = directory.find(identity);
         for (String each : linkedNames.getOrDefault(identity, List.of())) {
-            entry = entry == null ? directory.find(identity.named(each)) : entry;
+            if (entry == null) {
+                entry = directory.find(identity.named(each));
+            }
         }
         return entry;
     }

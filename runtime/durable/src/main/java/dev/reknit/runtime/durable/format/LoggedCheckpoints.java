@@ -117,10 +117,15 @@ public final class LoggedCheckpoints implements RecordReader {
 
     private void readCommit(long at, CommitRecord commit, LoggedObject logged) {
         for (CommitRecord.Section each : commit.sections()) {
-            if (each.object() == logged.number() && each.isInline()) {
+            if (each.object() != logged.number()) {
+                continue;
+            }
+            if (each.isInline()) {
                 take(LoggedState.of(at, each), /* isCommit= */ true);
             }
-            calls += each.object() == logged.number() && commit.isOfCall() && gap == 0 ? 1 : 0;
+            if (commit.isOfCall() && gap == 0) {
+                calls++;
+            }
         }
     }
 
@@ -148,9 +153,10 @@ public final class LoggedCheckpoints implements RecordReader {
         long at = next.position();
         // After a state at position 0, the base 0 is ambiguous. A record that refers to objects which it does not
         // contain cannot be a whole state, so it is a change of that state.
-        RecoveryRule.Step step = basePrecedesJournal && position == 0 && next.base() == 0 && !next.isSelfContained()
-                ? RecoveryRule.Step.APPLY
-                : RecoveryRule.Step.of(next.base(), position);
+        boolean changesStateAtZero =
+                basePrecedesJournal && position == 0 && next.base() == 0 && !next.isSelfContained();
+        RecoveryRule.Step step =
+                changesStateAtZero ? RecoveryRule.Step.APPLY : RecoveryRule.Step.of(next.base(), position);
         if (step == RecoveryRule.Step.REPLACE) {
             restart.run();
             wholeAt = at;
@@ -173,7 +179,9 @@ public final class LoggedCheckpoints implements RecordReader {
 
     private void applyRecord(int type, byte[] record) {
         bytes += record.length;
-        wholeBytes += position == wholeAt ? record.length : 0;
+        if (position == wholeAt) {
+            wholeBytes += record.length;
+        }
         state.take(type, record);
     }
 

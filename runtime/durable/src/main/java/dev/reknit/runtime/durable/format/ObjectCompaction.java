@@ -91,7 +91,7 @@ public final class ObjectCompaction {
 
     /** Skips damaged files, as recovery does, so that the records which replace them are not discarded. */
     public ObjectCompaction fromIntactFiles() {
-        long floor = previous == null ? 0 : previous.floor();
+        long floor = previousFloor();
         base = source.base(files -> files.get(files.size() - 1).position() <= floor || source.isIntact(files));
         return this;
     }
@@ -104,15 +104,13 @@ public final class ObjectCompaction {
      * @param copiesFile whether to copy a checkpoint file into an image even if no record follows the file
      */
     public PackedObject run(long maxFileBytes, boolean copiesFile) {
-        // Such an entry only adds records to one in an older pack, so it has no state to merge them into.
         if (previous != null && previous.floor() == PackedObject.CONTINUES) {
-            source.read(
-                    0, until, (position, type, data) -> carry(JournalRecord.read(position, type, data), type, data));
-            return entry(PackedObject.CONTINUES, 0, /* image= */ null, /* hasMessages= */ true);
+            // Such an entry only adds records to one in an older pack, so it has no state to merge them into.
+            carryAllAfter(0);
+            return entry(PackedObject.CONTINUES, /* file= */ 0, /* image= */ null, /* hasMessages= */ true);
         }
-        // Measure the base, and merge if it is small enough and there is something to merge or to copy.
         StoredCheckpoint file = base.file();
-        long start = file != null ? file.position() : previous == null ? 0 : previous.floor();
+        long start = file != null ? file.position() : previousFloor(); // The position of the base.
         long fileBytes = 0;
         for (StoredCheckpoint each : base.files()) {
             fileBytes += each.snapshot().bytes();
@@ -120,7 +118,8 @@ public final class ObjectCompaction {
                     Math.max(lastChangeMillis, each.snapshot().created().toEpochMilli());
         }
         boolean hasChanges = logged != null && logged.lastCheckpoint() > start;
-        if (fileBytes <= maxFileBytes && start <= until && (hasChanges || (copiesFile && file != null))) {
+        boolean needsImage = hasChanges || (copiesFile && file != null);
+        if (needsImage && fileBytes <= maxFileBytes && start <= until) {
             try {
                 PackedObject merged = tryMerge(file, start, copiesFile);
                 if (merged != null) {
@@ -130,20 +129,25 @@ public final class ObjectCompaction {
                 // Carrying the records loses nothing, so the object recovers if an intact copy of its file is restored.
             }
         }
-        // Otherwise keep the base, and carry all records after it.
+        return keepBase(file, start);
+    }
+
+    /** Returns an entry that leaves the base as it is, and carries all records after it. */
+    private PackedObject keepBase(@Nullable StoredCheckpoint file, long start) {
         clearCarried();
+        carryAllAfter(start);
+        if (file != null) {
+            return entry(Math.min(start, lastPosition()), previousFile(), /* image= */ null, /* hasMessages= */ true);
+        }
+        if (previous == null) {
+            return entry(/* floor= */ 0, /* file= */ 0, /* image= */ null, /* hasMessages= */ true);
+        }
+        return entry(start, previous.file(), previous.image(), previous.mayHaveMessages());
+    }
+
+    private void carryAllAfter(long start) {
         source.read(
                 start, until, (position, type, data) -> carry(JournalRecord.read(position, type, data), type, data));
-        if (file != null) {
-            return entry(
-                    Math.min(start, lastPosition()),
-                    previous == null ? 0 : previous.file(),
-                    /* image= */ null,
-                    /* hasMessages= */ true);
-        }
-        return previous == null
-                ? entry(0, 0, /* image= */ null, /* hasMessages= */ true)
-                : entry(start, previous.file(), previous.image(), previous.mayHaveMessages());
     }
 
     /** Merges the object's records into a new entry. Returns null if no record can be merged. */
@@ -157,8 +161,9 @@ public final class ObjectCompaction {
         LoggedCheckpoints changes = new LoggedCheckpoints(
                 logged, base, () -> graph = new GraphMerge(), (type, bytes) -> graph.record(type, bytes));
         // Reading starts at the last whole state, if that is within the range, since it replaces all earlier records.
-        long image = logged == null ? 0 : logged.lastImage();
-        source.read(image <= until ? Math.max(start, image - 1) : start, until, (position, type, data) -> {
+        long lastWholeAt = logged == null ? 0 : logged.lastImage();
+        long after = lastWholeAt <= until ? Math.max(start, lastWholeAt - 1) : start;
+        source.read(after, until, (position, type, data) -> {
             JournalRecord record = JournalRecord.read(position, type, data);
             changes.read(record);
             if (changes.position() == position) { // The record was merged, and replaces those carried before it.
@@ -168,10 +173,13 @@ public final class ObjectCompaction {
                 carry(record, type, data);
             }
         });
-        if (changes.gap() == 0 && changes.isAny()) {
+        if (changes.gap() != 0) {
+            return null;
+        }
+        if (changes.isAny()) {
             return imageEntry(changes.position(), changes.root(), changes.hash());
         }
-        return changes.gap() == 0 && file != null && copiesFile
+        return file != null && copiesFile
                 ? imageEntry(start, file.header().root(), file.header().hash())
                 : null;
     }
@@ -182,7 +190,7 @@ public final class ObjectCompaction {
         if (!isPassive || carriesChanges()) {
             graph.keepAll(); // A later record may refer to a part that is unreachable now.
         }
-        long superseded = previous == null ? 0 : previous.file();
+        long superseded = previousFile();
         for (StoredCheckpoint each : source.files()) {
             if (each.position() < position || base.files().contains(each)) {
                 superseded = Math.max(superseded, each.number());
@@ -218,6 +226,14 @@ public final class ObjectCompaction {
                 hasMessages || carriesChanges());
     }
 
+    private long previousFloor() {
+        return previous == null ? 0 : previous.floor();
+    }
+
+    private long previousFile() {
+        return previous == null ? 0 : previous.file();
+    }
+
     private long lastPosition() {
         return Math.max(previous == null ? 0 : previous.last(), logged == null ? 0 : logged.lastUpTo(until));
     }
@@ -246,7 +262,9 @@ public final class ObjectCompaction {
                     ByteBuffer.allocate(data.remaining()).put(data.duplicate()).flip());
         }
         if (record instanceof JournalRecord.CheckpointPart part) {
-            checkpointStart = part.part().isFirst() ? position : checkpointStart;
+            if (part.part().isFirst()) {
+                checkpointStart = position;
+            }
             if (logged != null && logged.isUndecided(position)) { // Its atomic call has failed: drop the checkpoint.
                 carried.removeIf(each -> each.type() == type && each.position() >= checkpointStart);
             }

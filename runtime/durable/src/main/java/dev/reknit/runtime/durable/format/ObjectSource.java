@@ -44,9 +44,7 @@ public final class ObjectSource implements RecordSource {
         this.packedUpTo = packedUpTo;
         this.ranges = ranges;
         LogIndex log = index.log();
-        long storedId = packed != null && packed.number() != 0
-                ? packed.number()
-                : files.isEmpty() ? 0 : files.get(0).header().number();
+        long storedId = storedId(packed, files);
         LoggedObject found = log.find(storedId);
         if (packed != null && !packed.records().isEmpty()) {
             // Adds the records that compaction has copied into the pack unmerged to the object's index.
@@ -56,6 +54,14 @@ public final class ObjectSource implements RecordSource {
         // Earlier versions gave an object another id if all its records had been pruned.
         this.logged = found != null ? found : index.resolver().logged(identity);
         this.number = logged == null ? storedId : logged.number();
+    }
+
+    /** Returns the object's id in the journal according to its pack entry, or else its newest file; otherwise 0. */
+    private static long storedId(@Nullable PackedObject packed, List<StoredCheckpoint> files) {
+        if (packed != null && packed.number() != 0) {
+            return packed.number();
+        }
+        return files.isEmpty() ? 0 : files.get(0).header().number();
     }
 
     /** Returns all checkpoint files, newest first. */

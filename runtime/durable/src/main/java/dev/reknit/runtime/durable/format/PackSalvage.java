@@ -65,24 +65,13 @@ public final class PackSalvage {
         this.index = index;
         this.keepsOlder = keepsOlder;
         Packs packs = index.leases().current();
-        // Find the files that may be packs, by number.
-        Map<Long, Snapshot> files = new HashMap<>();
-        index.store().snapshots().forEach(each -> files.put(each.number(), each));
-        // A checkpoint may have reused the number of a missing pack.
-        index.files().owners().forEach(owner -> index.files().of(owner).forEach(each -> files.remove(each.number())));
+        Map<Long, Snapshot> files = possiblePacks();
         position = packs.position();
-        // This is the file number of the newest pack if that was not found, and otherwise 0. If the file exists, its
-        // head is damaged, so the packs that it builds on are unknown.
-        long newest = index.finder().missingNewest();
-        if (newest != 0) {
-            Snapshot withDamagedHead = files.get(newest);
-            position = withDamagedHead == null ? index.store().first() - 1 : withDamagedHead.position();
-            addLayer(newest, withDamagedHead);
-            if (withDamagedHead != null) {
-                layers.add(PackRemains.missing("any pack that " + Snapshot.file(newest) + " builds on"));
-            }
+        // The layers, newest first: a newest pack that was not found, the tombstones, and the known packs.
+        long missingNewest = index.finder().missingNewest();
+        if (missingNewest != 0) {
+            addMissingNewest(missingNewest, files.get(missingNewest));
         }
-        // Add the tombstones, then the known packs.
         Snapshot copy = packs.tombstones();
         tombstoneLayer = copy == null ? null : PackRemains.of(Objects.requireNonNull(index.access()), copy);
         if (copy != null) {
@@ -90,7 +79,40 @@ public final class PackSalvage {
             replaced.add(copy);
         }
         index.finder().numbers().forEach(each -> addLayer(each, files.get(each)));
-        // Collect the objects that have data elsewhere.
+        findObjectsOutsidePacks();
+    }
+
+    /** Returns the files that are not known to be checkpoints, by number. */
+    private Map<Long, Snapshot> possiblePacks() {
+        Map<Long, Snapshot> files = new HashMap<>();
+        index.store().snapshots().forEach(each -> files.put(each.number(), each));
+        // A checkpoint may have reused the number of a missing pack.
+        index.files().owners().forEach(owner -> index.files().of(owner).forEach(each -> files.remove(each.number())));
+        return files;
+    }
+
+    /**
+     * Adds the layer of a newest pack that was not found. If its file exists, the head is damaged, so the packs that it
+     * builds on are unknown.
+     */
+    private void addMissingNewest(long number, @Nullable Snapshot withDamagedHead) {
+        position = withDamagedHead == null ? index.store().first() - 1 : withDamagedHead.position();
+        addLayer(number, withDamagedHead);
+        if (withDamagedHead != null) {
+            layers.add(PackRemains.missing("any pack that " + Snapshot.file(number) + " builds on"));
+        }
+    }
+
+    private void addLayer(long number, @Nullable Snapshot file) {
+        if (file == null) {
+            layers.add(PackRemains.missing(Snapshot.file(number)));
+        } else {
+            layers.add(PackRemains.of(Objects.requireNonNull(index.access()), file));
+            replaced.add(file);
+        }
+    }
+
+    private void findObjectsOutsidePacks() {
         outsidePacks.addAll(index.files().owners());
         outsidePacks.addAll(index.directory().all().keySet());
         index.log().names((name, key) -> {
@@ -108,15 +130,6 @@ public final class PackSalvage {
                         .map(Snapshot::number)
                         .toList()
                         .containsAll(index.finder().numbers());
-    }
-
-    private void addLayer(long number, @Nullable Snapshot file) {
-        if (file == null) {
-            layers.add(PackRemains.missing(Snapshot.file(number)));
-        } else {
-            layers.add(PackRemains.of(Objects.requireNonNull(index.access()), file));
-            replaced.add(file);
-        }
     }
 
     /** Returns the position of the new pack. */
@@ -177,12 +190,11 @@ public final class PackSalvage {
     /** Merges the sorted layers, and passes on one entry for each object, in the order of identities. */
     private void merge(Consumer<PackEntry> to, Consumer<Identity> uncertain) {
         List<Supplier<@Nullable PackEntry>> cursors = new ArrayList<>();
-        List<@Nullable PackEntry> heads = new ArrayList<>();
+        List<@Nullable PackEntry> heads = new ArrayList<>(); // The next entry of each layer.
         layers.forEach(each -> cursors.add(each.entries()));
         cursors.forEach(each -> heads.add(each.get()));
-        for (Identity each = nextIdentity(new Identity("", null), heads);
-                each != null;
-                each = nextIdentity(each, heads)) {
+        Identity each = nextIdentity(new Identity("", null), heads);
+        while (each != null) {
             PackEntry newest = null;
             boolean mayBeOutdated = false;
             for (int i = 0; i < layers.size(); i++) {
@@ -196,6 +208,7 @@ public final class PackSalvage {
             }
             PackEntry found = newest == null ? PackEntry.tombstone(each) : newest.over(null);
             to.accept(mayBeOutdated ? resolveOutdated(found, uncertain) : found);
+            each = nextIdentity(each, heads);
         }
     }
 
@@ -223,15 +236,15 @@ public final class PackSalvage {
         Identity identity = older.identity();
         ObjectSource source = index.source(identity, new Packs(List.of(), position));
         boolean isOutside = outsidePacks.contains(identity);
-        // No packed state is needed if the object was removed or created after the packs, or has no data left.
-        if (index.log().removed().getOrDefault(identity.inLog(), 0L) > position
-                || (source.number() > position && source.files().isEmpty())
-                || (!isOutside && older.isTombstone())) {
+        boolean isRemovedAfterPacks = index.log().removed().getOrDefault(identity.inLog(), 0L) > position;
+        boolean isCreatedAfterPacks =
+                source.number() > position && source.files().isEmpty();
+        boolean hasNoData = !isOutside && older.isTombstone();
+        if (isRemovedAfterPacks || isCreatedAfterPacks || hasNoData) {
             return PackEntry.tombstone(identity);
         }
-        PackEntry stateless = new PackedObject(
-                        identity, source.number(), position, 0, position, 0, 0, null, List.of(), true)
-                .encode();
+        PackEntry stateless =
+                PackedObject.withoutState(identity, source.number(), position).encode();
         if (source.files().stream().anyMatch(each -> each.position() >= position)) {
             return stateless; // A checkpoint file has all that the packs had.
         }

@@ -202,9 +202,8 @@ public final class StoreIndex {
     /** As {@link #has}, but false for an object that the journal only names, without a committed change. */
     public boolean hasState(Identity identity) {
         LoggedObject logged = log.find(log.numberOf(identity.name(), identity.key()));
-        if ((logged != null && (logged.lastCheckpoint() != 0 || logged.entries() > 0))
-                || !files.of(identity).isEmpty()
-                || directory.find(identity) != null) {
+        boolean hasLoggedChange = logged != null && (logged.lastCheckpoint() != 0 || logged.entries() > 0);
+        if (hasLoggedChange || !files.of(identity).isEmpty() || directory.find(identity) != null) {
             return true;
         }
         PackedObject packed = packed(identity);
@@ -227,7 +226,10 @@ public final class StoreIndex {
         List<StoredCheckpoint> checkpoints = files.of(identity);
         // Add the files under the object's former names. Their pack entry applies only if no live one was found yet.
         for (Identity each : resolver.aliases(identity)) {
-            entry = (entry != null && !entry.isTombstone()) || isRemoved(each, packs) ? entry : packs.entry(each);
+            boolean hasLiveEntry = entry != null && !entry.isTombstone();
+            if (!hasLiveEntry && !isRemoved(each, packs)) {
+                entry = packs.entry(each);
+            }
             checkpoints.addAll(files.of(each));
             checkpoints.sort(Comparator.comparingLong(StoredCheckpoint::number).reversed());
         }
@@ -247,16 +249,15 @@ public final class StoreIndex {
             // Add up to limit objects from the packs; the last statement cuts the union to the limit.
             PackCursor cursor = new PackCursor(lease.packs().all(), range -> {}).seek(previous);
             int count = 0;
-            for (PackEntry each = cursor.next();
-                    each != null && count < limit && wanted.test(each.identity());
-                    each = cursor.next()) {
-                if (!each.isTombstone()
-                        && !isRemoved(each.identity(), lease.packs())
-                        && !each.identity().equals(previous)
-                        && !Objects.requireNonNull(each.decode()).isOnlyDeclared()) {
-                    found.add(each.identity());
+            PackEntry entry = cursor.next();
+            while (entry != null && count < limit && wanted.test(entry.identity())) {
+                if (isLive(entry, lease.packs())
+                        && !entry.identity().equals(previous)
+                        && !Objects.requireNonNull(entry.decode()).isOnlyDeclared()) {
+                    found.add(entry.identity());
                     count++;
                 }
+                entry = cursor.next();
             }
             return found.tailSet(previous, false).stream()
                     .takeWhile(wanted)
@@ -304,6 +305,11 @@ public final class StoreIndex {
         return found;
     }
 
+    /** Returns whether an entry is neither a tombstone nor hidden by one. */
+    private boolean isLive(PackEntry entry, Packs packs) {
+        return !entry.isTombstone() && !isRemoved(entry.identity(), packs);
+    }
+
     private boolean mayHaveState(Identity identity) {
         try {
             return hasState(identity);
@@ -321,7 +327,7 @@ public final class StoreIndex {
         try (PackLeases.Lease lease = leases.acquire()) {
             PackCursor cursor = new PackCursor(lease.packs().all(), range -> {});
             for (PackEntry each = cursor.next(); each != null; each = cursor.next()) {
-                if (!each.isTombstone() && !isRemoved(each.identity(), lease.packs())) {
+                if (isLive(each, lease.packs())) {
                     names.add(each.identity().name());
                     // Skips all other keys of this name.
                     cursor.seek(new Identity(each.identity().name() + '\0', null));

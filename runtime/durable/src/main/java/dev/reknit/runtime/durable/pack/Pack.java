@@ -70,8 +70,8 @@ public final class Pack {
 
     private ByteBuffer readIndex() {
         // Find a record boundary near the end, and read on to the trailer.
-        for (long at = access.findRecord(snapshot, snapshot.bytes() - TRAILER_BYTES);
-                at >= 0 && at < snapshot.bytes(); ) {
+        long at = access.findRecord(snapshot, snapshot.bytes() - TRAILER_BYTES);
+        while (at >= 0 && at < snapshot.bytes()) {
             Item item = read(at);
             if (item.type == TRAILER) {
                 return read(PackBytes.number(item.data)).data;
@@ -83,7 +83,8 @@ public final class Pack {
 
     private PackIndex rebuildIndex() {
         // The first scan only counts the entries, which determines the size of the index's Bloom filter.
-        return scan(PackIndex.forAtMost(scan(PackIndex.forAtMost(0)).entries()));
+        long entries = scan(PackIndex.forAtMost(0)).entries();
+        return scan(PackIndex.forAtMost(entries));
     }
 
     /** Reads all blocks, and adds them and their entries to an index. */

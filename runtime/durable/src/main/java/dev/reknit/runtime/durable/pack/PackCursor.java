@@ -82,10 +82,10 @@ public final class PackCursor {
                 block = new PackBlock(PackEntry.EMPTY);
                 entry = null;
             }
-            for (PackEntry next = peek();
-                    next != null && Identity.ORDER.compare(next.identity(), identity) < 0;
-                    next = peek()) {
+            PackEntry next = peek();
+            while (next != null && Identity.ORDER.compare(next.identity(), identity) < 0) {
                 entry = null;
+                next = peek();
             }
             return entry;
         }
@@ -124,7 +124,10 @@ public final class PackCursor {
 
     /** Combines the entries of one object from a newer and an older pack. Either may be null. */
     static @Nullable PackEntry join(@Nullable PackEntry newer, @Nullable PackEntry older) {
-        return newer == null ? older : older == null ? newer : newer.over(older);
+        if (newer == null) {
+            return older;
+        }
+        return older == null ? newer : newer.over(older);
     }
 
     /**
@@ -137,7 +140,9 @@ public final class PackCursor {
             boolean mayBeSuperseded = false;
             for (Position each : positions) {
                 if (each.entry != null && each.entry.identity().equals(least)) {
-                    found = mayBeSuperseded ? found : join(found, each.entry);
+                    if (!mayBeSuperseded) {
+                        found = join(found, each.entry);
+                    }
                     each.entry = null;
                 } else {
                     mayBeSuperseded |= each.pack.mayHaveLost(least);

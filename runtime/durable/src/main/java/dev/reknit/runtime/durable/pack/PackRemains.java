@@ -78,10 +78,11 @@ public final class PackRemains {
      * because without an index it is indistinguishable from the end of a long block.
      */
     private void scan(DirectAccess access, Snapshot snapshot) {
-        Identity last = null;
-        boolean isInGap = true;
+        Identity last = null; // The last identity in an intact block.
+        boolean isInGap = true; // Whether blocks after that identity may be lost.
         boolean isAtItemStart = false;
-        for (long at = access.findRecord(snapshot, 0); at >= 0 && at < snapshot.bytes(); ) {
+        long at = access.findRecord(snapshot, 0);
+        while (at >= 0 && at < snapshot.bytes()) {
             long offset = at;
             Pack.Item item;
             try {
@@ -101,7 +102,9 @@ public final class PackRemains {
                 last = count(new PackBlock(item.data()), last, isInGap);
                 isInGap = false;
             }
-            isInGap &= item.type() != Pack.HEAD; // No block precedes the head, so none is lost yet.
+            if (item.type() == Pack.HEAD) {
+                isInGap = false; // No block precedes the head, so none is lost yet.
+            }
             isAtItemStart = true;
             at = item.next();
         }
@@ -122,6 +125,7 @@ public final class PackRemains {
         return last;
     }
 
+    /** Adds a gap, and merges it with the previous one if they adjoin. */
     private void addGap(@Nullable Identity from, @Nullable Identity before) {
         boolean continues = !gaps.isEmpty() && Objects.equals(gaps.get(gaps.size() - 1).before, from);
         gaps.add(new Gap(continues ? gaps.remove(gaps.size() - 1).from : from, before));

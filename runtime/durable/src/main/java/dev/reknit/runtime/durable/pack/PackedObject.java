@@ -80,6 +80,30 @@ public record PackedObject(
         }
     }
 
+    /** Returns an entry that has no state and no records, and counts all records up to a position as discarded. */
+    public static PackedObject withoutState(Identity identity, long number, long position) {
+        return empty(identity, number, /* floor= */ position, /* last= */ position);
+    }
+
+    /** Returns an entry that {@linkplain #CONTINUES continues} an older one, and adds no records to it yet. */
+    public static PackedObject emptyContinuation(Identity identity, long number) {
+        return empty(identity, number, CONTINUES, /* last= */ 0);
+    }
+
+    private static PackedObject empty(Identity identity, long number, long floor, long last) {
+        return new PackedObject(
+                identity,
+                number,
+                floor,
+                /* file= */ 0,
+                last,
+                /* millis= */ 0,
+                /* lastUnit= */ 0,
+                /* image= */ null,
+                List.of(),
+                /* mayHaveMessages= */ true);
+    }
+
     /** Returns whether recovery can start from a checkpoint file. */
     public boolean continues(Snapshot checkpoint) {
         return checkpoint.position() >= floor && checkpoint.number() > file;
