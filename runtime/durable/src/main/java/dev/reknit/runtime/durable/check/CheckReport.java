@@ -15,7 +15,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The differences between a store and a build, with the number of durable objects that each affects. Not thread-safe. */
+/**
+ * The differences between a store and a build, with the number of durable objects that each affects. Not thread-safe.
+ */
 public final class CheckReport {
     /** The limit of descriptions for one item. They may quote stored values, and so differ for each object. */
     private static final int MAX_TEXTS = 5;
@@ -64,10 +66,22 @@ public final class CheckReport {
         }
 
         private String heading() {
-            return (fails() ? "FAIL  " : isAccepted ? "ok    " : "note  ")
-                    + first.name()
-                    + (example == null ? "" : " (" + count(objects, "object"))
-                    + (example == null ? "" : fails() && example.key() != null ? ", such as " + example + ")" : ")");
+            return verdict() + first.name() + affectedObjects();
+        }
+
+        private String verdict() {
+            if (fails()) {
+                return "FAIL  ";
+            }
+            return isAccepted ? "ok    " : "note  ";
+        }
+
+        private String affectedObjects() {
+            if (example == null) {
+                return "";
+            }
+            boolean showsExample = fails() && example.key() != null;
+            return " (" + count(objects, "object") + (showsExample ? ", such as " + example : "") + ")";
         }
     }
 
@@ -81,8 +95,10 @@ public final class CheckReport {
         for (Difference each : differences) {
             Item item = add(each, object);
             // Count an object once for each item, even if it has several differences with that name.
-            item.objects += item.lastCounted == objects ? 0 : 1;
-            item.lastCounted = objects;
+            if (item.lastCounted != objects) {
+                item.objects++;
+                item.lastCounted = objects;
+            }
         }
     }
 

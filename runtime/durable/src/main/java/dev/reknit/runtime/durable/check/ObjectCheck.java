@@ -40,7 +40,12 @@ final class ObjectCheck {
     private final DurableClass type;
     private final StateTypes types;
     private final Set<Difference> found = new LinkedHashSet<>();
+
+    /** Decodes the saved state; replaced whenever a whole state is read. */
     private ReadRehearsal state;
+
+    // ---- For the pending calls; set by the declarations that precede them in the journal
+
     private @Nullable ReadRehearsal arguments;
     private @Nullable CallDecoding decoding;
     private List<DeclaredMethod> methods = List.of();
@@ -109,23 +114,27 @@ final class ObjectCheck {
     /** Notes the methods that a declaration lists, or checks a pending call against the current class. */
     private void match(JournalRecord record, LoggedObject logged) {
         if (record instanceof JournalRecord.Declared declared && declared.object() == logged.number()) {
-            methods = declared.declaration().methods();
-            invokers = methods.stream()
-                    .map(each -> EntryInvoker.of(each, type.methods()))
-                    .toList();
-            if (decoding == null || declared.declaration().isAnew()) {
-                arguments = new ReadRehearsal(types, found::add);
-                decoding = new CallDecoding(arguments.loader());
-            }
-            decoding.classes(declared.classes());
+            noteDeclaration(declared);
         } else if (record instanceof JournalRecord.Call call
                 && call.object() == logged.number()
                 && !logged.isAborted(call.position())) {
-            match(call);
+            checkCall(call);
         }
     }
 
-    private void match(JournalRecord.Call call) {
+    private void noteDeclaration(JournalRecord.Declared declared) {
+        methods = declared.declaration().methods();
+        invokers = methods.stream()
+                .map(each -> EntryInvoker.of(each, type.methods()))
+                .toList();
+        if (decoding == null || declared.declaration().isAnew()) {
+            arguments = new ReadRehearsal(types, found::add);
+            decoding = new CallDecoding(arguments.loader());
+        }
+        decoding.classes(declared.classes());
+    }
+
+    private void checkCall(JournalRecord.Call call) {
         if (decoding == null || arguments == null || call.method() >= invokers.size()) {
             throw new StateReadException("The journal has no declaration of the method at position " + call.position()
                     + ". Restore the damaged or missing files from a copy.");

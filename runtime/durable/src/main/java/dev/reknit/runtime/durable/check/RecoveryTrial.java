@@ -110,7 +110,24 @@ public final class RecoveryTrial {
      * own, whose stores are redirected. The caller closes those.
      */
     public void run(Folder original, Path copy, @Nullable KeyProvider keys) throws IOException {
-        // Copy the store, and list its objects.
+        List<Identity> objects = copyAndList(original, copy, keys);
+        Environment environment = Environment.current();
+        UnsavedFields.silence(environment);
+        Store store = openAsStandby(copy, keys, environment);
+        // A constructor may start the workflow engine, which would resume the runs. So reset them in the copy.
+        CheckpointDirectory.giveUp(
+                store,
+                objects.stream()
+                        .filter(each -> each.name().equals(RecoveryCheck.RUNS))
+                        .toList());
+        observeReplaysAndConstructions(environment);
+        try (Environment.Binding asInProduction = Verification.enable(environment, Verification.Level.OFF)) {
+            objects.forEach(each -> report.add(each, recover(each)));
+        }
+    }
+
+    private static List<Identity> copyAndList(Folder original, Path copy, @Nullable KeyProvider keys)
+            throws IOException {
         List<Identity> objects = new ArrayList<>();
         try (Folder files = DiskFolder.open(copy)) {
             StoreCopy.make(original, files);
@@ -118,9 +135,11 @@ public final class RecoveryTrial {
                 store.forEach(objects::add);
             }
         }
-        // Open the copy as a standby, under the name of the store.
-        Environment environment = Environment.current();
-        UnsavedFields.silence(environment);
+        return objects;
+    }
+
+    /** Opens the copy, and makes the environment find it as a standby under the name of the store. */
+    private Store openAsStandby(Path copy, @Nullable KeyProvider keys, Environment environment) {
         Store store = FolderStore.open(copy, new FolderStoreSettings(LogSettings.DEFAULTS, keys, false));
         Stores.of(environment).bind(storeName, new ForwardingStore(store) {
             @Override
@@ -128,13 +147,10 @@ public final class RecoveryTrial {
                 return true;
             }
         });
-        // A constructor may start the workflow engine, which would resume the runs. So reset them in the copy.
-        CheckpointDirectory.giveUp(
-                store,
-                objects.stream()
-                        .filter(each -> each.name().equals(RecoveryCheck.RUNS))
-                        .toList());
-        // Observe the replays and the constructions, then recover each object.
+        return store;
+    }
+
+    private void observeReplaysAndConstructions(Environment environment) {
         environment.add(event -> {
             if (event instanceof RecoveryEvent.Diverged call) {
                 report.add(new Difference(
@@ -148,9 +164,6 @@ public final class RecoveryTrial {
             durable.context().extend(observed);
             constructed.add(observed);
         });
-        try (Environment.Binding asInProduction = Verification.enable(environment, Verification.Level.OFF)) {
-            objects.forEach(each -> report.add(each, recover(each)));
-        }
     }
 
     /** Recovers an object, and returns its differences. Of several classes with its name, one has to succeed. */
@@ -211,8 +224,8 @@ public final class RecoveryTrial {
         for (int i = 0; i < constructed.size(); i++) {
             Observed each = constructed.get(i);
             DurableClass type = each.durable.type();
-            each.durable.recover(
-                    Objects.requireNonNull(each.self)); // For Recover.MANUAL. It may construct further objects.
+            // Needed for Recover.MANUAL. It may construct further objects, which this loop then visits too.
+            each.durable.recover(Objects.requireNonNull(each.self));
             if (each.durable.context().isReady() && type.store().equals(storeName)) {
                 Set<Difference> found = new LinkedHashSet<>(0);
                 if (each.state != null) {

@@ -101,9 +101,7 @@ public final class OutboxSweep {
                 lastKeyOfPage = hasMorePages ? keys.get(PAGE - 1) : null;
                 repeats = hasMorePages || hasOtherWriters || !failed.isEmpty();
                 if (!hasMorePages) {
-                    // Search again if other processes may add messages, or if the list of failures may be incomplete.
-                    retries = hasOtherWriters || failed.size() == PAGE ? List.of() : List.copyOf(failed);
-                    failed.clear();
+                    endPass(hasOtherWriters);
                 }
             }
         } catch (StoreException unavailable) {
@@ -115,6 +113,13 @@ public final class OutboxSweep {
                 delivering.clear();
             }
         }
+    }
+
+    /** Decides whether the next pass retries only the failed keys, or searches the store again. */
+    private void endPass(boolean hasOtherWriters) {
+        boolean mayLackFailures = failed.size() == PAGE;
+        retries = hasOtherWriters || mayLackFailures ? List.of() : List.copyOf(failed);
+        failed.clear();
     }
 
     /** Returns the next page of keys. A class without keys has one object, for which a dummy key stands. */

@@ -217,29 +217,35 @@ public final class SharedDelivery<T> {
             outbox.deliver(message);
             return () -> claim.attempted(/* failures= */ 0, /* delayNanos= */ 0, outbox::recordDelivery);
         } catch (Throwable failure) {
-            return () -> owner.locked(() -> recordFailedAttempt(claim, failure)).run();
+            return () -> {
+                Runnable afterCommit = owner.locked(() -> recordFailedAttempt(claim, failure));
+                afterCommit.run();
+            };
         }
     }
 
-    /** Records a failed attempt with the row locked, and returns the task that follows the commit. */
+    /**
+     * Records a failed attempt with the row locked, and returns the task that follows the commit. If the claim is out
+     * of date, nothing is recorded, and the task does nothing.
+     */
     private Runnable recordFailedAttempt(SharedOutboxes.Turn claim, Throwable failure) {
-
         int attempts = Math.max(claim.failures(), outbox.failedAttempts()) + 1;
         if (attempts >= outbox.maxAttempts()) {
             String id = UUID.randomUUID().toString();
-            // attempted returns false if the claim is out of date; nothing is then recorded or reported.
-            return !claim.attempted(/* failures= */ 0, /* delayNanos= */ 0, () -> outbox.recordDeadLetter(id, failure))
-                    ? () -> {}
-                    : () -> environment.publish(
-                            StoreCode.OUTBOX_DEAD_LETTER.at(store, name, field, id, attempts, failure));
+            if (!claim.attempted(/* failures= */ 0, /* delayNanos= */ 0, () -> outbox.recordDeadLetter(id, failure))) {
+                return () -> {};
+            }
+            return () ->
+                    environment.publish(StoreCode.OUTBOX_DEAD_LETTER.at(store, name, field, id, attempts, failure));
         }
         long delay = outbox.backoffNanos(attempts);
-        return !claim.attempted(attempts, delay, outbox::recordFailure)
-                ? () -> {}
-                : () -> {
-                    var unused = environment.scheduler().schedule(delay, retry(new WeakReference<>(this), attempts));
-                    environment.publish(new StoreEvent.Undelivered(name, store, field, attempts, delay, failure));
-                };
+        if (!claim.attempted(attempts, delay, outbox::recordFailure)) {
+            return () -> {};
+        }
+        return () -> {
+            var unused = environment.scheduler().schedule(delay, retry(new WeakReference<>(this), attempts));
+            environment.publish(new StoreEvent.Undelivered(name, store, field, attempts, delay, failure));
+        };
     }
 
     /**

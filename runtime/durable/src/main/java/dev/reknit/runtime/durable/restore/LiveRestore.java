@@ -35,9 +35,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Restores a live object, and the objects that shared transactions with it (its partners), to an earlier moment. Runs
- * on the checkpoint writer's thread, so that no file is created or deleted meanwhile. The set of partners is certain
- * only while all are locked. It therefore locks the known ones, checks again, and starts over if it finds more.
+ * Restores a live object, and the objects that have shared transactions with it since (its <i>partners</i>), to an
+ * earlier moment. Runs on the checkpoint writer's thread, so that no file is created or deleted meanwhile.
+ *
+ * <p>{@link #run} locks the objects, finds their earlier states in the store or its backups, and applies those in one
+ * transaction. The set of partners is certain only while all are locked, so it starts over whenever the search finds
+ * more. A {@link Recipe} says which checkpoints and records make up an earlier state.
  */
 public final class LiveRestore {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -67,20 +70,14 @@ public final class LiveRestore {
 
     public RestorePoints.Restored run() {
         while (true) {
-            List<DurableObject> locked = lock();
+            List<DurableObject> locked = lockKnown();
             try {
                 for (DurableObject each : locked) {
-                    if (each.context().state() != ObjectState.READY
-                            || store.storage().failure() != null) {
-                        throw Timeline.refused(
-                                target,
-                                each + " is not being saved: it was released or not recovered, or its store has"
-                                        + " failed or is closed");
-                    }
+                    checkIsBeingSaved(each);
                     store.storage().awaitDurable(each.log().last());
                 }
-                List<PastState> states = find();
-                // If find has added partners, they are not locked yet, so start over.
+                List<PastState> states = findStates();
+                // If the search has added partners, they are not locked yet, so start over.
                 if (known.size() == locked.size()) {
                     return apply(states);
                 }
@@ -90,14 +87,24 @@ public final class LiveRestore {
         }
     }
 
+    private void checkIsBeingSaved(DurableObject durable) {
+        if (durable.context().state() != ObjectState.READY || store.storage().failure() != null) {
+            throw Timeline.refused(
+                    target,
+                    durable + " is not being saved: it was released or not recovered, or its store has"
+                            + " failed or is closed");
+        }
+    }
+
     /**
      * Locks all known objects. Waits for a lock only while holding no other, since a transaction may lock the objects
      * in any order.
      */
-    private List<DurableObject> lock() {
+    private List<DurableObject> lockKnown() {
         List<DurableObject> order =
                 new ArrayList<>(known.values().stream().map(Alive::durable).toList());
-        for (long begun = System.nanoTime(); System.nanoTime() - begun < TIMEOUT_NANOS; ) {
+        long begun = System.nanoTime();
+        while (System.nanoTime() - begun < TIMEOUT_NANOS) {
             int taken = 0;
             while (taken < order.size() && tryLock(order.get(taken), taken == 0 ? LOCK_WAIT_MILLIS : 0)) {
                 taken++;
@@ -132,23 +139,20 @@ public final class LiveRestore {
     }
 
     /** Finds the earlier states in the store, or else in its backups. Adds new partners to {@link #known}. */
-    private List<PastState> find() {
+    private List<PastState> findStates() {
         Identity identity = target.identity();
-        Timeline ofStore =
-                new Timeline(List.of(store.storage()), moment, Set.of(), 0, identity).includingPartnersOf(identity);
+        Timeline ofStore = new Timeline(List.of(store.storage()), moment, Set.of(), /* backupEnd= */ 0, identity)
+                .includingPartnersOf(identity);
         BackupSchedule schedule = BackupExtension.scheduleOf(store.context());
         if (schedule == null || hasAll(ofStore)) {
             return load(ofStore, ofStore.withPartners(identity));
         }
         // The store lacks a state. Extend its timeline by the backups, if they have an archive for the moment.
         return schedule.using(backups -> {
-            try (Archive archive = new ArchiveSearch(
-                            backups,
-                            backups.sourceOf(
-                                    Objects.requireNonNull(store.storage().files())),
-                            moment,
-                            schedule.keys())
-                    .before(store.storage(), null)) {
+            String source =
+                    backups.sourceOf(Objects.requireNonNull(store.storage().files()));
+            ArchiveSearch search = new ArchiveSearch(backups, source, moment, schedule.keys());
+            try (Archive archive = search.before(store.storage(), /* historyName= */ null)) {
                 Timeline all = archive == null
                         ? ofStore
                         : archive.timeline(store.storage(), identity).includingPartnersOf(identity);
@@ -177,6 +181,7 @@ public final class LiveRestore {
                 && (!needsExactPosition || recipe.position() == moment.position());
     }
 
+    /** Reads the states of the recipes, the first of which is the target's. Adds the partners to {@link #known}. */
     private List<PastState> load(Timeline timeline, List<Recipe> recipes) {
         if (!isRestorable(recipes.get(0))) {
             throw Timeline.refused(
