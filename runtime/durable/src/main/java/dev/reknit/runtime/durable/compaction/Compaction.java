@@ -272,7 +272,7 @@ final class Compaction {
         writer.finish(names);
     }
 
-    /** Returns the entry that replaces a changed object's entry in the merged packs, which may be null. */
+    /** Returns the new entry of a changed object. {@code merged} is its entry in the merged packs, if it has one. */
     private PackEntry replacement(
             Identity identity, @Nullable PackEntry merged, PackCursor baseCursor, DirectAccess.LogRanges log) {
         if (formerNames.contains(identity)) {

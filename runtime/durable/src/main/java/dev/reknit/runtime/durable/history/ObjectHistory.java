@@ -422,7 +422,10 @@ public final class ObjectHistory {
                 .anyMatch(abortPosition -> abortPosition > position && abortPosition <= last);
     }
 
-    /** Returns whether the journal reaches back to the object's creation, so that no file is needed. */
+    /**
+     * Returns whether the journal reaches back to the object's creation, so that no file is needed. It does if it has
+     * the preceding removal, or was never pruned. Otherwise it must have a creation record.
+     */
     private boolean journalHasCreation(long removedAt, long logFrom) {
         boolean wasNeverPruned = logFrom == 1;
         if (removedAt > 0 || wasNeverPruned) {

@@ -115,7 +115,10 @@ public final class OutboxSweep {
         }
     }
 
-    /** Decides whether the next pass retries only the failed keys, or searches the store again. */
+    /**
+     * Decides whether the next pass retries only the failed keys. It searches the store again if other processes may
+     * add messages, or if the list of failures may be incomplete.
+     */
     private void endPass(boolean hasOtherWriters) {
         boolean mayLackFailures = failed.size() == PAGE;
         retries = hasOtherWriters || mayLackFailures ? List.of() : List.copyOf(failed);

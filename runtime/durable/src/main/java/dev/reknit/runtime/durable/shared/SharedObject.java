@@ -164,7 +164,7 @@ final class SharedObject implements MovableObject, ObjectExtension, CachedObject
             images.add(shared.copy.image());
         }
         if (together.size() < 2) {
-            return 1; // A single row is remainingNanos to enter.
+            return 1; // A single row needs no reservation: enter locks it.
         }
 
         SharedCall call = SharedCall.ofThread();
