@@ -85,7 +85,7 @@ public final class Bugs {
         if (!isBug(failure)) {
             return;
         }
-        execution.childRetries.retain(failure, /* limit= */ Long.MAX_VALUE); // A blocked run does not expire.
+        ChildRetention.extend(execution, failure, /* limit= */ Long.MAX_VALUE); // A blocked run does not expire.
         String bug = failOn.isEmpty() || hasMisuse(failure)
                 ? " has thrown a programming error"
                 : " has thrown an exception that failOn does not list";
@@ -100,7 +100,7 @@ public final class Bugs {
                             + "; a retry does not reverse that, and must be forced";
             throw execution.block("the step " + step.name() + bug + warning, failure);
         }
-        ChildFailure child = execution.childRetries.describe(failure);
+        ChildFailure child = execution.childExceptions.describe(failure);
         if (child != null) {
             throw execution.blockUntilReplayed(child.text(), failure);
         }
@@ -125,7 +125,7 @@ public final class Bugs {
     /** Names the step or child that has thrown an exception or one of its causes; empty if none has. */
     String origin(@Nullable Throwable failure) {
         StoredRecord step = delivered.get(fromStep(failure));
-        return step != null ? step.name() : execution.childRetries.textOfEnd(failure);
+        return step != null ? step.name() : execution.childExceptions.textOfEnd(failure);
     }
 
     private @Nullable Throwable fromStep(@Nullable Throwable failure) {

@@ -78,6 +78,8 @@ public final class ChildRuns {
         this.execution = execution;
     }
 
+    // ---- Starting a child
+
     /** Implements {@link Workflows#startChild}. */
     public <T extends @Nullable Object> ChildRun<T> start(Callable<T> lambda) {
         DeferredCall call = DeferredCall.of(execution, "startChild", lambda);
@@ -85,17 +87,19 @@ public final class ChildRuns {
         String name = ChildFailure.STEP_PREFIX + workflow.name();
         Fingerprint arguments = Fingerprint.of(call.arguments());
         execution.allowOtherOrder(name, arguments);
-        // If the body made this call before an operator's retry, the child exists, and only its record is repeated.
         StoredRecord startBeforeRetry = execution.takeSetAside(name, arguments);
         int position = execution.nextPosition(startBeforeRetry);
         StoredRecord record = execution.replay(position, name, arguments);
-        if (record == null && startBeforeRetry != null) {
+        if (record != null) {
+            if (record.kind() == Kind.CANCEL) {
+                throw execution.cancel();
+            }
+        } else if (startBeforeRetry != null) {
+            // The body made this call before an operator's retry, so the child exists, and only its record is repeated.
             record = execution.append(execution.copy(startBeforeRetry));
-        } else if (record == null) {
+        } else {
             execution.checkCancel();
             record = insert(call, position, name, arguments);
-        } else if (record.kind() == Kind.CANCEL) {
-            throw execution.cancel();
         }
         // The record has the id and key of the child, whether it is new or replayed.
         Object[] identity = Values.PLAIN.decodeArray(record.payload(), Fingerprint.BYTES);
@@ -153,6 +157,8 @@ public final class ChildRuns {
             throw new RefusedCallException(String.valueOf(unstorableKey.getMessage()));
         }
     }
+
+    // ---- Receiving outcomes
 
     /** Implements {@link Workflows#awaitFirst}. */
     public <C extends ChildRun<?>> Optional<C> awaitFirst(Collection<C> given, Duration timeout) {
@@ -215,6 +221,8 @@ public final class ChildRuns {
         return !byPosition.isEmpty();
     }
 
+    // ---- Retries
+
     /** Lets the body wait for an attempt of the child at a position, and returns that child. */
     Child<?> expect(int position, int attempt) {
         Child<?> child = Objects.requireNonNull(byPosition.get(position));
@@ -228,21 +236,25 @@ public final class ChildRuns {
     }
 
     /**
-     * Returns the children that a retry may resume: the failed one, and those still pending when the body got its
-     * exception. Pending means that the body had started them, but not seen their end. For null, returns those that are
-     * pending now.
+     * Returns the children that a retry may resume: the failed one, and those that were pending when the body got its
+     * exception. If {@code failed} is null, returns those that are pending now.
      */
     List<Child<?>> unseenBefore(@Nullable Child<?> failed) {
         int limit = failed == null ? NEVER : failed.thrown;
         return byPosition.values().stream()
-                .filter(each -> each == failed || (each.started < limit && each.seen >= limit))
+                .filter(each -> each == failed || each.wasPendingAt(limit))
                 .toList();
     }
 
+    // ---- Cancelling the children of a failed or cancelled run
+
     /** Returns whether a failure of the run has to cancel a child, or the history has begun to do so. */
     boolean needCancellation() {
-        if (unfinished.isEmpty() || !execution.isLive()) {
-            return !unfinished.isEmpty();
+        if (unfinished.isEmpty()) {
+            return false;
+        }
+        if (!execution.isLive()) {
+            return true;
         }
         execution.checkLive();
         return execution.accessStore(() -> unfinished.values().stream()
@@ -259,14 +271,16 @@ public final class ChildRuns {
             // The compensation of position n is recorded at position -n. With that record, the child is cancelled.
             if (execution.replay(-child.position, name, null) == null) {
                 execution.checkLive();
-                execution.accessStore(() -> cancel(child));
+                execution.accessStore(() -> {
+                    cancelUnlessEnded(child);
+                    return true;
+                });
                 execution.append(execution.record(-child.position, Kind.RESULT, name, 0, null, new byte[0]));
             }
         }
     }
 
-    /** Cancels a child unless it has ended. Always returns true, because {@code accessStore} needs a value. */
-    private boolean cancel(Child<?> child) {
+    private void cancelUnlessEnded(Child<?> child) {
         StoredRun run = child.find();
         if (run != null && !run.state().hasEnded()) {
             try {
@@ -275,7 +289,6 @@ public final class ChildRuns {
                 // The child has ended and expired meanwhile.
             }
         }
-        return true;
     }
 
     /**
@@ -287,6 +300,8 @@ public final class ChildRuns {
         final String key;
         final int position;
         final transient long keepFailed;
+
+        /** The attempt whose outcome the parent expects; see {@link ChildRetries}. */
         transient int attempt = 1;
 
         /** The number of records that the parent had replayed or written when {@link #await} first threw. */
@@ -311,6 +326,7 @@ public final class ChildRuns {
             this.position = position;
         }
 
+        /** Begins to expect the outcome of the current attempt, unless that has arrived {@link ChildRuns#early}. */
         private void expectOutcome() {
             seen = NEVER;
             thrown = NEVER;
@@ -322,6 +338,11 @@ public final class ChildRuns {
 
         private void noteSeen() {
             seen = Math.min(seen, ++moment);
+        }
+
+        /** Returns whether the body had started this child before a {@link ChildRuns#moment}, but not seen its end. */
+        private boolean wasPendingAt(int limit) {
+            return started < limit && seen >= limit;
         }
 
         UUID messageId() {
@@ -361,7 +382,7 @@ public final class ChildRuns {
                 while (report == null) {
                     boolean unused = receive(execution.now() + Execution.FOREVER_MILLIS, AWAIT, List.of(this));
                 }
-            } while (execution.childRetries.replay(this));
+            } while (ChildRetries.replay(this));
             noteSeen();
             Execution.Outcome outcome = outcome(report);
             if (outcome.failure() != null) {
@@ -369,13 +390,17 @@ public final class ChildRuns {
                     thrown = moment;
                     thrownAt = execution.history().passed();
                 }
-                execution.childRetries.delivered(outcome.failure(), this);
+                execution.childExceptions.delivered(outcome.failure(), this);
             }
             return (T) outcome.get();
         }
 
+        /**
+         * Decodes a report. Its payload has the id of the message, a byte for done or failed, and the result or
+         * exception. That of a cancelled child has only the id.
+         */
         private Execution.Outcome outcome(StoredRecord record) {
-            int from = WaitRecords.ID_BYTES + 1; // after the message's id, and the byte for done or failed
+            int from = WaitRecords.ID_BYTES + 1;
             if (record.payload().length < from) {
                 String message = "The child " + key + " of " + workflow.name() + " was cancelled or abandoned";
                 return new Execution.Outcome(null, new WorkflowException(message, null));

@@ -46,16 +46,22 @@ public final class Continuation {
         this.execution = execution;
     }
 
+    // ---- Reading the latest continuation
+
     /** Consumes the records before those of the body: parent link, continuation and carried-over published value. */
     void enter(Replay history) {
         for (StoredRecord each = history.peek(); each != null; each = history.peek()) {
             if (each.kind() == Kind.PATCH && each.name().equals(NAME)) {
                 latestContinuation = each;
-            } else if (!ParentLink.is(each) && !(Published.is(each) && each.position() == 0)) {
+            } else if (!ParentLink.is(each) && !isCarriedOverValue(each)) {
                 return;
             }
             history.advance();
         }
+    }
+
+    private static boolean isCarriedOverValue(StoredRecord record) {
+        return Published.is(record) && record.position() == 0;
     }
 
     /** Returns the record that has the current arguments, in the format of a start record. */
@@ -81,6 +87,8 @@ public final class Continuation {
                 ? 0
                 : ByteBuffer.wrap(latestContinuation.payload()).getLong(Long.BYTES);
     }
+
+    // ---- Continuing: the body requests it, and the end of the execution commits it
 
     /** Implements {@link Workflows#continueWith}: returns the halt that unwinds the body, and writes nothing yet. */
     public Halt request(Workflows.Call lambda) {

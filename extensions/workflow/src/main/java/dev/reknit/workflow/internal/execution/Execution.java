@@ -10,7 +10,6 @@ import dev.reknit.workflow.internal.RunStore;
 import dev.reknit.workflow.internal.StoredRecord;
 import dev.reknit.workflow.internal.StoredRecord.Kind;
 import dev.reknit.workflow.internal.StoredRun;
-import dev.reknit.workflow.internal.WorkflowCode;
 import dev.reknit.workflow.internal.history.Published;
 import dev.reknit.workflow.internal.history.Replay;
 import dev.reknit.workflow.internal.store.CallingThread;
@@ -47,8 +46,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #continueAfterStep} or {@link #continueAfterWait} fixes the time that the body sees next.
  * </ol>
  *
- * <p>{@link #block}, {@link #park}, {@link #suspend} and {@link #cancel} return a halt for their caller to throw. They
- * write nothing, but remember the halt, so that {@link #checkHalt} throws it again if the body has caught it.
+ * <p>The methods that stop an execution return a halt for their caller to throw: {@link #park} for a wait,
+ * {@link #suspend} for a disruption, {@link #block} for a problem that needs an operator or other code, and
+ * {@link #cancel} for a cancellation. They write nothing, but remember the halt, so that {@link #checkHalt} throws it
+ * again if the body has caught it.
  */
 public final class Execution {
     /** A thousand years: effectively forever, but small enough to be added to any time without overflow. */
@@ -58,10 +59,7 @@ public final class Execution {
 
     private static final long MIN_MISFIT_DELAY_MILLIS = 1000;
     private static final long MAX_MISFIT_DELAY_MILLIS = TimeUnit.MINUTES.toMillis(5);
-    private static final int MAX_CLAIMS = 5;
 
-    private static final int MAX_RESUMPTIONS = 10_000;
-    private static final String RESUMED_TOO_OFTEN = "it was resumed over " + MAX_RESUMPTIONS + " times";
     static final byte[] EMPTY = {};
     private static final ThreadLocal<@Nullable Execution> CURRENT = new ThreadLocal<>();
 
@@ -69,60 +67,70 @@ public final class Execution {
         Values.keepOrderIf(Execution::keepsOrder);
     }
 
-    public final StoredRun run;
-    /** The compensations of the steps so far, newest first. They are not stored; a replay collects them again. */
-    public final Deque<Undo> undos = new ArrayDeque<>();
+    // The run, and who executes it.
 
+    public final StoredRun run;
+    final WorkflowVersion served;
+    final Operation workflow;
     final RunOwner engine;
+
+    /** Whether a worker executes the run, instead of the direct caller of the workflow method. */
+    final boolean background;
+
+    // The helpers, which belong to this execution alone.
+
     public final Waits waits;
     public final Patches patches;
     public final Bugs bugs;
     public final TestSupport.Mocks mocks;
-    final Operation workflow;
     public final ChildRuns children = new ChildRuns(this);
-    final ChildRetries childRetries = new ChildRetries(this);
+    final ChildExceptions childExceptions = new ChildExceptions(this);
     public final Continuation continuation = new Continuation(this);
-
-    /** Collects the calls while the lambda of {@code startChild} or {@code continueWith} runs; otherwise null. */
-    private @Nullable List<DeferredCall> deferred;
-
-    private volatile RunStore.@Nullable SlowStep step;
-
-    final WorkflowVersion served;
-    /** Whether a worker executes the run, instead of the direct caller of the workflow method. */
-    final boolean background;
-
     private final RunEnding ending;
     private final ReceivedValues receivedValues = new ReceivedValues();
+
+    // The mode of this execution, which is fixed before the body is called.
+
+    /** Whether this execution stops at the end of the history, before any wait, step or write. */
+    private boolean onlyReplays;
+
+    /** Whether sets and maps keep their order when a decoded Java record copies them. Earlier releases lost it. */
+    private boolean keepsOrder = true;
+
+    // The progress of the body.
 
     private Replay history = new Replay(List.of());
 
     /** The time and randomness that the body sees; null until the body is about to be called. */
     private @Nullable BodyClock clock;
-    /** The position of the current or latest step or wait; -n while step n is compensated. */
-    private int position;
-
-    /** Whether sets and maps keep their order when a decoded Java record copies them. Earlier releases lost it. */
-    private boolean keepsOrder = true;
 
     /** True from the engine's call of the workflow method until that call reaches the woven code. */
     private boolean awaitsEntry;
 
-    /** Whether compensation has begun. Then {@link #moveTo} sets the positions, and a cancellation has no effect. */
-    private boolean undoing;
+    /** The position of the current or latest step or wait; -n while step n is compensated. */
+    private int position;
+
+    private volatile RunStore.@Nullable SlowStep step;
+
+    /** Collects the calls while the lambda of {@code startChild} or {@code continueWith} runs; otherwise null. */
+    private @Nullable List<DeferredCall> deferred;
+
+    /** The compensations of the steps so far, newest first. They are not stored; a replay collects them again. */
+    public final Deque<Undo> undos = new ArrayDeque<>();
+
+    // Cancellation, compensation and halts.
+
     /** Whether cancellation was requested, as of the claim, the latest written record or {@link #refresh}. */
     private boolean cancelled;
+
+    /** Whether compensation has begun. Then {@link #moveTo} sets the positions, and a cancellation has no effect. */
+    private boolean undoing;
 
     /** The latest halt that was created for this execution; null while it may continue. */
     private volatile @Nullable Halt halt;
 
-    /**
-     * A record that the store has failed to write. It is written with the release, so that its step is not repeated.
-     */
+    /** A record that the store has failed to write. The release writes it, so that its step is not repeated. */
     private @Nullable StoredRecord unwritten;
-
-    /** Whether this execution stops at the end of the history, before any wait, step or write. */
-    private boolean onlyReplays;
 
     /** A compensation that has to be executed if the run fails. */
     public record Undo(
@@ -176,22 +184,10 @@ public final class Execution {
         Runnable leaveLog = served.logContext.enter(run, background);
         try {
             waits.openMailbox();
-            if (start != null) {
-                notifyListeners(0, /* durable= */ true);
-            }
-            history = new Replay(
-                    start != null
-                            ? List.of(start)
-                            : accessStore(() -> engine.store().history(run)));
-            continuation.enter(history);
-            blockIfCrashingOrResumedTooOften();
-            StoredRecord block = history.lastBlock();
+            loadHistory(start);
+            ResumptionLimits.check(this);
             Optional.ofNullable(history.last()).ifPresent(patches::continueAfter);
-            // An operator has retried the step that blocked the run. The new record makes replays skip its failure.
-            if (block != null && block.position() != 0 && isRetried() && !cancelled) {
-                history = history.followedBy(append(record(block.position(), Kind.RETRY, "", 0, null, EMPTY)));
-                continuation.enter(history);
-            }
+            recordRetryOfBlockingStep();
             return ending.end(runBody());
         } catch (Halt stop) {
             return needsOtherOrder() ? null : ending.release(stop);
@@ -204,78 +200,23 @@ public final class Execution {
         }
     }
 
-    /**
-     * Replays the history of an unfinished run, and returns the reason why the replay stopped. Executes no step, and
-     * writes nothing.
-     */
-    public Verified verify(List<StoredRecord> saved) {
-        return inEitherOrder(each -> new Verified(each, each.replayOnly(saved)));
-    }
-
-    private Halt replayOnly(List<StoredRecord> saved) {
-        CURRENT.set(this);
-        onlyReplays = true;
-        history = new Replay(saved);
+    private void loadHistory(@Nullable StoredRecord start) {
+        if (start != null) {
+            notifyListeners(0, /* durable= */ true);
+            history = new Replay(List.of(start));
+        } else {
+            history = new Replay(accessStore(() -> engine.store().history(run)));
+        }
         continuation.enter(history);
-        try {
-            ending.end(runBody());
-            throw new IllegalStateException("a replay has written the end of its run");
-        } catch (Halt stop) {
-            return stop;
-        } catch (Throwable broken) {
-            return block("it cannot be executed", broken);
-        } finally {
-            CURRENT.remove();
-        }
     }
 
-    /** Returns whether the values that this thread decodes keep their recorded order when Java records copy them. */
-    private static boolean keepsOrder() {
-        Execution execution = current();
-        return execution != null && execution.keepsOrder;
-    }
-
-    /**
-     * Returns whether the replay has stopped at steps that an earlier release may have called in another order. The run
-     * is then not released, but executed again by {@link #inEitherOrder}.
-     */
-    private boolean needsOtherOrder() {
-        Halt stop = halt;
-        return keepsOrder
-                && stop != null
-                && new RunReason(stop.reason).isMismatch()
-                && receivedValues.hasUnorderedTable();
-    }
-
-    /** Makes a pass, and repeats it if necessary with sets and maps in the order of earlier releases. */
-    public <T extends @Nullable Object> T inEitherOrder(Function<Execution, T> pass) {
-        T result = pass.apply(this);
-        if (!needsOtherOrder()) {
-            return result;
-        }
-        Execution other = new Execution(served, run, background);
-        other.keepsOrder = false;
-        return pass.apply(other);
-    }
-
-    /**
-     * Blocks a run that may be crashing its processes, or that is resumed so often that its replays are too costly.
-     * Only an operator resumes the latter, so its resumptions are then counted from that block, by their records.
-     */
-    private void blockIfCrashingOrResumedTooOften() {
-        if (run.claims() > MAX_CLAIMS) {
-            throw block("its process ended " + MAX_CLAIMS + " times without progress", null);
-        }
-        long resumptions = Math.min(run.epoch() - continuation.firstEpoch(), history.sinceBlock(RESUMED_TOO_OFTEN));
-        if (resumptions > MAX_RESUMPTIONS && !cancelled && !isRetried()) {
-            throw block(
-                    RESUMED_TOO_OFTEN + "; let a loop call Workflows.continueWith, or give a @Retry a longer delay,"
-                            + " and retry the run",
-                    null);
-        }
-        if (resumptions == MAX_RESUMPTIONS / 10) {
-            engine.environment()
-                    .publish(WorkflowCode.WORKFLOW_REPLAYED_OFTEN.with(run.name(), run.key(), MAX_RESUMPTIONS));
+    /** If an operator has retried the step that blocked the run, appends the record that makes replays skip it. */
+    private void recordRetryOfBlockingStep() {
+        StoredRecord block = history.lastBlock();
+        // A BLOCK record has the position of the step that has blocked the run, or 0 if no step has.
+        if (block != null && block.position() != 0 && isRetried() && !cancelled) {
+            history = history.followedBy(append(record(block.position(), Kind.RETRY, "", 0, null, EMPTY)));
+            continuation.enter(history);
         }
     }
 
@@ -304,29 +245,76 @@ public final class Execution {
         }
     }
 
-    boolean needsCompensation() {
-        return !undos.isEmpty() || children.needCancellation();
+    /**
+     * Replays the history of an unfinished run, and returns the reason why the replay stopped. Executes no step, and
+     * writes nothing.
+     */
+    public Verified verify(List<StoredRecord> saved) {
+        return inEitherOrder(each -> new Verified(each, each.replayOnly(saved)));
     }
 
-    /** Implements {@link dev.reknit.workflow.Workflows#publish}. */
-    public void publish(Object value) {
-        int before = position;
-        int at = nextPosition();
-        waits.carryTimeout(before, at);
-        StoredRecord record = replay(at, Published.NAME, null);
-        if (record == null) {
-            byte[] payload;
-            try {
-                payload = Published.encode(workflow.valuesOf(value.getClass()), value);
-            } catch (RuntimeException unsaveable) {
-                throw blockAsMisfit(
-                        "its " + Published.NAME + " cannot be saved: " + Values.problemOfResult(unsaveable), null);
-            }
-            record = append(record(at, Kind.PATCH, Published.NAME, 0, null, payload));
-        } else if (record.kind() == Kind.CANCEL) {
-            throw cancel();
+    private Halt replayOnly(List<StoredRecord> saved) {
+        CURRENT.set(this);
+        onlyReplays = true;
+        history = new Replay(saved);
+        continuation.enter(history);
+        try {
+            ending.end(runBody());
+            throw new IllegalStateException("a replay has written the end of its run");
+        } catch (Halt stop) {
+            return stop;
+        } catch (Throwable broken) {
+            return block("it cannot be executed", broken);
+        } finally {
+            CURRENT.remove();
         }
-        continueAfterWait(record.time());
+    }
+
+    // ---- The order of sets and maps
+    // A body may call a step for each element of a set or map. If the collection now iterates in another order than
+    // when the history was written, the calls no longer match the records, although the code is unchanged.
+
+    /** Makes a pass, and repeats it if necessary with sets and maps in the order of earlier releases. */
+    public <T extends @Nullable Object> T inEitherOrder(Function<Execution, T> pass) {
+        T result = pass.apply(this);
+        if (!needsOtherOrder()) {
+            return result;
+        }
+        Execution other = new Execution(served, run, background);
+        other.keepsOrder = false;
+        return pass.apply(other);
+    }
+
+    /**
+     * Returns whether the replay has stopped at steps that an earlier release may have called in another order. The run
+     * is then not released, but executed again by {@link #inEitherOrder}.
+     */
+    private boolean needsOtherOrder() {
+        Halt stop = halt;
+        return keepsOrder
+                && stop != null
+                && new RunReason(stop.reason).isMismatch()
+                && receivedValues.hasUnorderedTable();
+    }
+
+    /** Returns whether the values that this thread decodes keep their recorded order when Java records copy them. */
+    private static boolean keepsOrder() {
+        Execution execution = current();
+        return execution != null && execution.keepsOrder;
+    }
+
+    /** Notes that the body receives the value at an offset in the payload of a record. */
+    void noteReceived(Values encoding, StoredRecord record, int from) {
+        if (!history.isOver()) {
+            receivedValues.add(encoding, record, from);
+        }
+    }
+
+    /** Finds the records of a call that comes out of turn, if a value of the run has no fixed order. */
+    void allowOtherOrder(String name, Fingerprint arguments) {
+        if (!undoing && history.expectsOtherStep(name, arguments) && receivedValues.hasUnorderedTable()) {
+            history.bringForward(name, arguments);
+        }
     }
 
     // ---- Switching between the body and its steps
@@ -384,6 +372,18 @@ public final class Execution {
         }
     }
 
+    BodyClock clock() {
+        return Objects.requireNonNull(clock);
+    }
+
+    long waitStart() {
+        return clock().waitStart();
+    }
+
+    boolean isWaitStartNow() {
+        return clock().isWaitStartNow();
+    }
+
     /** Hides this execution until {@link #leaveStep}, so that a step that another step calls is not recorded. */
     public void enterStep() {
         CURRENT.set(null);
@@ -395,20 +395,6 @@ public final class Execution {
     }
 
     // ---- Positions and replay
-
-    /** Notes that the body receives the value at an offset in the payload of a record. */
-    void noteReceived(Values encoding, StoredRecord record, int from) {
-        if (!history.isOver()) {
-            receivedValues.add(encoding, record, from);
-        }
-    }
-
-    /** Finds the records of a call that comes out of turn, if a value of the run has no fixed order. */
-    void allowOtherOrder(String name, Fingerprint arguments) {
-        if (!undoing && history.expectsOtherStep(name, arguments) && receivedValues.hasUnorderedTable()) {
-            history.bringForward(name, arguments);
-        }
-    }
 
     /** Returns the outcome of a call of a step from before an operator's retry; null if there is none. */
     @Nullable
@@ -475,22 +461,43 @@ public final class Execution {
      */
     Halt mismatch(String found) {
         StoredRecord record = Objects.requireNonNull(history.peek());
-        if (record.kind() != Kind.PATCH) {
-            String remedy = receivedValues.hasUnorderedTable()
-                    ? "; a set or map of the run has another order in each process, so a restart may help. If the code has changed, restore it"
-                    : "; restore the old code, and put the change under Workflows.patched or into another version";
-            return blockAsMisfit(
-                    RunReason.MISMATCH + record.name() + " at position " + record.position() + ", but the code reaches "
-                            + found
-                            + remedy,
-                    null);
+        if (record.kind() == Kind.PATCH) {
+            return handOverOrBlock(
+                    RunReason.MISMATCH + "the " + record.name() + ", which the code lacks; deploy code that has it");
         }
-        String problem =
-                RunReason.MISMATCH + "the " + record.name() + ", which the code lacks; deploy code that has it";
+        String remedy = receivedValues.hasUnorderedTable()
+                ? "; a set or map of the run has another order in each process, so a restart may help. If the code has changed, restore it"
+                : "; restore the old code, and put the change under Workflows.patched or into another version";
+        String expected = record.name() + " at position " + record.position();
+        return blockAsMisfit(RunReason.MISMATCH + expected + ", but the code reaches " + found + remedy, null);
+    }
+
+    private Halt handOverOrBlock(String problem) {
         boolean mayHandOver =
                 !onlyReplays && engine.store().isShared() && history.sameBlock(RunReason.MISFIT + problem) == null;
         Halt handover = mayHandOver ? patches.handOver() : null;
         return handover != null ? handover : blockAsMisfit(problem, null);
+    }
+
+    /** Implements {@link dev.reknit.workflow.Workflows#publish}. */
+    public void publish(Object value) {
+        int before = position;
+        int at = nextPosition();
+        waits.carryTimeout(before, at);
+        StoredRecord record = replay(at, Published.NAME, null);
+        if (record == null) {
+            byte[] payload;
+            try {
+                payload = Published.encode(workflow.valuesOf(value.getClass()), value);
+            } catch (RuntimeException unsaveable) {
+                throw blockAsMisfit(
+                        "its " + Published.NAME + " cannot be saved: " + Values.problemOfResult(unsaveable), null);
+            }
+            record = append(record(at, Kind.PATCH, Published.NAME, 0, null, payload));
+        } else if (record.kind() == Kind.CANCEL) {
+            throw cancel();
+        }
+        continueAfterWait(record.time());
     }
 
     /** Returns whether an earlier execution may have begun the next step without recording its outcome. */
@@ -517,26 +524,6 @@ public final class Execution {
     boolean continuesAt(int at) {
         StoredRecord next = history.peek();
         return next != null && next.position() == at && next.kind() != Kind.CANCEL;
-    }
-
-    boolean isUndoing() {
-        return undoing;
-    }
-
-    void beginUndo() {
-        undoing = true;
-    }
-
-    BodyClock clock() {
-        return Objects.requireNonNull(clock);
-    }
-
-    long waitStart() {
-        return clock().waitStart();
-    }
-
-    boolean isWaitStartNow() {
-        return clock().isWaitStartNow();
     }
 
     // ---- Checks for cancellation and other reasons to stop
@@ -569,6 +556,7 @@ public final class Execution {
         }
     }
 
+    /** Returns whether a cancellation is requested, and the compensation has yet to begin. */
     boolean isCancelled() {
         return cancelled && !undoing;
     }
@@ -588,6 +576,7 @@ public final class Execution {
         }
     }
 
+    /** Begins the compensation. The {@code attempt} of the record is 1 if the current step needs one too, else 0. */
     StoredRecord recordCancel(boolean stepMayHaveActed) {
         undoing = true;
         return append(record(position, Kind.CANCEL, "the cancellation", stepMayHaveActed ? 1 : 0, null, EMPTY));
@@ -595,6 +584,18 @@ public final class Execution {
 
     Halt cancel() {
         return halt(RunState.CANCELLED, 0, "", null);
+    }
+
+    boolean isUndoing() {
+        return undoing;
+    }
+
+    void beginUndo() {
+        undoing = true;
+    }
+
+    boolean needsCompensation() {
+        return !undos.isEmpty() || children.needCancellation();
     }
 
     /**
@@ -654,6 +655,7 @@ public final class Execution {
         return write(record, patches.markWith(record));
     }
 
+    /** Writes a record, stores a reason with the run, and learns whether cancellation was requested. */
     StoredRecord write(StoredRecord record, String reason) {
         notifyListeners(record.index(), /* durable= */ false);
         unwritten = AtomicUnit.current() == null ? record : null;

@@ -31,8 +31,9 @@ import org.jspecify.annotations.Nullable;
  * with the old code has crashed, {@code charge} may have begun at position 2. The patch would move it to another
  * position and step key, and so might charge twice; the run therefore skips the patch.
  *
- * <p>This knowledge passes from owner to owner in {@link StoredRun#reason}: {@link #markWith} supplies the text for
- * each record, {@link #reason(StoredRecord)} that for a release, and the next execution's constructor reads it.
+ * <p>This knowledge passes from owner to owner in {@link StoredRun#reason}, where a <em>mark</em> lists the patches of
+ * one owner's code. {@link #markWith} supplies the reason for each record, {@link #reason(StoredRecord)} that for a
+ * release, and the next execution's constructor reads it.
  */
 public final class Patches {
     private static final String PREFIX = "patch ";
@@ -58,8 +59,9 @@ public final class Patches {
         this.execution = execution;
         this.ownMark = ownMark;
         reason = RunReason.of(execution.run);
-        // Each claim raises both counts, but records and releases reset the claims. So the first test finds a new run.
-        inferFromEarlierOwners(execution.run.epoch() <= Math.max(1, execution.run.claims()) || reason.isBetweenSteps());
+        // Each claim raises both the epoch and the count of claims, but a record or release resets the latter.
+        boolean isNewRun = execution.run.epoch() <= Math.max(1, execution.run.claims());
+        inferFromEarlierOwners(isNewRun || reason.isBetweenSteps());
     }
 
     /**
@@ -72,7 +74,8 @@ public final class Patches {
         betweenSteps |= wasBetweenSteps && run.claims() <= 1;
         List<Set<String>> marks = PatchMarks.in(reason);
         // Each claim must have left a mark, and so must the owner before them if it may have begun a step.
-        if (!marks.isEmpty() && marks.size() >= run.claims() + (wasBetweenSteps ? 0 : 1)) {
+        int owners = wasBetweenSteps ? run.claims() : run.claims() + 1;
+        if (!marks.isEmpty() && marks.size() >= owners) {
             patchesOfAllOwners.addAll(marks.get(0));
             marks.forEach(patchesOfAllOwners::retainAll);
         }
@@ -87,19 +90,13 @@ public final class Patches {
             inferFromEarlierOwners(last.attempt() == BLOCKED_BETWEEN_STEPS && !reason.isInStep());
         } else if (last.kind() == Kind.SLEEP) {
             long due = WaitRecords.dueIn(last);
-            inferFromEarlierOwners(reason.withoutMarks().isEmpty() && execution.run.due() == due && last.time() < due);
+            boolean wasReleasedForSleep =
+                    reason.withoutMarks().isEmpty() && execution.run.due() == due && last.time() < due;
+            inferFromEarlierOwners(wasReleasedForSleep);
         }
     }
 
-    /** Returns the {@linkplain PatchMarks mark}, a list of patches, to store with a record. */
-    String markWith(StoredRecord record) {
-        return betweenSteps || isProgress(record) ? ownMark : PatchMarks.of(patchesOfAllOwners);
-    }
-
-    /** Returns the {@code attempt} of a {@code BLOCK} record, which stores whether the run is between steps. */
-    int betweenStepsFlag() {
-        return betweenSteps ? BLOCKED_BETWEEN_STEPS : 0;
-    }
+    // ---- Answering the body
 
     /** Implements {@link dev.reknit.workflow.Workflows#patched(String, boolean)}. */
     public boolean isPatched(String patch, boolean enabled) {
@@ -109,29 +106,36 @@ public final class Patches {
             return known;
         }
         String name = PREFIX + patch;
-        boolean taken = execution.isLive()
-                ? enabled && (betweenSteps || patchesOfAllOwners.contains(patch))
-                : execution.isNext(Kind.PATCH, name);
+        boolean taken = execution.isLive() ? enabled && isSafeToTake(patch) : execution.isNext(Kind.PATCH, name);
         answers.put(patch, taken);
-        if (enabled && !taken && execution.isLive()) {
-            execution.checkLive();
-            execution
-                    .engine
-                    .environment()
-                    .publish(
-                            WorkflowCode.WORKFLOW_PATCH_SKIPPED.with(execution.run.name(), execution.run.key(), patch));
-        }
         if (taken) {
-            int before = execution.position();
-            int position = execution.nextPosition();
-            execution.waits.carryTimeout(before, position);
-            StoredRecord record = execution.replay(position, name, null);
-            if (record == null) {
-                record = execution.append(execution.record(position, Kind.PATCH, name, 0, null, new byte[0]));
-            }
-            execution.continueAfterWait(record.time());
+            replayOrRecord(name);
+        } else if (enabled && execution.isLive()) {
+            reportSkipped(patch);
         }
         return taken;
+    }
+
+    /** Returns whether it is certain that no code without the patch has begun the next step. */
+    private boolean isSafeToTake(String patch) {
+        return betweenSteps || patchesOfAllOwners.contains(patch);
+    }
+
+    private void replayOrRecord(String name) {
+        int before = execution.position();
+        int position = execution.nextPosition();
+        execution.waits.carryTimeout(before, position);
+        StoredRecord record = execution.replay(position, name, null);
+        if (record == null) {
+            record = execution.append(execution.record(position, Kind.PATCH, name, 0, null, new byte[0]));
+        }
+        execution.continueAfterWait(record.time());
+    }
+
+    private void reportSkipped(String patch) {
+        execution.checkLive();
+        StoredRun run = execution.run;
+        execution.engine.environment().publish(WorkflowCode.WORKFLOW_PATCH_SKIPPED.with(run.name(), run.key(), patch));
     }
 
     /** Passes on the names of the patches whose old branch the run has taken. */
@@ -139,6 +143,18 @@ public final class Patches {
         answers.keySet().stream()
                 .filter(each -> Boolean.FALSE.equals(answers.get(each)))
                 .forEach(to);
+    }
+
+    // ---- What this owner leaves for the next one
+
+    /** Returns the {@linkplain PatchMarks mark}, a list of patches, to store with a record. */
+    String markWith(StoredRecord record) {
+        return betweenSteps || isProgress(record) ? ownMark : PatchMarks.of(patchesOfAllOwners);
+    }
+
+    /** Returns the {@code attempt} of a {@code BLOCK} record, which stores whether the run is between steps. */
+    int betweenStepsFlag() {
+        return betweenSteps ? BLOCKED_BETWEEN_STEPS : 0;
     }
 
     void setBetweenSteps(boolean value) {

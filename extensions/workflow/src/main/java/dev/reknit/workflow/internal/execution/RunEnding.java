@@ -21,8 +21,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last phase of an execution. If the body has returned or thrown, compensates the steps where necessary and records
- * the outcome. If the execution has halted, releases the run so that it can resume later.
+ * The last phase of an {@link Execution}. If the body has returned or thrown, {@link #end} compensates the steps where
+ * necessary and records the outcome. If the execution has halted, {@link #release} gives the run up, so that it can
+ * resume later. To <em>compensate</em> a run is to cancel its unfinished children and call the undo methods of its
+ * steps.
  */
 public final class RunEnding {
     private final Execution execution;
@@ -34,6 +36,8 @@ public final class RunEnding {
         run = execution.run;
         engine = execution.engine;
     }
+
+    // ---- Ending a run
 
     /**
      * Ends the run with the outcome of its body. The first of these cases applies:
@@ -60,53 +64,67 @@ public final class RunEnding {
         }
         Throwable failure = outcome.failure();
         try {
-            execution.checkHalt();
-            if (execution.isCancelled()) {
-                execution.recordClock();
-            }
-            // A failure right after a timed-out wait need not be a bug. Ask before the position moves on.
-            boolean hasTimedOut = execution.waits.hasTimedOutAt(execution.position());
-            execution.moveTo(execution.history().nextPosition());
-            // Check for cancellation first, so that a run that is blocked by an error can still be compensated.
-            execution.checkCancel();
-            if (failure != null) {
-                execution.checkOutcome(failure);
-                // If the history continues, earlier code has begun to compensate the run, or the code does not fit.
-                if (execution.history().isOver()) {
-                    execution.childRetries.beginIfRequested(failure, execution.clock());
-                    execution.bugs.check(failure, hasTimedOut);
-                }
-            }
+            haltUnlessOutcomeIsFinal(failure);
         } catch (Halt stop) {
             if (stop.state != RunState.CANCELLED) {
                 throw stop;
             }
-            execution.clearHalt();
-            compensate();
-            finish(RunState.CANCELLED, "cancelled", null, Execution.EMPTY);
+            endAsCancelled();
             return null;
         }
         if (failure == null) {
             finish(RunState.DONE, "", null, encodeResult(outcome.value()));
-            return outcome;
+        } else {
+            endAsFailed(failure);
         }
-        // The run has failed. The UNDO record, at position 0, marks the beginning of its compensation.
+        return outcome;
+    }
+
+    /** Throws a halt if the run is cancelled, or must not end with the outcome of its body. */
+    private void haltUnlessOutcomeIsFinal(@Nullable Throwable failure) {
+        execution.checkHalt();
+        if (execution.isCancelled()) {
+            execution.recordClock();
+        }
+        // A failure right after a timed-out wait need not be a bug. Ask before the position moves on.
+        boolean hasTimedOut = execution.waits.hasTimedOutAt(execution.position());
+        execution.moveTo(execution.history().nextPosition());
+        // Check for cancellation first, so that a run that is blocked by an error can still be compensated.
+        execution.checkCancel();
+        if (failure == null) {
+            return;
+        }
+        execution.checkOutcome(failure);
+        // If the history continues, earlier code has begun to compensate the run, or the code does not fit.
+        if (execution.history().isOver()) {
+            ChildRetries.recordIfRequested(execution, failure, execution.clock());
+            execution.bugs.check(failure, hasTimedOut);
+        }
+    }
+
+    private void endAsCancelled() throws Throwable {
+        execution.clearHalt();
+        compensate();
+        finish(RunState.CANCELLED, "cancelled", null, Execution.EMPTY);
+    }
+
+    private void endAsFailed(Throwable failure) throws Throwable {
         if (execution.needsCompensation()) {
             execution.recordClock();
             execution.beginUndo();
+            // The UNDO record, at position 0, marks the beginning of the compensation.
             if (execution.replay(0, "the compensation", null) == null) {
                 execution.append(execution.record(0, Kind.UNDO, "the compensation", 0, failure, encodeReport(failure)));
             }
             compensate();
         } else {
-            execution.childRetries.retain(failure, execution.now() + retention(RunState.FAILED));
+            ChildRetention.extend(execution, failure, execution.now() + retention(RunState.FAILED));
         }
         String reason = failure.getClass().getName();
         finish(RunState.FAILED, reason, failure, Failures.encode(failure, execution.workflow.values));
         if (execution.background) {
             engine.publish(WorkflowCode.WORKFLOW_FAILED.with(run.name(), run.key(), reason), failure);
         }
-        return outcome;
     }
 
     private byte[] encodeResult(@Nullable Object value) {
@@ -171,6 +189,8 @@ public final class RunEnding {
         return allowsRetry && !mustFreeKey ? Math.max(run.keep(), execution.served.keepFailed) : run.keep();
     }
 
+    // ---- Releasing a run that has halted
+
     /** Releases a run that has not ended. Returns the failure to report to its caller, if there is one. */
     @Nullable
     Outcome release(Halt stop) {
@@ -178,14 +198,9 @@ public final class RunEnding {
         Throwable cause = stop.getCause();
         boolean blocked = stop.state == RunState.BLOCKED;
         // A blocked run may be replayed and blocked again many times. It gets a further BLOCK record only if that
-        // differs: in its reason, in whether the run is between steps, or in the step that a retry would repeat.
+        // differs from the earlier ones.
         boolean hasNewReason = blocked && execution.history().sameBlock(stop.reason) == null;
-        StoredRecord last = execution.history().lastBlock();
-        boolean needsRecord = hasNewReason
-                || (blocked
-                        && last != null
-                        && (last.attempt() != execution.patches.betweenStepsFlag()
-                                || last.position() != execution.bugs.blockingStep()));
+        boolean needsRecord = hasNewReason || (blocked && isLastBlockOutdated());
         // Only the owner reports the run as blocked. A former owner may merely have read its successor's records.
         boolean owned = engine.release(run, needsRecord ? withBlockRecord(stop) : stop);
         if (owned && (hasNewReason || (blocked && execution.isRetried()))) {
@@ -199,6 +214,17 @@ public final class RunEnding {
             return null;
         }
         return new Outcome(null, cause instanceof Error ? cause : unfinished(run, stop.state, stop.reason, cause));
+    }
+
+    /**
+     * Returns whether the history ends with a {@code BLOCK} record that no longer shows whether the run is between
+     * steps, or which step a retry would repeat.
+     */
+    private boolean isLastBlockOutdated() {
+        StoredRecord block = execution.history().lastBlock();
+        return block != null
+                && (block.attempt() != execution.patches.betweenStepsFlag()
+                        || block.position() != execution.bugs.blockingStep());
     }
 
     /**
@@ -228,11 +254,7 @@ public final class RunEnding {
     public static WorkflowException unfinished(
             StoredRun run, RunState state, String reason, @Nullable Throwable cause) {
         String what = switch (state) {
-            case BLOCKED ->
-                "is blocked: " + reason + (cause != null && Misuses.is(cause) ? ": " + cause.getMessage() : "")
-                        + (new RunReason(reason).isMisfit()
-                                ? ". It continues by itself once its code is restored or fixed"
-                                : ". Retry, cancel or abandon it with reknit runs");
+            case BLOCKED -> describeBlock(reason, cause);
             case CANCELLED ->
                 new RunReason(reason).isAbandoned()
                         ? "was cancelled without compensation. Delete it to use its key again"
@@ -240,5 +262,13 @@ public final class RunEnding {
             default -> "has not ended, and continues without this caller. Call it with the same key for its outcome";
         };
         return new WorkflowException("The run " + run.key() + " of " + run.name() + " " + what, cause);
+    }
+
+    private static String describeBlock(String reason, @Nullable Throwable cause) {
+        String misuse = cause != null && Misuses.is(cause) ? ": " + cause.getMessage() : "";
+        String remedy = new RunReason(reason).isMisfit()
+                ? ". It continues by itself once its code is restored or fixed"
+                : ". Retry, cancel or abandon it with reknit runs";
+        return "is blocked: " + reason + misuse + remedy;
     }
 }

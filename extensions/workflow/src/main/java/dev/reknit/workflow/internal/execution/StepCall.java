@@ -88,7 +88,10 @@ public final class StepCall implements DurableAttempts {
 
     private long firstFailureMillis;
     private String lastErrorClass = "";
+
+    /** The earliest time at which {@link #isUnwanted} reads the store again. */
     private volatile long nextCancelCheck;
+
     /** Whether a check has found the run cancelled or no longer owned. Once true, it stays true. */
     private volatile boolean unwanted;
 
@@ -145,36 +148,34 @@ public final class StepCall implements DurableAttempts {
     /** Replays the records of this call, and returns whether it still has to run. */
     public boolean begin() {
         long due = 0;
-        boolean hasActed = false;
-        // Replay the failed attempts, up to the outcome if there is one. UNSAVED is the outcome of a step that has
-        // returned a result that could not be encoded.
-        StoredRecord record;
-        while ((record = execution.replay(position, operation.stepName(), fingerprint)) != null) {
-            if (record.kind() == Kind.UNSAVED && isUnsavedStepRetried()) {
-                hasActed = true;
-                continue;
-            }
-            if (record.kind() != Kind.ATTEMPT) {
+        boolean hasUnsavedResult = false;
+        for (StoredRecord record = replayNext(); record != null; record = replayNext()) {
+            if (record.kind() == Kind.ATTEMPT) {
+                countFailedAttempt(record);
+                due = ByteBuffer.wrap(record.payload()).getLong(Fingerprint.BYTES); // See attemptPayload.
+            } else if (record.kind() == Kind.UNSAVED && isUnsavedStepRetried()) {
+                hasUnsavedResult = true; // The step has returned a result that could not be encoded.
+            } else {
                 outcome = record;
                 return false;
             }
-            countFailedAttempt(record);
-            due = ByteBuffer.wrap(record.payload()).getLong(Fingerprint.BYTES);
         }
         // An operator's retry repeats only the steps that had a bug. The others keep their outcome.
         if (outcomeBeforeRetry != null && !isBug(outcomeBeforeRetry)) {
             outcome = execution.append(execution.copy(outcomeBeforeRetry));
             return false;
         }
-        // An operator's retry skips the delay. The second argument says whether an earlier execution may have run this
-        // step, in which case a cancellation must compensate it.
-        awaitAttempt(
-                execution.isRetried() ? 0 : due,
-                hasActed || failed > 0 || outcomeBeforeRetry != null || execution.mayHaveBegunStep());
+        boolean mayHaveRunBefore =
+                hasUnsavedResult || failed > 0 || outcomeBeforeRetry != null || execution.mayHaveBegunStep();
+        awaitAttempt(execution.isRetried() ? 0 : due, mayHaveRunBefore); // An operator's retry skips the delay.
         outer = CURRENT.get();
         CURRENT.set(this);
         execution.enterStep();
         return true;
+    }
+
+    private @Nullable StoredRecord replayNext() {
+        return execution.replay(position, operation.stepName(), fingerprint);
     }
 
     /**
@@ -305,15 +306,16 @@ public final class StepCall implements DurableAttempts {
      * the store.
      */
     private void haltUnlessRolledBack(Exception failure, boolean keptInMemory) {
-        if (keptInMemory
-                || CommitFailures.isOfStore(failure)
-                || execution
-                                .accessStore(() -> execution.engine.store().history(execution.run))
-                                .size()
-                        > execution.history().size()) {
+        if (keptInMemory || CommitFailures.isOfStore(failure) || storeHasFurtherRecord()) {
             execution.engine.report(failure);
             throw execution.suspend(Execution.STORE_RETRY_MILLIS, failure);
         }
+    }
+
+    private boolean storeHasFurtherRecord() {
+        List<StoredRecord> stored =
+                execution.accessStore(() -> execution.engine.store().history(execution.run));
+        return stored.size() > execution.history().size();
     }
 
     // ---- DurableAttempts, for the retry policy
@@ -349,8 +351,8 @@ public final class StepCall implements DurableAttempts {
     }
 
     /**
-     * Returns the payload that records a failed attempt. Omits the stack trace if the previous attempt threw an
-     * exception of the same class.
+     * Returns the payload that records a failed attempt: the due time of the next one, and a report of the exception.
+     * Omits the stack trace if the previous attempt threw an exception of the same class.
      */
     private byte[] attemptPayload(long due, @Nullable Throwable failure) {
         byte[] report = failure == null
@@ -373,29 +375,46 @@ public final class StepCall implements DurableAttempts {
         lock.lock();
         try {
             execution.checkHalt();
-            // An atomic step that returns without an outcome has rolled back, so it must not be compensated.
             if (outcome == null && failure == null) {
-                outcome = execution.append(
-                        operation.atomic && undo != null
-                                ? record(Kind.ROLLBACK, null, operation.values.encode(value))
-                                : resultRecord(value));
+                outcome = appendReturn(value);
             } else if (outcome == null && failure != null) {
-                execution.checkOutcome(failure);
-                if (position < 0) {
-                    throw execution.block("the undo method " + operation.stepName() + " has failed", failure);
-                }
-                outcome = execution.append(record(Kind.FAILURE, failure, Failures.encode(failure, operation.values)));
+                outcome = appendFailure(failure);
             }
-            if (!fingerprint.equals(Fingerprint.of(arguments)) && execution.engine.isFirstWarning(operation)) {
-                Environment.current()
-                        .publish(WorkflowCode.WORKFLOW_ARGUMENT_CHANGED.with(
-                                execution.run.name(), operation.stepName()));
-            }
+            warnIfArgumentsChanged();
         } catch (RuntimeException unrecorded) {
             throw execution.block("the outcome of " + operation.stepName() + " cannot be recorded", unrecorded);
         } finally {
             lock.unlock();
         }
+    }
+
+    private StoredRecord appendReturn(@Nullable Object value) {
+        // An atomic step that returns without an outcome has rolled back, so it must not be compensated.
+        if (operation.atomic && undo != null) {
+            return execution.append(record(Kind.ROLLBACK, null, operation.values.encode(value)));
+        }
+        return execution.append(resultRecord(value));
+    }
+
+    private StoredRecord appendFailure(Throwable failure) {
+        execution.checkOutcome(failure);
+        if (isUndoCall()) {
+            throw execution.block("the undo method " + operation.stepName() + " has failed", failure);
+        }
+        return execution.append(record(Kind.FAILURE, failure, Failures.encode(failure, operation.values)));
+    }
+
+    /** Warns once for each step that changes its arguments, since a replay does not repeat that change. */
+    private void warnIfArgumentsChanged() {
+        if (!fingerprint.equals(Fingerprint.of(arguments)) && execution.engine.isFirstWarning(operation)) {
+            Environment.current()
+                    .publish(WorkflowCode.WORKFLOW_ARGUMENT_CHANGED.with(execution.run.name(), operation.stepName()));
+        }
+    }
+
+    /** Returns whether this is the call of an undo method, whose result is not used. */
+    private boolean isUndoCall() {
+        return position < 0;
     }
 
     /** Rolls an atomic step back if its result cannot be saved, so that a retry can repeat it. */
@@ -413,7 +432,7 @@ public final class StepCall implements DurableAttempts {
 
     private StoredRecord resultRecord(@Nullable Object value) {
         try {
-            return record(Kind.RESULT, null, operation.values.encode(position < 0 ? null : value));
+            return record(Kind.RESULT, null, operation.values.encode(isUndoCall() ? null : value));
         } catch (RuntimeException unsaveable) {
             return record(Kind.UNSAVED, unsaveable, operation.values.encode(Values.problemOfResult(unsaveable)));
         }
@@ -427,8 +446,7 @@ public final class StepCall implements DurableAttempts {
     /** Returns or throws the decoded outcome, so that the first execution sees what a replay will see. */
     public @Nullable Object deliver() throws Throwable {
         StoredRecord record = Objects.requireNonNull(outcome);
-        if (position < 0) {
-            // This is an undo method, whose result is not used.
+        if (isUndoCall()) {
             return Failures.zero(operation.method.getReturnType());
         }
         if (record.kind() == Kind.CANCEL) {
@@ -440,20 +458,21 @@ public final class StepCall implements DurableAttempts {
             execution.checkCancel();
             throw blockAsUnsaved(value);
         }
+        if (record.kind() == Kind.FAILURE) {
+            if (!operation.atomic) { // Without a rollback, a failed step may have had an effect.
+                registerUndo(null);
+            }
+            Throwable failure = (Throwable) Objects.requireNonNull(value);
+            execution.continueAfterStep(record, failure);
+            throw failure;
+        }
+        // The step has returned. After a ROLLBACK record, it has no effect to compensate.
         if (record.kind() == Kind.RESULT && undo != null) {
             registerUndo(decode(record)); // A second copy, which the body cannot change.
         }
-        if (record.kind() != Kind.FAILURE) {
-            execution.noteReceived(operation.values, record, Fingerprint.BYTES);
-            execution.continueAfterStep(record, null);
-            return value;
-        }
-        if (!operation.atomic) { // Without a rollback, a failed step may have had an effect.
-            registerUndo(null);
-        }
-        Throwable failure = (Throwable) Objects.requireNonNull(value);
-        execution.continueAfterStep(record, failure);
-        throw failure;
+        execution.noteReceived(operation.values, record, Fingerprint.BYTES);
+        execution.continueAfterStep(record, null);
+        return value;
     }
 
     private @Nullable Object decode(StoredRecord record) {
@@ -464,9 +483,10 @@ public final class StepCall implements DurableAttempts {
             }
             Object value = operation.values.decode(record.payload(), Fingerprint.BYTES);
             Class<?> type = operation.method.getReturnType();
-            return record.kind() == Kind.UNSAVED || type == void.class
-                    ? value
-                    : GuardedMethod.boxed(type).cast(type.isPrimitive() ? Objects.requireNonNull(value) : value);
+            if (record.kind() == Kind.UNSAVED || type == void.class) {
+                return value;
+            }
+            return GuardedMethod.boxed(type).cast(type.isPrimitive() ? Objects.requireNonNull(value) : value);
         } catch (RuntimeException unreadable) {
             throw execution.blockAsMisfit("the outcome of " + operation.stepName() + " cannot be read", unreadable);
         }

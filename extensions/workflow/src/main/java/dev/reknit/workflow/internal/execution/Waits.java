@@ -160,6 +160,7 @@ public final class Waits {
 
     /** A wait for a message, with the method that the body has called, and the labels of any awaited children. */
     private record MessageWait(int position, String topic, Method called, String children) {
+        /** Returns the payload of the {@code AWAIT} record. */
         byte[] payload(long due) {
             byte[] text = children.getBytes(StandardCharsets.UTF_8);
             return ByteBuffer.allocate(Long.BYTES + text.length)
@@ -169,23 +170,30 @@ public final class Waits {
         }
     }
 
-    /** Returns the record of a message or timeout. A new message must pass a check before it is recorded. */
+    /**
+     * Returns the record of a message or timeout. A new message must pass a check before it is recorded.
+     *
+     * @param deadline the due time, unless an earlier execution has recorded one
+     * @param beginsNow whether the first read accepts any stored message, even one that was sent after the due time
+     */
     private StoredRecord replayOrReceive(
             MessageWait request, long deadline, boolean beginsNow, Consumer<StoredRecord> check) {
         int position = request.position;
         String name = StoredRun.RECEIVING + request.topic;
         long due = deadline;
+        boolean hasAwaitRecord = false;
         StoredRecord record = replay(position, name);
-        boolean begun = record != null && record.kind() == Kind.AWAIT;
-        if (record != null && begun) {
+        if (record != null && record.kind() == Kind.AWAIT) {
+            hasAwaitRecord = true;
             due = WaitRecords.dueIn(record);
             record = replay(position, name);
         }
         if (record == null) {
-            Message message = awaitMessage(request, due, begun, beginsNow);
-            byte[] payload = message == null ? new byte[0] : withId(message);
-            record = execution.record(position, message == null ? Kind.TIMEOUT : Kind.MESSAGE, name, 0, null, payload);
-            if (message != null) {
+            Message message = awaitMessage(request, due, hasAwaitRecord, beginsNow);
+            if (message == null) {
+                record = execution.record(position, Kind.TIMEOUT, name, 0, null, new byte[0]);
+            } else {
+                record = execution.record(position, Kind.MESSAGE, name, 0, null, withId(message));
                 check.accept(record);
             }
             execution.append(record);
@@ -197,6 +205,99 @@ public final class Waits {
         }
         return record;
     }
+
+    /** Returns the next message, or null after the timeout. Halts instead of waiting if that is safe. */
+    private @Nullable Message awaitMessage(MessageWait request, long due, boolean hasAwaitRecord, boolean beginsNow) {
+        execution.checkLive();
+        mailbox().beginWait(request.topic);
+        // A loop first keeps its thread, for a time that grows with the cost of a replay. It does not if an earlier
+        // execution has begun this wait, as after a restart, since each further crash would count against the run.
+        boolean isFreshWaitOfLoop = !hasAwaitRecord && received.size() >= LOOP_MESSAGES;
+        long keepsThreadUntil =
+                isFreshWaitOfLoop ? execution.now() + received.size() * MAX_THREAD_WAIT_MILLIS : Long.MIN_VALUE;
+        boolean isRecorded = hasAwaitRecord;
+        while (true) {
+            execution.checkCancel();
+            // Check the time before reading, so that no message that arrived in time is missed.
+            boolean expired = execution.now() >= due;
+            Message message = readMessage(request.topic, beginsNow && !isRecorded ? Long.MAX_VALUE : due);
+            if (message != null || expired) {
+                mailbox().endWait();
+                return message;
+            }
+            parkOrWaitOnThread(request, due, keepsThreadUntil, isRecorded);
+            isRecorded = true;
+        }
+    }
+
+    /**
+     * Appends the {@code AWAIT} record unless it exists. Then parks the run, or waits on this thread until it is worth
+     * checking again for a message, the timeout or a cancellation.
+     *
+     * @param keepsThreadUntil the time until which the run prefers its thread to being parked
+     */
+    private void parkOrWaitOnThread(MessageWait request, long due, long keepsThreadUntil, boolean isRecorded) {
+        String topic = request.topic;
+        String name = StoredRun.RECEIVING + topic;
+        boolean canUnwind = Unwinding.isSafe(workflow, request.called);
+        boolean keepsThread = canUnwind && execution.now() < keepsThreadUntil && execution.engine.hasSpareThread();
+        if (!isRecorded) {
+            StoredRecord await = execution.record(request.position, Kind.AWAIT, name, 0, null, request.payload(due));
+            execution.noteDurable(
+                    keepsThread ? execution.write(await, StoredRun.KEEPS_THREAD) : execution.write(await));
+        }
+        boolean mayPark = !execution.isCancelled() && canUnwind;
+        if (mayPark && !keepsThread) {
+            throw execution.park(due, name);
+        }
+        long until = mayPark ? Math.min(due, keepsThreadUntil) : due;
+        awaitOnThread(until, /* forChild= */ topic.equals(Message.INTERNAL), () -> readMessage(topic, due) != null);
+        // A loop gives up its thread if an operator has paused the store.
+        if (mayPark && execution.accessStore(execution.engine.store()::isPaused)) {
+            throw execution.park(due, name);
+        }
+    }
+
+    private @Nullable Message readMessage(String topic, long sentBy) {
+        return execution
+                .accessStore(() -> Optional.ofNullable(mailbox().next(topic, sentBy, received)))
+                .orElse(null);
+    }
+
+    private Mailbox mailbox() {
+        return Objects.requireNonNull(mailbox);
+    }
+
+    private static byte[] withId(Message message) {
+        return ByteBuffer.allocate(WaitRecords.ID_BYTES + message.payload().length)
+                .putLong(message.id().getMostSignificantBits())
+                .putLong(message.id().getLeastSignificantBits())
+                .put(message.payload())
+                .array();
+    }
+
+    @SuppressWarnings("unchecked") // The class of a primitive stands for its wrapper.
+    private <T> @Nullable T decode(StoredRecord record, Class<T> type, Values values) {
+        try {
+            return (T) GuardedMethod.boxed(type).cast(values.decode(record.payload(), WaitRecords.ID_BYTES));
+        } catch (RuntimeException unreadable) {
+            throw execution.blockAsMisfit("the " + record.name() + " is not a " + type.getName(), unreadable);
+        }
+    }
+
+    private @Nullable StoredRecord replay(int position, String name) {
+        StoredRecord record = execution.replay(position, name, null);
+        if (record != null && record.kind() == Kind.CANCEL) {
+            throw execution.cancel();
+        }
+        return record;
+    }
+
+    private StoredRecord appendDueTime(int position, Kind kind, String name, long due) {
+        return execution.append(execution.record(position, kind, name, 0, null, bytes(due)));
+    }
+
+    // ---- Received messages and timeouts, for other classes
 
     /** Returns the ids of the messages that the body has received. */
     Set<UUID> received() {
@@ -227,98 +328,13 @@ public final class Waits {
 
     /** Keeps {@link #hasTimedOutAt} true across a patch or a published value, which take a position of their own. */
     void carryTimeout(int from, int to) {
-        timedOutPosition = timedOutPosition == from ? to : timedOutPosition;
+        if (timedOutPosition == from) {
+            timedOutPosition = to;
+        }
     }
 
     boolean hasTimedOutAt(int position) {
         return timedOutPosition == position;
-    }
-
-    private static byte[] withId(Message message) {
-        return ByteBuffer.allocate(WaitRecords.ID_BYTES + message.payload().length)
-                .putLong(message.id().getMostSignificantBits())
-                .putLong(message.id().getLeastSignificantBits())
-                .put(message.payload())
-                .array();
-    }
-
-    @SuppressWarnings("unchecked") // The class of a primitive stands for its wrapper.
-    private <T> @Nullable T decode(StoredRecord record, Class<T> type, Values values) {
-        try {
-            return (T) GuardedMethod.boxed(type).cast(values.decode(record.payload(), WaitRecords.ID_BYTES));
-        } catch (RuntimeException unreadable) {
-            throw execution.blockAsMisfit("the " + record.name() + " is not a " + type.getName(), unreadable);
-        }
-    }
-
-    /**
-     * Returns the next message, or null after the timeout. Halts instead of waiting if that is safe. A loop first keeps
-     * its thread, for a time that grows with the cost of a replay. It does not after a restart, since each further crash
-     * would count against the run.
-     *
-     * @param begun whether an earlier execution has written the {@code AWAIT} record of this wait
-     * @param beginsNow whether the first read accepts any stored message, even one whose time is after {@code due}
-     */
-    private @Nullable Message awaitMessage(MessageWait request, long due, boolean begun, boolean beginsNow) {
-        execution.checkLive();
-        String topic = request.topic;
-        mailbox().beginWait(topic);
-        boolean forChild = topic.equals(Message.INTERNAL);
-        String name = StoredRun.RECEIVING + topic;
-        long keepsThreadUntil = begun || received.size() < LOOP_MESSAGES
-                ? Long.MIN_VALUE
-                : execution.now() + received.size() * MAX_THREAD_WAIT_MILLIS;
-        for (boolean recorded = begun; ; recorded = true) {
-            execution.checkCancel();
-            // Check the time before reading, so that no message that arrived in time is missed.
-            boolean expired = execution.now() >= due;
-            Message message = readMessage(topic, beginsNow && !recorded ? Long.MAX_VALUE : due);
-            if (message != null || expired) {
-                mailbox().endWait();
-                return message;
-            }
-            // The run has to wait. Record that once, and then either park the run or wait on this thread.
-            boolean canUnwind = Unwinding.isSafe(workflow, request.called);
-            boolean keepsThread = canUnwind && execution.now() < keepsThreadUntil && execution.engine.hasSpareThread();
-            if (!recorded) {
-                StoredRecord await =
-                        execution.record(request.position, Kind.AWAIT, name, 0, null, request.payload(due));
-                execution.noteDurable(
-                        keepsThread ? execution.write(await, StoredRun.KEEPS_THREAD) : execution.write(await));
-            }
-            boolean mayHalt = !execution.isCancelled() && canUnwind;
-            if (mayHalt && !keepsThread) {
-                throw execution.park(due, name);
-            }
-            awaitOnThread(
-                    mayHalt ? Math.min(due, keepsThreadUntil) : due, forChild, () -> readMessage(topic, due) != null);
-            // A loop gives up its thread if an operator has paused the store.
-            if (mayHalt && execution.accessStore(execution.engine.store()::isPaused)) {
-                throw execution.park(due, name);
-            }
-        }
-    }
-
-    private @Nullable Message readMessage(String topic, long sentBy) {
-        return execution
-                .accessStore(() -> Optional.ofNullable(mailbox().next(topic, sentBy, received)))
-                .orElse(null);
-    }
-
-    private Mailbox mailbox() {
-        return Objects.requireNonNull(mailbox);
-    }
-
-    private @Nullable StoredRecord replay(int position, String name) {
-        StoredRecord record = execution.replay(position, name, null);
-        if (record != null && record.kind() == Kind.CANCEL) {
-            throw execution.cancel();
-        }
-        return record;
-    }
-
-    private StoredRecord appendDueTime(int position, Kind kind, String name, long due) {
-        return execution.append(execution.record(position, kind, name, 0, null, bytes(due)));
     }
 
     // ---- Waiting on the thread, or parking
@@ -340,26 +356,24 @@ public final class Waits {
         awaitOnThread(due, /* forChild= */ false, () -> false);
     }
 
+    /** Returns at the due time, after a cancellation, or once {@code endsEarly} is true. */
     private void awaitOnThread(long due, boolean forChild, BooleanSupplier endsEarly) {
         execution.checkOutcome(null);
-        if (!execution.isCancelled() && execution.now() < due) {
-            execution.engine.clearSuspect(execution.run);
-            // A test may perform the wait in virtual time. If none does, sleep.
-            RunOwner.Wait wait = execution.engine.beginWait(forChild);
-            try (wait) {
-                if (!execution
-                        .engine
-                        .tests()
-                        .await(
-                                () -> execution.now() >= due,
-                                endsEarly,
-                                (time, isOver) -> awaitSimulated(time, due, isOver))) {
-                    sleepUntil(due, endsEarly);
-                }
-            }
-            execution.checkOutcome(null);
-            execution.refresh();
+        if (execution.isCancelled() || execution.now() >= due) {
+            return;
         }
+        execution.engine.clearSuspect(execution.run);
+        RunOwner.Wait wait = execution.engine.beginWait(forChild);
+        try (wait) {
+            TestSupport tests = execution.engine.tests();
+            boolean hasWaitedInVirtualTime = tests.await(
+                    () -> execution.now() >= due, endsEarly, (time, isOver) -> awaitSimulated(time, due, isOver));
+            if (!hasWaitedInVirtualTime) {
+                sleepUntil(due, endsEarly);
+            }
+        }
+        execution.checkOutcome(null);
+        execution.refresh();
     }
 
     private void awaitSimulated(Simulation simulation, long due, BooleanSupplier endsEarly) {
@@ -378,6 +392,7 @@ public final class Waits {
         }
     }
 
+    /** Sleeps in real time. Rereads the store at intervals, and at once if this process has sent a message. */
     private void sleepUntil(long due, BooleanSupplier endsEarly) {
         long refreshed = execution.now();
         boolean hasMessage = false;
