@@ -99,36 +99,41 @@ final class FailureWriter {
             return null;
         }
         try {
-            if (value instanceof Throwable failure) {
-                return exceptionNode(failure);
-            }
-            if (value instanceof Class<?> type) {
-                return isLoadableByName(type) ? new Object[] {FailureParts.CLASS, type.getName()} : null;
-            }
-            if (value instanceof URL url) {
-                String text = url.toString();
-                return reserveBytes(text.length()) ? new Object[] {FailureParts.URL, text} : null;
-            }
-            if (value instanceof InetAddress address) {
-                String text = address.toString(); // Unlike getHostName, this makes no lookup.
-                return new Object[] {
-                    FailureParts.ADDRESS, text.substring(0, text.lastIndexOf('/')), address.getAddress()
-                };
-            }
-            byte[] bytes = tryEncode(value);
-            if (bytes != null) {
-                return reserveBytes(bytes.length) ? new Object[] {FailureParts.VALUE, bytes} : null;
-            }
-            return takeApart(value, variableType, declared);
+            return objectNode(value, variableType, declared);
         } finally {
             ancestors.remove(value);
         }
     }
 
+    /** Chooses the kind of node for an object that is among the {@link #ancestors}; null if it is left out. */
+    private @Nullable Object objectNode(Object value, Class<?> variableType, Set<Class<?>> declared) {
+        if (value instanceof Throwable failure) {
+            return exceptionNode(failure);
+        }
+        if (value instanceof Class<?> type) {
+            return isLoadableByName(type) ? new Object[] {FailureParts.CLASS, type.getName()} : null;
+        }
+        if (value instanceof URL url) {
+            String text = url.toString();
+            return reserveBytes(text.length()) ? new Object[] {FailureParts.URL, text} : null;
+        }
+        if (value instanceof InetAddress address) {
+            String text = address.toString(); // Unlike getHostName, this makes no lookup.
+            return new Object[] {FailureParts.ADDRESS, text.substring(0, text.lastIndexOf('/')), address.getAddress()};
+        }
+        byte[] bytes = tryEncode(value);
+        if (bytes != null) {
+            return reserveBytes(bytes.length) ? new Object[] {FailureParts.VALUE, bytes} : null;
+        }
+        return takeApart(value, variableType, declared);
+    }
+
     /** Takes a node with that much data from the budget. Returns false, and takes nothing, if it does not fit. */
     private boolean reserveBytes(int bytes) {
         boolean fits = bytes + NODE_BYTES <= bytesLeft;
-        bytesLeft -= fits ? bytes + NODE_BYTES : 0;
+        if (fits) {
+            bytesLeft -= bytes + NODE_BYTES;
+        }
         return fits;
     }
 
@@ -142,7 +147,7 @@ final class FailureWriter {
         values = stepEncoding.within(type);
         message = Objects.toString(FailureReport.rawMessage(failure), "");
         Map<String, @Nullable Object> inherited = JdkFields.of(failure);
-        // The JVM derives this message from the failed instruction.
+        // The JVM derives the message of a NullPointerException from the failed instruction.
         Object ownMessage =
                 type == NullPointerException.class ? failure.getMessage() : inherited.get(JdkFields.MESSAGE);
         inherited.remove(JdkFields.MESSAGE);
@@ -199,18 +204,23 @@ final class FailureWriter {
         if (Credentials.isRequest(object.getClass())) {
             throw new IllegalArgumentException("a request");
         }
-        boolean isPlain =
-                !(object instanceof Collection<?> || object instanceof Map<?, ?> || object instanceof Saveable)
-                        && !object.getClass().isArray()
-                        && StateTypes.codecOf(object.getClass()) == null;
-
-        for (Field each : isPlain ? FailureParts.fields(object.getClass()).values() : List.<Field>of()) {
+        if (!isPlainObject(object)) {
+            return object;
+        }
+        for (Field each : FailureParts.fields(object.getClass()).values()) {
             Object value = Modifier.isTransient(each.getModifiers()) ? Instances.get(each, object) : null;
             if (value != null && (!(object instanceof Serializable) || isInMessage(value))) {
                 throw new IllegalArgumentException("a transient field");
             }
         }
         return object;
+    }
+
+    /** Returns false for a container, and for an object that has its own way to be encoded. */
+    private static boolean isPlainObject(Object object) {
+        return !(object instanceof Collection<?> || object instanceof Map<?, ?> || object instanceof Saveable)
+                && !object.getClass().isArray()
+                && StateTypes.codecOf(object.getClass()) == null;
     }
 
     private boolean isInMessage(@Nullable Object value) {
@@ -222,36 +232,51 @@ final class FailureWriter {
         Class<?> type = value.getClass();
         try {
             if (value instanceof Object[] array) {
-                return isLoadableByName(type)
-                        ? containerNode(
-                                List.of(FailureParts.ARRAY, type.getName()),
-                                Stream.of(array),
-                                type.getComponentType(),
-                                declared)
-                        : null;
+                if (!isLoadableByName(type)) {
+                    return null;
+                }
+                List<String> head = List.of(FailureParts.ARRAY, type.getName());
+                return containerNode(head, Stream.of(array), type.getComponentType(), declared);
             }
             if (FailureParts.isAllowed(type, declared) && isLoadableByName(type)) {
                 return new Object[] {
                     FailureParts.OBJECT, RecordedHandles.storedName(type.getName()), fieldNodes(value, type, declared)
                 };
             }
-            // A map or collection is restored as a standard one, so the variable must be able to hold that.
-            if (value instanceof Map<?, ?> map && variableType.isAssignableFrom(LinkedHashMap.class)) {
-                Stream<?> entries = map.entrySet().stream().flatMap(each -> Stream.of(each.getKey(), each.getValue()));
-
-                return containerNode(List.of("map"), entries, Object.class, declared);
-            }
-            String kind = value instanceof Set<?> ? "set" : value instanceof Deque<?> ? "queue" : "list";
-            return value instanceof Collection<?> all
-                            && variableType.isInstance(Objects.requireNonNull(FailureParts.CONTAINERS.get(kind))
-                                    .get())
-                    ? containerNode(List.of(kind), all.stream(), Object.class, declared)
-                    : null;
+            return collectionNode(value, variableType, declared);
         } catch (RuntimeException | LinkageError unreadable) {
             return null; // A lazy collection, or a class with a field of a missing type.
         }
     }
 
+    /**
+     * Returns the node of a map or collection, which is restored as a standard one. Returns null if the variable cannot
+     * hold that, or the value is neither.
+     */
+    private @Nullable Object collectionNode(Object value, Class<?> variableType, Set<Class<?>> declared) {
+        if (value instanceof Map<?, ?> map && variableType.isAssignableFrom(LinkedHashMap.class)) {
+            Stream<?> entries = map.entrySet().stream().flatMap(each -> Stream.of(each.getKey(), each.getValue()));
+            return containerNode(List.of("map"), entries, Object.class, declared);
+        }
+        if (!(value instanceof Collection<?> all)) {
+            return null;
+        }
+        String kind = kindOf(all);
+        Object standard =
+                Objects.requireNonNull(FailureParts.CONTAINERS.get(kind)).get();
+        return variableType.isInstance(standard)
+                ? containerNode(List.of(kind), all.stream(), Object.class, declared)
+                : null;
+    }
+
+    private static String kindOf(Collection<?> collection) {
+        if (collection instanceof Set<?>) {
+            return "set";
+        }
+        return collection instanceof Deque<?> ? "queue" : "list";
+    }
+
+    /** Returns an array with the given head, and then the node of each element; null if it exceeds the budget. */
     private @Nullable Object containerNode(
             List<String> head, Stream<?> elements, Class<?> variableType, Set<Class<?>> declared) {
         List<?> all = elements.limit(MAX_BYTES).toList();

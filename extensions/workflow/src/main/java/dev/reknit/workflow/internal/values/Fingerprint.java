@@ -137,20 +137,29 @@ public record Fingerprint(long value, int classes, int fields) {
             return hashes[depth];
         }
 
+        /** Returns whether a value is one of the JDK's simple values, which are hashed by their strings. */
         private static boolean isHashedAsString(Object value) {
+            if (value instanceof Path) {
+                return true;
+            }
             String name = value.getClass().getName();
-            return value instanceof Path
-                    || (name.startsWith("java.")
-                            && (value instanceof Comparable<?>
-                                    || value instanceof Number
-                                    || value instanceof AtomicBoolean
-                                    || value instanceof Locale
-                                    || value instanceof java.util.Currency
-                                    || value instanceof java.util.BitSet
-                                    || name.startsWith("java.time.")
-                                    || (name.startsWith("java.util.Optional") && !(value instanceof Optional<?>))));
+            if (!name.startsWith("java.")) {
+                return false;
+            }
+            boolean isPrimitiveOptional = name.startsWith("java.util.Optional") && !(value instanceof Optional<?>);
+            return value instanceof Comparable<?>
+                    || value instanceof Number
+                    || value instanceof AtomicBoolean
+                    || value instanceof Locale
+                    || value instanceof java.util.Currency
+                    || value instanceof java.util.BitSet
+                    || name.startsWith("java.time.")
+                    || isPrimitiveOptional;
         }
 
+        /**
+         * Hashes the parts of an object. Ordered parts are mixed in turn; others are summed, so their order is lost.
+         */
         private long ofParts(Object value, int depth) {
             Class<?> type = value.getClass();
             if (value instanceof Optional<?> optional) {
