@@ -108,22 +108,26 @@ public final class FolderRunStore implements RunStore {
             }
             forEachRun(this::enqueue);
             paused = shards.get(0).isPaused();
-            // On the first opening after a restore, hold the unfinished runs until an operator releases them.
-            RestoreGuard guard = new RestoreGuard(Stores.of(environment).named(store));
-            if (guard.isRestored()) {
-                for (RunShard each : shards) {
-                    if (read(each, RunShard::hasUnfinished)) {
-                        each.holdUnfinished();
-                    }
-                }
-                guard.markHandled();
-            }
+            holdRunsIfRestored(store);
             if (hasRestored()) {
                 environment.publish(WorkflowCode.WORKFLOW_STORE_RESTORED.with(store));
             }
         } catch (RuntimeException failure) {
             close();
             throw failure;
+        }
+    }
+
+    /** On the first opening after a restore, holds the unfinished runs until an operator releases them. */
+    private void holdRunsIfRestored(String store) {
+        RestoreGuard guard = new RestoreGuard(Stores.of(environment).named(store));
+        if (guard.isRestored()) {
+            for (RunShard each : shards) {
+                if (read(each, RunShard::hasUnfinished)) {
+                    each.holdUnfinished();
+                }
+            }
+            guard.markHandled();
         }
     }
 
@@ -267,6 +271,22 @@ public final class FolderRunStore implements RunStore {
                 claims,
                 run.cancelled(),
                 reason);
+    }
+
+    private static StoredRun cancelled(StoredRun run, long due) {
+        return new StoredRun(
+                run.name(),
+                run.key(),
+                run.id(),
+                run.version(),
+                run.state(),
+                run.created(),
+                due,
+                run.keep(),
+                run.epoch(),
+                run.claims(),
+                /* cancelled= */ true,
+                run.reason());
     }
 
     /** Rereads a run; null if it was deleted, or another run has taken its key. */
@@ -522,12 +542,7 @@ public final class FolderRunStore implements RunStore {
             @Nullable String name, @Nullable RunState state, String afterName, String afterKey, int limit) {
         NavigableSet<StoredRun> page = new TreeSet<>(BY_KEY);
         forEachRun(run -> {
-            int order = run.name().equals(afterName)
-                    ? run.key().compareTo(afterKey)
-                    : run.name().compareTo(afterName);
-            if (order > 0
-                    && (name == null || name.equals(run.name()))
-                    && (state == null || state == run.shownState())) {
+            if (sortsAfter(run, afterName, afterKey) && matches(run, name, state)) {
                 page.add(run);
                 if (page.size() > limit) {
                     page.pollLast();
@@ -535,6 +550,16 @@ public final class FolderRunStore implements RunStore {
             }
         });
         return List.copyOf(page);
+    }
+
+    private static boolean sortsAfter(StoredRun run, String name, String key) {
+        return run.name().equals(name)
+                ? run.key().compareTo(key) > 0
+                : run.name().compareTo(name) > 0;
+    }
+
+    private static boolean matches(StoredRun run, @Nullable String name, @Nullable RunState state) {
+        return (name == null || name.equals(run.name())) && (state == null || state == run.shownState());
     }
 
     @Override
@@ -564,22 +589,7 @@ public final class FolderRunStore implements RunStore {
                 return false;
             }
             long due = run.state() == RunState.WAITING ? now() : run.due();
-            put(
-                    shard,
-                    new StoredRun(
-                            run.name(),
-                            run.key(),
-                            run.id(),
-                            run.version(),
-                            run.state(),
-                            run.created(),
-                            due,
-                            run.keep(),
-                            run.epoch(),
-                            run.claims(),
-                            /* cancelled= */ true,
-                            run.reason()),
-                    shard.isOwned(run, session));
+            put(shard, cancelled(run, due), shard.isOwned(run, session));
             return true;
         });
     }
@@ -615,10 +625,9 @@ public final class FolderRunStore implements RunStore {
     @Override
     public int purge(int limit) {
         int purged = 0;
-        for (var batch : dueEntries(ENDED_QUEUE)
-                .limit(limit)
-                .collect(Collectors.groupingBy(each -> shard(each.key())))
-                .entrySet()) {
+        Map<RunShard, List<StoredRun>> expiredByShard =
+                dueEntries(ENDED_QUEUE).limit(limit).collect(Collectors.groupingBy(each -> shard(each.key())));
+        for (Map.Entry<RunShard, List<StoredRun>> batch : expiredByShard.entrySet()) {
             List<Message> lost = new ArrayList<>();
             purged += change(batch.getKey(), shard -> removeExpired(shard, batch.getValue(), lost));
             UnreadMessages.reportExpired(lost, environment);

@@ -131,7 +131,7 @@ public final class Engine implements RunOwner {
                 ? ExitHook.add("reknit-workflow-end", () -> drain(List.copyOf(served.values())))
                 : null;
         threads = List.of(
-                thread("poller", Daemons.supervised(() -> repeatUntilClosed(wakeups, this::dispatchAndAnswer))),
+                thread("poller", Daemons.supervised(() -> repeatUntilClosed(wakeups, this::poll))),
                 thread("upkeep", Daemons.supervised(() -> repeatUntilClosed(upkeepWakeups, upkeep::run))));
         threads.forEach(Thread::start);
     }
@@ -174,12 +174,14 @@ public final class Engine implements RunOwner {
                 .max(Comparator.comparingInt(Workflow::version))
                 .map(Workflow::concurrency)
                 .orElse(0);
-        pool.limit(limit > 0 ? limit : settings.concurrency(), limit > 0);
+        boolean isDeclared = limit > 0;
+        pool.limit(isDeclared ? limit : settings.concurrency(), /* includesWaiting= */ isDeclared);
         upkeep.expectMoreWorkflows();
     }
 
-    private void dispatchAndAnswer() {
-        tests.answer(this::startAllDue); // Only if a test in virtual time has asked for the due runs.
+    /** One round of the poller. If a test in virtual time has asked for the due runs, answers that first. */
+    private void poll() {
+        tests.answer(this::startAllDue);
         dispatch();
     }
 
@@ -202,12 +204,7 @@ public final class Engine implements RunOwner {
     private void dispatch() {
         startClaimed();
         unreleased.forEach(this::release);
-        Map<Workers, Map<String, Served>> ready = new HashMap<>();
-        served.forEach((version, each) -> {
-            if (each.isClaiming()) {
-                ready.computeIfAbsent(workersOf(each), any -> new HashMap<>()).put(version, each);
-            }
-        });
+        Map<Workers, Map<String, Served>> ready = claimingVersionsByPool();
         boolean isPollDue = System.nanoTime() - lastPoll >= POLL_NANOS;
         Map<String, Served> withoutBacklog = new HashMap<>();
         ready.forEach((pool, versions) -> {
@@ -229,6 +226,20 @@ public final class Engine implements RunOwner {
                     .min()
                     .ifPresent(free -> claim(withoutBacklog, free));
         }
+    }
+
+    /**
+     * Groups the versions that this process executes by the workers of their workflow, and then by
+     * {@code name#version}.
+     */
+    private Map<Workers, Map<String, Served>> claimingVersionsByPool() {
+        Map<Workers, Map<String, Served>> ready = new HashMap<>();
+        served.forEach((version, each) -> {
+            if (each.isClaiming()) {
+                ready.computeIfAbsent(workersOf(each), any -> new HashMap<>()).put(version, each);
+            }
+        });
+        return ready;
     }
 
     private void claim(Map<String, Served> versions, int limit) {
@@ -335,8 +346,8 @@ public final class Engine implements RunOwner {
         try {
             // After an exception or a failed release, a write may have committed although its answer was lost. The run
             // is then reread, so that an end or block that this write has stored is not overwritten.
-            StoredRun current =
-                    halt.getCause() == null && !unreleased.containsKey(run) ? run : store.find(run.name(), run.key());
+            boolean mayHaveLostAnswer = halt.getCause() != null || unreleased.containsKey(run);
+            StoredRun current = mayHaveLostAnswer ? store.find(run.name(), run.key()) : run;
             boolean active = current != null && current.isActive();
             if (active) {
                 StoredRecord last = halt.unwritten;

@@ -31,7 +31,13 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@link WorkflowRun}: reads a run, applies an operator's actions, and awaits its outcome. Thread-safe. */
+/**
+ * Implements {@link WorkflowRun}: reads a run, applies an operator's actions, and awaits its outcome. Thread-safe.
+ *
+ * <p>A wait may pass in one of three kinds of time. In production, it is real time. An engine that a test has created
+ * has a {@link Simulation}, and runs in virtual time alone. An engine of a container outlives the test, and adds the
+ * test's virtual time to the real time ({@link #timeOfTest}).
+ */
 public final class RunHandle implements WorkflowRun {
     private static final String VIRTUAL_TIME_HINT =
             ". In a Spring context, a wait for a message times out early only by VirtualTime.advance";
@@ -63,6 +69,8 @@ public final class RunHandle implements WorkflowRun {
         this.known = known;
         store = engine.store;
     }
+
+    // ---- Reading the run
 
     @Override
     public String name() {
@@ -132,6 +140,8 @@ public final class RunHandle implements WorkflowRun {
                 null);
     }
 
+    // ---- Actions of an operator
+
     @Override
     public void cancel() {
         if (store.cancel(run)) {
@@ -166,6 +176,8 @@ public final class RunHandle implements WorkflowRun {
         new Operations(store).apply(Action.DELETE, current());
     }
 
+    // ---- Awaiting the outcome
+
     @Override
     public @Nullable Object await(Duration timeout) {
         RunOwner.Wait wait = Workers.beginWait();
@@ -184,8 +196,8 @@ public final class RunHandle implements WorkflowRun {
      */
     public @Nullable Object await(long timeoutNanos, boolean executes) {
         long began = System.nanoTime();
-        Simulation simulation = engine.simulation;
         long nanos = timeoutNanos;
+        Simulation simulation = engine.simulation;
         if (simulation != null && !executes && known == null) {
             awaitSimulated(simulation, timeoutNanos);
             nanos = 0; // The loop only has to read the outcome.
@@ -201,32 +213,16 @@ public final class RunHandle implements WorkflowRun {
                     break;
                 }
                 long left = nanos - (System.nanoTime() - began);
-                // Give up at the timeout or at a shutdown. The run itself continues.
                 if (current == null || left <= 0 || isStopped()) {
-                    WorkflowException unfinished = RunEnding.unfinished(run, RunState.RUNNING, "", null);
-                    throw timeOfTest() == null
-                            ? unfinished
-                            : new WorkflowException(unfinished.getMessage() + VIRTUAL_TIME_HINT, null);
+                    throw gaveUp();
                 }
-                // Execute the run here if it is due and can be claimed. Otherwise wait once.
                 Served version = executes ? engine.served.get(current.workflow()) : null;
-                long wait = current.due() - store.now();
-                StoredRun claimed = version == null || wait > 0 ? null : store.claim(name(), key());
+                long dueInMillis = current.due() - store.now();
+                StoredRun claimed = version != null && dueInMillis <= 0 ? store.claim(name(), key()) : null;
                 if (version != null && claimed != null) {
                     outcome = version.execute(claimed, /* start= */ null, /* background= */ false);
-                } else if (simulation != null) {
-                    // The engine runs in virtual time: wait until the run is due or its row changes.
-                    boolean unused = simulation.await(
-                            wait > 0 ? TimeUnit.MILLISECONDS.toNanos(wait) : Long.MAX_VALUE,
-                            () -> isStopped() || !current().equals(current));
-                } else if (wait > 0 && trySkipSleep(current, wait, left)) {
-                    // A test has moved the time of a container's engine, which counts against the timeout.
-                    nanos -= TimeUnit.MILLISECONDS.toNanos(wait);
-                } else if (executes && wait > 0) {
-                    engine.sleep(wait);
                 } else {
-                    // An execution in this process opens the latch; one in another process is noticed by polling.
-                    boolean unused = executionEnded.await(Math.min(left, RunOwner.POLL_NANOS), TimeUnit.NANOSECONDS);
+                    nanos -= waitOnce(current, dueInMillis, left, executes, executionEnded);
                 }
             } catch (InterruptedException interrupt) {
                 Thread.currentThread().interrupt();
@@ -236,6 +232,39 @@ public final class RunHandle implements WorkflowRun {
             }
         }
         return outcome.get();
+    }
+
+    /**
+     * Waits for some time, or until an active run may have changed or become due.
+     *
+     * @return the nanoseconds that a test has skipped, which count against the timeout although no real time has passed
+     */
+    private long waitOnce(
+            StoredRun current, long dueInMillis, long leftNanos, boolean executes, CountDownLatch executionEnded)
+            throws InterruptedException {
+        Simulation simulation = engine.simulation;
+        boolean isDue = dueInMillis <= 0;
+        if (simulation != null) {
+            long nanos = isDue ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(dueInMillis);
+            boolean unused =
+                    simulation.await(nanos, () -> isStopped() || !current().equals(current));
+        } else if (!isDue && trySkipSleep(current, dueInMillis, leftNanos)) {
+            return TimeUnit.MILLISECONDS.toNanos(dueInMillis);
+        } else if (!isDue && executes) {
+            engine.sleep(dueInMillis);
+        } else {
+            // An execution in this process opens the latch; one in another process is noticed by polling.
+            boolean unused = executionEnded.await(Math.min(leftNanos, RunOwner.POLL_NANOS), TimeUnit.NANOSECONDS);
+        }
+        return 0;
+    }
+
+    /** Returns the exception for a caller that stops waiting at its timeout or at a shutdown. The run continues. */
+    private WorkflowException gaveUp() {
+        WorkflowException unfinished = RunEnding.unfinished(run, RunState.RUNNING, "", null);
+        return timeOfTest() == null
+                ? unfinished
+                : new WorkflowException(unfinished.getMessage() + VIRTUAL_TIME_HINT, null);
     }
 
     /** Waits in virtual time until the run has ended or is blocked. A run that is due at the timeout still executes. */

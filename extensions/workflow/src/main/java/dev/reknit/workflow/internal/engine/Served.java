@@ -85,49 +85,75 @@ public final class Served extends WorkflowVersion {
         Object[] copy = arguments(payload); // Fails before anything is stored if the arguments cannot be read back.
         long now = engine.store.now();
         StoredRecord start = new StoredRecord(0, 0, StoredRecord.Kind.START, "", now, 0, "", payload);
+        // A run that this thread executes is inserted as already claimed.
         StoredRun fresh =
                 newRun(UUID.randomUUID(), key, execute ? RunState.RUNNING : RunState.WAITING, now, execute ? 1 : 0);
         Hooks.LISTENERS.forEach(each -> each.onRecord(fresh.name(), key, 0, /* durable= */ false));
-        // If another run has the key, the loop replaces it, awaits its cancellation, or returns it. These variables
-        // hold the run for which each remedy has been tried, so that none is tried twice.
-        UUID withoutStart = null;
-        UUID awaited = null;
+        // Each round tries the insertion, and then one remedy against the run that holds the key. These variables have
+        // the run for which each remedy has been tried, so that none is tried twice.
         StoredRun replaced = null;
+        UUID awaited = null;
+        UUID withoutStart = null;
         while (true) {
-            StoredRun run = insert(replaced, fresh, start);
-            if (run.id().equals(fresh.id())) {
-                if (!execute) {
-                    CallingThread.afterTransaction(() -> engine.wake(run.name()));
+            StoredRun holder = insert(replaced, fresh, start);
+            if (holder.id().equals(fresh.id())) {
+                if (execute) {
+                    return new RunHandle(this, holder, execute(holder, start, /* background= */ false));
                 }
-                return new RunHandle(this, run, execute ? execute(run, start, /* background= */ false) : null);
+                CallingThread.afterTransaction(() -> engine.wake(holder.name()));
+                return new RunHandle(this, holder, null);
             }
-            boolean isFree = freesKey(run);
-            if (isFree && !run.equals(replaced)) {
-                replaced = run;
-                continue;
-            }
-            if (isFree || (!direct && run.cancelled() && !run.state().hasEnded())) {
-                if (run.id().equals(awaited)) {
-                    throw Misuses.stillCancelling(run);
+            boolean isFree = freesKey(holder);
+            boolean isBeingCancelled = holder.cancelled() && !holder.state().hasEnded();
+            if (isFree && !holder.equals(replaced)) {
+                replaced = holder;
+            } else if (isFree || (isBeingCancelled && !direct)) {
+                if (holder.id().equals(awaited)) {
+                    throw Misuses.stillCancelling(holder);
                 }
-                awaited = run.id();
-                awaitEnd(run);
-                continue;
+                awaited = holder.id();
+                awaitEnd(holder);
+            } else if (tryCheckSameArguments(holder, key, copy) || holder.id().equals(withoutStart)) {
+                // A run that lacks its start record twice is damaged rather than purged; its execution reports that.
+                return new RunHandle(this, holder, null);
+            } else {
+                withoutStart = holder.id();
             }
-            StoredRecord earlier = engine.store.start(run);
-            if (earlier != null) { // If the record is null, the run was purged just now.
-                if (Fingerprint.ofDecoded(arguments(earlier.payload()), operation.values)
-                        != Fingerprint.ofDecoded(copy, operation.values)) {
-                    throw new RefusedCallException("The run " + key + " of " + run.name() + Misuses.KEY_IN_USE);
-                }
-                return new RunHandle(this, run, null);
-            }
-            // A run that lacks its start record twice is damaged rather than purged; its execution reports that.
-            if (run.id().equals(withoutStart)) {
-                return new RunHandle(this, run, null);
-            }
-            withoutStart = run.id();
         }
+    }
+
+    private StoredRun insert(@Nullable StoredRun replaced, StoredRun run, StoredRecord start) {
+        try {
+            return replaced == null ? engine.store.begin(run, start) : engine.store.replace(replaced, run, start);
+        } catch (RuntimeException unknown) {
+            if (run.state() == RunState.RUNNING) {
+                // The write may have committed, and this process would then own a run that it does not execute.
+                engine.releaseLater(run, new Halt(RunState.RUNNING, run.due(), "", null, null));
+            }
+            throw unknown;
+        }
+    }
+
+    /**
+     * Rejects a call unless the run that holds its key was started with the same arguments.
+     *
+     * @return false if that run has no start record to compare with, as when it was purged just now
+     */
+    private boolean tryCheckSameArguments(StoredRun holder, String key, Object[] decodedArguments) {
+        StoredRecord start = engine.store.start(holder);
+        if (start == null) {
+            return false;
+        }
+        long recorded = Fingerprint.ofDecoded(arguments(start.payload()), operation.values);
+        if (recorded != Fingerprint.ofDecoded(decodedArguments, operation.values)) {
+            throw new RefusedCallException("The run " + key + " of " + holder.name() + Misuses.KEY_IN_USE);
+        }
+        return true;
+    }
+
+    /** Decodes the arguments in the payload of a start record, where they follow the seed. */
+    private Object[] arguments(byte[] start) {
+        return (Object[]) operation.values.decodeArray(start, 0)[1];
     }
 
     /**
@@ -155,22 +181,6 @@ public final class Served extends WorkflowVersion {
                         WaitRecords.hash(name, key, topic, id), name, key, topic, now, now + keep, bytes));
         CallingThread.afterTransaction(() -> engine.messageSent(name, key));
         return delivery;
-    }
-
-    private StoredRun insert(@Nullable StoredRun replaced, StoredRun run, StoredRecord start) {
-        try {
-            return replaced == null ? engine.store.begin(run, start) : engine.store.replace(replaced, run, start);
-        } catch (RuntimeException unknown) {
-            if (run.state() == RunState.RUNNING) {
-                // The write may have committed, and this process would then own a run that it does not execute.
-                engine.releaseLater(run, new Halt(RunState.RUNNING, run.due(), "", null, null));
-            }
-            throw unknown;
-        }
-    }
-
-    private Object[] arguments(byte[] start) {
-        return (Object[]) operation.values.decodeArray(start, 0)[1];
     }
 
     /** Executes an owned run, a second time if its history may need the order of sets and maps of earlier releases. */

@@ -71,6 +71,7 @@ public final class Replay {
         }
     }
 
+    /** Removes the first record with a position and all later ones from the replay, and keeps their outcomes. */
     private void setAsideFrom(int position) {
         int first = (int)
                 toReplay.stream().takeWhile(each -> each.position() != position).count();
@@ -79,24 +80,31 @@ public final class Replay {
         tail.clear();
     }
 
-    private static boolean isOutcome(StoredRecord record) {
-        return record.kind() == Kind.RESULT || record.kind() == Kind.ROLLBACK || record.kind() == Kind.FAILURE;
-    }
-
     /** Returns the replay of the stored records and one more. */
     public Replay followedBy(StoredRecord record) {
         return new Replay(Stream.concat(stored.stream(), Stream.of(record)).toList());
     }
 
-    /** Returns all records, with those of this execution. */
-    public List<StoredRecord> records() {
-        return Stream.concat(stored.stream(), appended.stream()).toList();
+    // ---- The cursor
+
+    /** Returns the next stored record; null if all have been replayed. */
+    public @Nullable StoredRecord peek() {
+        return next < toReplay.size() ? toReplay.get(next) : null;
     }
 
-    /** Returns the last record if it has blocked the run, and this execution has appended none; otherwise null. */
-    public @Nullable StoredRecord lastBlock() {
-        StoredRecord last = appended.isEmpty() ? last() : null;
-        return last != null && last.kind() == Kind.BLOCK ? last : null;
+    /** Consumes the record that {@link #peek} has returned. */
+    public void advance() {
+        next++;
+    }
+
+    /** Consumes the next record if it has the given kind and position; otherwise returns null. */
+    public @Nullable StoredRecord take(Kind kind, int position) {
+        StoredRecord record = peek();
+        if (record == null || record.kind() != kind || record.position() != position) {
+            return null;
+        }
+        advance();
+        return record;
     }
 
     /** Returns the recorded position of the body's next call, or else allocates one that no record has. */
@@ -117,6 +125,34 @@ public final class Replay {
                 .orElse(null);
     }
 
+    /** Returns whether all stored records have been replayed. */
+    public boolean isOver() {
+        return peek() == null;
+    }
+
+    /** Returns whether this execution has replayed all stored records, and has made no further progress yet. */
+    public boolean isAtStoredEnd() {
+        return isOver() && !hasProgressed;
+    }
+
+    /** Adds a record that this execution has made durable. */
+    public void appended(StoredRecord record) {
+        appended.add(record);
+        hasProgressed |= record.kind() != Kind.CLOCK;
+    }
+
+    /** Returns the number of records that this execution has replayed or appended. */
+    public int passed() {
+        return next + appended.size();
+    }
+
+    /** Returns the records that follow an earlier value of {@link #passed}. */
+    public List<StoredRecord> since(int passed) {
+        return Stream.concat(toReplay.stream(), appended.stream()).skip(passed).toList();
+    }
+
+    // ---- Steps in another order
+
     /** Returns whether the next record is that of a step, but not of the given call. */
     public boolean expectsOtherStep(String name, Fingerprint arguments) {
         StoredRecord record = peek();
@@ -129,15 +165,13 @@ public final class Replay {
      * are.
      */
     public void bringForward(String name, Fingerprint arguments) {
-        for (int i = next;
-                i < toReplay.size()
-                        && (isOfStep(toReplay.get(i)) || toReplay.get(i).kind() == Kind.CLOCK);
-                i++) {
-            if (isOutcome(toReplay.get(i)) && isOfCall(toReplay.get(i), name, arguments)) {
-                swap(
-                        Objects.requireNonNull(peek()).position(),
-                        toReplay.get(i).position(),
-                        toReplay.subList(next, i + 1));
+        for (int i = next; i < toReplay.size(); i++) {
+            StoredRecord record = toReplay.get(i);
+            if (!isOfStep(record) && record.kind() != Kind.CLOCK) {
+                return;
+            }
+            if (isOutcome(record) && isOfCall(record, name, arguments)) {
+                swap(Objects.requireNonNull(peek()).position(), record.position(), toReplay.subList(next, i + 1));
                 return;
             }
         }
@@ -168,31 +202,26 @@ public final class Replay {
         return !places.isEmpty();
     }
 
-    /** Returns the number of records that this execution has replayed or appended. */
-    public int passed() {
-        return next + appended.size();
+    // ---- The history as a whole
+
+    /** Returns all records, with those of this execution. */
+    public List<StoredRecord> records() {
+        return Stream.concat(stored.stream(), appended.stream()).toList();
     }
 
-    /** Returns the records that follow an earlier value of {@link #passed}. */
-    public List<StoredRecord> since(int passed) {
-        return Stream.concat(toReplay.stream(), appended.stream()).skip(passed).toList();
+    /** Returns the number of records, which is the index of the next new one. */
+    public int size() {
+        return stored.size() + appended.size();
     }
 
-    /** Returns the distinct names of the steps and children that appear in some records. */
-    public static List<String> stepsIn(List<StoredRecord> records) {
-        return records.stream()
-                .filter(each -> isOfStep(each) || each.kind() == Kind.UNSAVED)
-                .map(StoredRecord::name)
-                .distinct()
-                .toList();
+    /** Returns the record with the arguments of the run. */
+    public StoredRecord start() {
+        return toReplay.get(0);
     }
 
-    private static boolean isOfStep(StoredRecord record) {
-        return record.position() > 0 && (isOutcome(record) || record.kind() == Kind.ATTEMPT);
-    }
-
-    private static boolean isOfCall(StoredRecord record, String name, Fingerprint arguments) {
-        return record.name().equals(name) && arguments.matches(record.payload());
+    /** Returns the latest record of earlier executions; null if the history is lost. */
+    public @Nullable StoredRecord last() {
+        return stored.isEmpty() ? null : stored.get(stored.size() - 1);
     }
 
     /** Returns the names of the steps that have returned, in their order. */
@@ -203,73 +232,58 @@ public final class Replay {
                 .toList();
     }
 
-    /** Returns the latest record of earlier executions; null if the history is lost. */
-    public @Nullable StoredRecord last() {
-        return stored.isEmpty() ? null : stored.get(stored.size() - 1);
-    }
+    // ---- Earlier blocks of the run
 
-    public StoredRecord start() {
-        return toReplay.get(0);
-    }
-
-    /** Returns the next stored record; null if all have been replayed. */
-    public @Nullable StoredRecord peek() {
-        return next < toReplay.size() ? toReplay.get(next) : null;
-    }
-
-    /** Consumes the record that {@link #peek} has returned. */
-    public void advance() {
-        next++;
-    }
-
-    /** Consumes the next record if it has the given kind and position; otherwise returns null. */
-    public @Nullable StoredRecord take(Kind kind, int position) {
-        StoredRecord record = peek();
-        if (record == null || record.kind() != kind || record.position() != position) {
-            return null;
-        }
-        advance();
-        return record;
-    }
-
-    /** Returns whether all stored records have been replayed. */
-    public boolean isOver() {
-        return peek() == null;
-    }
-
-    /** Returns whether this execution has replayed all stored records, and has made no further progress yet. */
-    public boolean isAtStoredEnd() {
-        return isOver() && !hasProgressed;
-    }
-
-    /** Returns the number of records, which is the index of the next new one. */
-    public int size() {
-        return stored.size() + appended.size();
-    }
-
-    /** Adds a record that this execution has made durable. */
-    public void appended(StoredRecord record) {
-        appended.add(record);
-        hasProgressed |= record.kind() != Kind.CLOCK;
-    }
-
-    /** Returns the number of stored records after the latest block whose reason has a prefix; all if there is none. */
-    public int sinceBlock(String prefix) {
-        int i = stored.size() - 1;
-        while (i >= 0
-                && !(stored.get(i).kind() == Kind.BLOCK && stored.get(i).name().startsWith(prefix))) {
-            i--;
-        }
-        return stored.size() - 1 - i;
+    /** Returns the last record if it has blocked the run, and this execution has appended none; otherwise null. */
+    public @Nullable StoredRecord lastBlock() {
+        StoredRecord last = appended.isEmpty() ? last() : null;
+        return last != null && last.kind() == Kind.BLOCK ? last : null;
     }
 
     /** Returns the record with which the run was blocked before, for the same reason and without progress since. */
     public @Nullable StoredRecord sameBlock(String reason) {
-        for (int i = size() - 1; i > 0 && i < stored.size() && stored.get(i).kind() == Kind.BLOCK; i--) {
+        if (!appended.isEmpty()) {
+            return null;
+        }
+        for (int i = stored.size() - 1; i > 0 && stored.get(i).kind() == Kind.BLOCK; i--) {
             if (stored.get(i).name().equals(reason)) {
                 return stored.get(i);
             }
         }
         return null;
+    }
+
+    /** Returns the number of stored records after the latest block whose reason has a prefix; all if there is none. */
+    public int sinceBlock(String prefix) {
+        for (int i = stored.size() - 1; i >= 0; i--) {
+            if (stored.get(i).kind() == Kind.BLOCK && stored.get(i).name().startsWith(prefix)) {
+                return stored.size() - 1 - i;
+            }
+        }
+        return stored.size();
+    }
+
+    // ---- Kinds of record
+
+    /** Returns the distinct names of the steps and children that appear in some records. */
+    public static List<String> stepsIn(List<StoredRecord> records) {
+        return records.stream()
+                .filter(each -> isOfStep(each) || each.kind() == Kind.UNSAVED)
+                .map(StoredRecord::name)
+                .distinct()
+                .toList();
+    }
+
+    private static boolean isOutcome(StoredRecord record) {
+        return record.kind() == Kind.RESULT || record.kind() == Kind.ROLLBACK || record.kind() == Kind.FAILURE;
+    }
+
+    /** Returns whether a record is a failed attempt or the outcome of a step, and not of a compensation. */
+    private static boolean isOfStep(StoredRecord record) {
+        return record.position() > 0 && (isOutcome(record) || record.kind() == Kind.ATTEMPT);
+    }
+
+    private static boolean isOfCall(StoredRecord record, String name, Fingerprint arguments) {
+        return record.name().equals(name) && arguments.matches(record.payload());
     }
 }

@@ -57,6 +57,7 @@ public final class RunViews {
                 record.error());
     }
 
+    /** Describes a record with the text in its payload: a published value, the awaited children, or an exception. */
     public static Detail detail(StoredRecord record) {
         if (Published.is(record)) {
             return new Detail(of(record), record.payload().length == 0 ? ENCRYPTED : Published.text(record), "");
@@ -90,9 +91,13 @@ public final class RunViews {
     /** Returns the step or child that the last record of a run names as the source of its exception. */
     public static String origin(StoredRecord last) {
         ChildFailure child = ChildFailure.in(last);
-        return child != null ? child.step() : last.kind() == Kind.END ? last.name() : "";
+        if (child != null) {
+            return child.step();
+        }
+        return last.kind() == Kind.END ? last.name() : "";
     }
 
+    /** Describes the present situation of a run, which follows from its row and its latest record. */
     public static Summary summary(Row row) {
         StoredRun run = row.run();
         StoredRecord last = row.last();
@@ -144,6 +149,7 @@ public final class RunViews {
         return new Summary(run, Activity.NONE, run.created(), "", 0, 0, "", "", "");
     }
 
+    /** Lists all runs, and reads them page by page. */
     public static Stream<Run> all(RunReader reader) {
         return Stream.iterate(reader.list(null, null, "", "", PAGE), page -> !page.isEmpty(), page -> {
                     Run last = page.get(page.size() - 1);
@@ -152,11 +158,7 @@ public final class RunViews {
                 .flatMap(List::stream);
     }
 
-    /** A run that waits for a message on its thread needs no claim, so it is never overdue. */
-    private static long dueOf(Run run) {
-        return new RunReason(run.reason()).keepsThread() ? Long.MAX_VALUE : run.due();
-    }
-
+    /** Counts runs by workflow version and state. */
     public static List<Count> count(Stream<Run> runs) {
         Map<String, Count> counts = new TreeMap<>();
         runs.forEach(run -> counts.merge(
@@ -169,5 +171,10 @@ public final class RunViews {
                         sum.runs() + 1,
                         Math.min(sum.oldestDue(), one.oldestDue()))));
         return List.copyOf(counts.values());
+    }
+
+    /** A run that waits for a message on its thread needs no claim, so it is never overdue. */
+    private static long dueOf(Run run) {
+        return new RunReason(run.reason()).keepsThread() ? Long.MAX_VALUE : run.due();
     }
 }

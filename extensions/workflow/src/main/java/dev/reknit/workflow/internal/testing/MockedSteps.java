@@ -118,23 +118,30 @@ public final class MockedSteps implements TestSupport.Mocks {
             }
             outcomes(mock).put(call, Stubbed.of(outcome, method));
         }
-        StoredRecord next = execution.history().peek();
-        if (skipped == null
-                && next != null
-                && next.name().equals(step.name().isEmpty() ? method.getName() : step.name())) {
-            skipped = method;
-        }
+        noteIfSkipped(step, method);
         boolean isRolledBack = outcome.failure() != null
                 && (declared.annotation(Atomic.class) != null || declared.annotation(Journaled.class) != null);
         if (!step.undo().isEmpty() && !isRolledBack) {
-            Method undo = Overrides.findUndo(method, step.undo());
-            List<@Nullable Object> values = new ArrayList<>(Arrays.asList(arguments));
-            if (undo.getParameterCount() > arguments.length) {
-                values.add(Optional.ofNullable(outcome.value()));
-            }
-            execution.undos.push(new Undo(Undo.UNRECORDED, undo, mock, values));
+            registerUndo(mock, Overrides.findUndo(method, step.undo()), arguments, outcome);
         }
         return outcome.get();
+    }
+
+    private void noteIfSkipped(Step step, Method method) {
+        StoredRecord next = execution.history().peek();
+        String stepName = step.name().isEmpty() ? method.getName() : step.name();
+        if (skipped == null && next != null && next.name().equals(stepName)) {
+            skipped = method;
+        }
+    }
+
+    /** An undo method takes the arguments of its step, and may take its result as a further one. */
+    private void registerUndo(Object mock, Method undo, @Nullable Object[] arguments, Outcome outcome) {
+        List<@Nullable Object> values = new ArrayList<>(Arrays.asList(arguments));
+        if (undo.getParameterCount() > arguments.length) {
+            values.add(Optional.ofNullable(outcome.value()));
+        }
+        execution.undos.push(new Undo(Undo.UNRECORDED, undo, mock, values));
     }
 
     /** Returns why a replay of saved records has blocked its run. */
@@ -151,9 +158,11 @@ public final class MockedSteps implements TestSupport.Mocks {
     public void undo(Undo undo) throws Throwable {
         Object mock = Objects.requireNonNull(undo.self());
         Call call = nextCall(undo.method());
-        if (earlierOutcome(mock, call) != null
-                || (Modifier.isPrivate(undo.method().getModifiers())
-                        && !Objects.requireNonNull(mockito).isSpy(mock))) {
+        if (earlierOutcome(mock, call) != null) {
+            return;
+        }
+        if (Modifier.isPrivate(undo.method().getModifiers())
+                && !Objects.requireNonNull(mockito).isSpy(mock)) {
             return;
         }
         execution.checkLive();
@@ -179,10 +188,12 @@ public final class MockedSteps implements TestSupport.Mocks {
     /** Returns null if the stub must be called: for the first time, or because an operator retries its failure. */
     private @Nullable Outcome earlierOutcome(Object mock, Call call) {
         Stubbed stubbed = outcomes(mock).get(call);
-        Outcome outcome = stubbed == null ? null : stubbed.replayed();
-        return outcome != null && outcome.failure() != null && execution.isRetried() && execution.isLive()
-                ? null
-                : outcome;
+        if (stubbed == null) {
+            return null;
+        }
+        Outcome outcome = stubbed.replayed();
+        boolean isRetriedFailure = outcome.failure() != null && execution.isRetried() && execution.isLive();
+        return isRetriedFailure ? null : outcome;
     }
 
     private static Outcome attempt(Object mock, Method method, @Nullable Object[] arguments) throws Throwable {
