@@ -84,19 +84,10 @@ public final class FolderStore implements Store {
             Snapshot newest = snapshots.newest();
             if (Log.isMissing(folder)) {
                 // Check the snapshot before a new log is created, so that a damaged store stays unchanged.
-                check(folder, newest, /* last= */ 0);
+                checkLogReaches(folder, newest, /* last= */ 0);
             }
-            try {
-                log = Log.open(folder, settings.log(), 0, Reading.of(secrets), preparation, firstSegmentBytes);
-            } catch (StoreCorruptException damaged) {
-                // Damage is harmless if it affects only records that compaction has already replaced.
-                if (!JournalRepair.discardCompactedDamage(folder, secrets)) {
-                    throw damaged;
-                }
-                Environment.current().publish(StoreCode.JOURNAL_DAMAGE_SKIPPED.at(folder, damaged.file()));
-                log = Log.open(folder, settings.log(), 0, Reading.of(secrets), preparation, firstSegmentBytes);
-            }
-            check(folder, newest, log.durable());
+            log = openLog(folder, settings.log(), secrets, preparation, firstSegmentBytes);
+            checkLogReaches(folder, newest, log.durable());
             healHistory(folder);
             opened = new FolderStore(folder, log, snapshots);
             return opened;
@@ -107,6 +98,20 @@ public final class FolderStore implements Store {
                 }
                 close(folder);
             }
+        }
+    }
+
+    /** Opens the log. Damage is harmless if it affects only records that compaction has already replaced. */
+    private static Log openLog(
+            Folder folder, LogSettings settings, StoreEncryption secrets, Executor preparation, int firstSegmentBytes) {
+        try {
+            return Log.open(folder, settings, 0, Reading.of(secrets), preparation, firstSegmentBytes);
+        } catch (StoreCorruptException damaged) {
+            if (!CompactedDamage.discard(folder, secrets)) {
+                throw damaged;
+            }
+            Environment.current().publish(StoreCode.JOURNAL_DAMAGE_SKIPPED.at(folder, damaged.file()));
+            return Log.open(folder, settings, 0, Reading.of(secrets), preparation, firstSegmentBytes);
         }
     }
 
@@ -135,7 +140,7 @@ public final class FolderStore implements Store {
      * Throws if the newest snapshot is ahead of the log. A snapshot is written only after all records that it covers
      * are durable in the log, so no crash can cause that.
      */
-    static void check(Folder folder, @Nullable Snapshot newest, long last) {
+    static void checkLogReaches(Folder folder, @Nullable Snapshot newest, long last) {
         if (newest != null && newest.position() > last) {
             String text = "it is at position " + newest.position() + ", and the journal ends at " + last
                     + ": journal segments are missing, or are older than this file";

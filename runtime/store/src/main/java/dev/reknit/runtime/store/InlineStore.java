@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class InlineStore implements Store {
     private static final Executor BACKGROUND = IoThread.pool("reknit-object-commits", 8);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long MIN_BUSY_DELAY_NANOS = 1_000_000;
     private static final int BATCH_BYTES = 512;
 
     private final RemoteFolder folder;
@@ -73,9 +74,11 @@ public final class InlineStore implements Store {
         }
         durable = segments.written();
         appended = durable;
-        FolderStore.check(folder, snapshots.newest(), durable);
+        FolderStore.checkLogReaches(folder, snapshots.newest(), durable);
         folder.onFailure(failure::set);
     }
+
+    // ---- appending
 
     @Override
     public long append(int type, RecordWriter data, Durability durability) {
@@ -116,6 +119,8 @@ public final class InlineStore implements Store {
         return appended;
     }
 
+    // ---- committing in the background, for records that nobody waits for
+
     /**
      * Starts no timer for further records, because the caller is going to commit them itself. Each timer wakes two
      * threads.
@@ -150,13 +155,15 @@ public final class InlineStore implements Store {
             BACKGROUND.execute(Daemons.supervised(() -> {
                 // Retry later: waiting for the lock in the shared pool would delay the commits of other objects.
                 if (writing.isLocked()) {
-                    commitLater(Math.max(settings.delayNanos(Durability.ASYNC), 1_000_000));
+                    commitLater(Math.max(settings.delayNanos(Durability.ASYNC), MIN_BUSY_DELAY_NANOS));
                 } else {
                     tryCommit();
                 }
             }));
         }
     }
+
+    // ---- committing
 
     /**
      * Commits the queued records, and returns whether all are durable. A failure is not thrown, because the folder
@@ -231,6 +238,8 @@ public final class InlineStore implements Store {
             throw new StoreFailedException("" + why.getMessage(), why.getCause());
         }
     }
+
+    // ---- reading, snapshots and closing
 
     @Override
     public long durable() {

@@ -14,17 +14,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a damaged journal readable without discarding any intact record. Each damaged or missing segment is rewritten
- * from its own intact records and from copies of the store. A placeholder replaces each record that is found in none of
- * these sources, so all positions keep their meaning. An instance is used once, by one thread, on a store that nobody
- * has open.
+ * Makes a damaged journal readable without discarding any intact record. A journal is a sequence of <em>segments</em>,
+ * files that are named after the position of their first record. {@link #run} takes three steps:
+ *
+ * <ol>
+ *   <li>It determines the segments that the journal must contain, including those that are missing.
+ *   <li>It rewrites each damaged or missing segment from its own intact records and from copies of the store, which a
+ *       {@link SegmentMerge} collects. A placeholder replaces each record that is found in none of these sources, so
+ *       all positions keep their meaning. This step may add further segments to those of the first.
+ *   <li>It records the new {@link JournalBounds}.
+ * </ol>
+ *
+ * <p>An instance is used once, by one thread, on a store that nobody has open.
  */
 final class JournalRepair {
     /** The maximum number of placeholders that fit into a segment. */
     private static final long MAX_PLACEHOLDERS = 1 << 22;
 
-    /** A snapshot whose first record has this type is a pack: it replaces the whole journal up to its position. */
-    private static final int PACK_HEAD = 16;
+    /** The position up to which the copies are searched if a segment's end is unknown. */
+    private static final long ALL_POSITIONS = Long.MAX_VALUE - 1;
 
     private final Folder folder;
     private final List<Folder> copies;
@@ -41,10 +49,13 @@ final class JournalRepair {
      */
     private final @Nullable FileHeader typical;
 
+    /** The id that all segments of the journal must have in their headers. */
     private final long id;
 
     /** The highest position that a snapshot covers. Positions up to it must not be used again. */
     private final long snapshotPosition;
+
+    // The result, which grows from the oldest segment to the newest.
 
     /** The ranges of records that were found nowhere, from the first position of each to its last. */
     private final NavigableMap<Long, Long> lost = new TreeMap<>();
@@ -73,64 +84,177 @@ final class JournalRepair {
                 .orElse(0);
     }
 
-    /** Repairs the journal if all its damage is in records that packs replace, and returns whether it did. */
-    static boolean discardCompactedDamage(Folder folder, StoreEncryption secrets) {
-        try {
-            long packed = packedUpTo(folder, secrets);
-            JournalRepair trial = new JournalRepair(folder, List.of(), secrets, /* writes= */ false);
-            if (packed == 0 || trial.present.isEmpty() || trial.present.first() == 0) {
-                return false;
+    /** Repairs the journal. Unless {@code from} is 0, also extends the journal backwards to that position. */
+    Repair.Journal run(long from) throws IOException {
+        addMissingEnds(from);
+        for (Long first = segments.first(); first != null; first = segments.higher(first)) {
+            if (!isIntact(first)) {
+                boolean isNewest = segments.higher(first) == null;
+                // A successor from a copy may show that an older segment is intact, and only that successor missing.
+                addSuccessorFromCopies(first);
+                if (isNewest || !isIntact(first)) {
+                    rewrite(first);
+                }
             }
-            // An earlier release marks an unfinished repair with a segment numbered far beyond the others; leave such a
-            // store alone.
-            if (!StoreLayout.isSegment(Segments.name(trial.present.last())) || hasLaterFormat(folder)) {
-                return false;
-            }
-            // Try the repair first. Packs must cover all lost records, and the start of each rewritten segment.
-            trial.run(0);
-            if (trial.rewritten.isEmpty()
-                    || trial.rewritten.last() > packed
-                    || !trial.isEndKnown
-                    || trial.lost.values().stream().anyMatch(each -> each > packed)) {
-                return false;
-            }
-            new JournalRepair(folder, List.of(), secrets, /* writes= */ true).run(0);
-            return true;
-        } catch (IOException e) {
-            throw StoreException.on("Cannot repair the journal in " + folder, e);
+        }
+        if (writes) {
+            JournalBounds.reset(folder);
+        }
+        return new Repair.Journal(
+                lost, last, isEndKnown, rewritten.stream().map(Segments::name).toList());
+    }
+
+    NavigableSet<Long> present() {
+        return present;
+    }
+
+    NavigableSet<Long> rewritten() {
+        return rewritten;
+    }
+
+    // ---- finding the segments to rewrite
+
+    /**
+     * Adds the segments that are missing at either end: those that the journal's bounds name, a first one if there is
+     * none at all, and one at the position {@code from} if that precedes the others.
+     */
+    private void addMissingEnds(long from) throws IOException {
+        for (Flaw missing : JournalBounds.check(folder)) {
+            segments.add(Long.parseLong(missing.file().replace(".log", "")));
+        }
+        if (segments.isEmpty()) {
+            List<Long> copied = copies.isEmpty() ? List.of() : Segments.in(copies.get(0));
+            segments.add(copied.isEmpty() ? 1 : copied.get(0));
+        }
+        if (from != 0 && from < segments.first()) {
+            segments.add(from);
         }
     }
 
     /**
-     * Repairs one segment of an open journal if all its damage is in records that packs replace, and returns whether it
-     * did. The segment must no longer be written to.
+     * Returns whether a segment is undamaged, belongs to this journal, and reaches its successor or, if it is the
+     * newest, the position of every snapshot. Sets {@link #last} if the segment exists.
      */
-    static boolean discardCompactedDamage(
-            Folder folder, long first, long following, StoreEncryption secrets, FolderAccess readers)
-            throws IOException {
-        long packed = packedUpTo(folder, secrets);
-        if (first > packed) {
+    private boolean isIntact(long first) throws IOException {
+        if (!present.contains(first)) {
             return false;
         }
-        JournalRepair repair = new JournalRepair(folder, List.of(), secrets, /* writes= */ true);
-        try (SegmentMerge merge = new SegmentMerge(repair.headerFor(first), following, secrets)) {
-            repair.addOwn(merge, first);
-            if (merge.missing(following - 1).values().stream().anyMatch(each -> each > packed)) {
-                return false;
+        Long following = segments.higher(first);
+        Reading reading = secrets.encrypt() ? new Reading(0, (position, type, data) -> {}, secrets) : Reading.NOTHING;
+        SegmentScan scan = SegmentScan.of(folder, first, following == null ? 0 : following, reading);
+        last = scan.next() - 1;
+        return !scan.isDamaged()
+                && Objects.requireNonNull(scan.header()).id() == id
+                && (following != null || last >= snapshotPosition);
+    }
+
+    /** Adds the segment that follows a damaged one in a copy, if it fills a gap or continues an unclean end. */
+    private void addSuccessorFromCopies(long first) throws IOException {
+        for (Folder each : copies) {
+            Long next = new TreeSet<>(Segments.in(each)).higher(first);
+            if (next == null) {
+                continue;
             }
-            readers.replaceSegment(first, () -> merge.write(folder, following - 1));
-            return true;
+            Long known = segments.higher(first);
+            boolean isNeeded = known == null ? !endsCleanly(first) : next < known;
+            if (isNeeded) {
+                segments.add(next);
+            }
         }
     }
 
-    private static long packedUpTo(Folder folder, StoreEncryption secrets) throws IOException {
-        long[] packed = {0};
-        for (Snapshot each : Snapshots.headers(folder)) {
-            RecordReader head =
-                    (number, type, data) -> packed[0] = Math.max(packed[0], type == PACK_HEAD ? each.position() : 0);
-            SnapshotFile.read(folder, each.number(), SnapshotFile.Extent.FIRST_RECORD, new Reading(0, head, secrets));
+    /**
+     * Returns whether a segment ends with a clean close. Records that a copy has beyond that point belong to a history
+     * that a restore has abandoned.
+     */
+    private boolean endsCleanly(long first) throws IOException {
+        try (SegmentMerge merge = new SegmentMerge(headerFor(first), Long.MAX_VALUE, secrets)) {
+            return addOwn(merge, first) && merge.end() >= snapshotPosition;
         }
-        return packed[0];
+    }
+
+    // ---- rewriting a segment
+
+    /** Merges the intact records of a segment and of its copies, with placeholders for the remaining ones. */
+    private void rewrite(long first) throws IOException {
+        Long following = segments.higher(first);
+        try (SegmentMerge merge =
+                new SegmentMerge(headerFor(first), following == null ? Long.MAX_VALUE : following, secrets)) {
+            boolean endsCleanly = addOwn(merge, first) && merge.end() >= snapshotPosition;
+            isEndKnown = following != null || endsCleanly;
+            if (isEndKnown) {
+                last = following != null ? following - 1 : merge.end();
+                addCopies(merge, first, last);
+            } else {
+                addCopies(merge, first, ALL_POSITIONS);
+                last = Math.max(merge.end(), snapshotPosition);
+            }
+            // Placeholders that do not fit go into a further segment, which the loop of run() rewrites next.
+            if (last - merge.end() > MAX_PLACEHOLDERS) {
+                last = merge.end() + MAX_PLACEHOLDERS;
+                segments.add(last + 1);
+            }
+            lost.putAll(merge.missing(last));
+            rewritten.add(first);
+            if (writes) {
+                merge.write(folder, last);
+            }
+        }
+    }
+
+    /**
+     * Adds the records of the store's own segment to a merge. Returns whether that file shows where its records end.
+     */
+    boolean addOwn(SegmentMerge merge, long first) throws IOException {
+        if (!present.contains(first)) {
+            return false;
+        }
+        boolean endsInZeros = merge.add(folder.open(Segments.name(first)));
+        FileHeader header = header(folder, first);
+        return endsInZeros && (merge.size() > 0 || (header != null && header.id() == id));
+    }
+
+    /** Adds the records of one copy after another to a merge, until it has all up to a position. */
+    private void addCopies(SegmentMerge merge, long first, long required) throws IOException {
+        for (Folder each : copies) {
+            if (!merge.missing(required).isEmpty()) {
+                addCopy(merge, each, headerFor(first));
+            }
+        }
+    }
+
+    private static void addCopy(SegmentMerge merge, Folder copy, FileHeader wanted) {
+        try {
+            FileHeader copied = header(copy, wanted.number());
+            if (copied == null || copied.key().equals(wanted.key())) {
+                merge.add(copy.open(wanted.file()));
+            }
+        } catch (IOException | StoreException missingOrDamaged) {
+            // The next copy may have the remaining records. Records that no copy has are reported as lost.
+        }
+    }
+
+    // ---- headers
+
+    /** Returns the header of a segment from the store or a copy, or a new one if none has a valid header. */
+    FileHeader headerFor(long first) throws IOException {
+        for (Folder each : Stream.concat(Stream.of(folder), copies.stream()).toList()) {
+            FileHeader header = header(each, first);
+            if (header != null && header.id() == id) {
+                return header;
+            }
+        }
+        long extent = typical == null ? LogSettings.DEFAULTS.segmentBytes() : typical.extent();
+        if (present.contains(first)) {
+            try (DataFile file = folder.open(Segments.name(first))) {
+                extent = Math.max(extent, file.size() & -Long.BYTES);
+            }
+        }
+        // A file's key is derived from its id and number. So the records can be decrypted with this new header,
+        // provided that the store's key is unchanged.
+        boolean isPlain = typical != null && typical.key().isEmpty();
+        StoreEncryption encryption = isPlain ? StoreEncryption.NONE : secrets;
+        return encryption.header(FileHeader.Kind.SEGMENT, id, first, extent);
     }
 
     /** Returns whether a later release has written a file, which must not be taken for damage. */
@@ -151,11 +275,12 @@ final class JournalRepair {
         FileHeader best = null;
         for (long each : Segments.in(folder)) {
             FileHeader header = header(folder, each);
-            if (header != null) {
-                int count = votes.merge(header.id(), 1, Integer::sum);
-                best = best == null || header.id() == best.id() || count > votes.getOrDefault(best.id(), 0)
-                        ? header
-                        : best;
+            if (header == null) {
+                continue;
+            }
+            int count = votes.merge(header.id(), 1, Integer::sum);
+            if (best == null || header.id() == best.id() || count > votes.getOrDefault(best.id(), 0)) {
+                best = header;
             }
         }
         return best;
@@ -168,139 +293,5 @@ final class JournalRepair {
         } catch (NoSuchFileException | StoreException unreadable) {
             return null;
         }
-    }
-
-    /** Repairs the journal. Unless {@code from} is 0, also extends the journal backwards to that position. */
-    Repair.Journal run(long from) throws IOException {
-        // Determine the segments that the journal must contain, including those that are missing.
-        JournalBounds.check(folder)
-                .forEach(each -> segments.add(Long.parseLong(each.file().replace(".log", ""))));
-        if (segments.isEmpty()) {
-            List<Long> copied = copies.isEmpty() ? List.of() : Segments.in(copies.get(0));
-            segments.add(copied.isEmpty() ? 1 : copied.get(0));
-        }
-        if (from != 0 && from < segments.first()) {
-            segments.add(from);
-        }
-        // Rewrite each damaged one. A successor from a copy may show that the segment itself is intact.
-        for (Long first = segments.first(); first != null; first = segments.higher(first)) {
-            if (!isIntact(first)) {
-                boolean isNewest = segments.higher(first) == null;
-                addSuccessorFromCopies(first);
-                if (isNewest || !isIntact(first)) {
-                    rewrite(first);
-                }
-            }
-        }
-        if (writes) {
-            JournalBounds.reset(folder);
-        }
-        return new Repair.Journal(
-                lost, last, isEndKnown, rewritten.stream().map(Segments::name).toList());
-    }
-
-    private boolean isIntact(long first) throws IOException {
-        if (!present.contains(first)) {
-            return false;
-        }
-        Long following = segments.higher(first);
-        Reading reading = secrets.encrypt() ? new Reading(0, (position, type, data) -> {}, secrets) : Reading.NOTHING;
-        SegmentScan scan = SegmentScan.of(folder, first, following == null ? 0 : following, reading);
-        last = scan.next() - 1;
-        return !scan.isDamaged()
-                && Objects.requireNonNull(scan.header()).id() == id
-                && (following != null || last >= snapshotPosition);
-    }
-
-    /** Requires the segment that follows a damaged one in a copy, if it fills a gap or continues an unclean end. */
-    private void addSuccessorFromCopies(long first) throws IOException {
-        for (Folder each : copies) {
-            Long next = new TreeSet<>(Segments.in(each)).higher(first);
-            Long known = segments.higher(first);
-            if (next != null && (known == null ? !endsCleanly(first) : next < known)) {
-                segments.add(next);
-            }
-        }
-    }
-
-    /**
-     * Returns whether a segment ends with a clean close. Records that a copy has beyond that point belong to a history
-     * that a restore has abandoned.
-     */
-    private boolean endsCleanly(long first) throws IOException {
-        try (SegmentMerge merge = new SegmentMerge(headerFor(first), Long.MAX_VALUE, secrets)) {
-            return addOwn(merge, first) && merge.end() >= snapshotPosition;
-        }
-    }
-
-    /**
-     * Adds the records of the store's own segment to a merge. Returns whether that file shows where its records end.
-     */
-    private boolean addOwn(SegmentMerge merge, long first) throws IOException {
-        if (!present.contains(first)) {
-            return false;
-        }
-        boolean endsInZeros = merge.add(folder.open(Segments.name(first)));
-        FileHeader header = header(folder, first);
-        return endsInZeros && (merge.size() > 0 || (header != null && header.id() == id));
-    }
-
-    /** Merges the intact records of a segment and of its copies, with placeholders for the remaining ones. */
-    private void rewrite(long first) throws IOException {
-        Long following = segments.higher(first);
-        try (SegmentMerge merge =
-                new SegmentMerge(headerFor(first), following == null ? Long.MAX_VALUE : following, secrets)) {
-            boolean endsCleanly = addOwn(merge, first) && merge.end() >= snapshotPosition;
-            // The last position that the segment must have. If its end is unknown, all that the copies have is taken.
-            long required = following != null ? following - 1 : endsCleanly ? merge.end() : Long.MAX_VALUE - 1;
-            for (Folder each : copies) {
-                if (!merge.missing(required).isEmpty()) {
-                    addCopy(merge, each, headerFor(first));
-                }
-            }
-            last = following != null || endsCleanly ? required : Math.max(merge.end(), snapshotPosition);
-            isEndKnown = following != null || endsCleanly;
-            // Placeholders that do not fit go into a further segment, which the loop of run() rewrites next.
-            if (last - merge.end() > MAX_PLACEHOLDERS) {
-                last = merge.end() + MAX_PLACEHOLDERS;
-                segments.add(last + 1);
-            }
-            lost.putAll(merge.missing(last));
-            rewritten.add(first);
-            if (writes) {
-                merge.write(folder, last);
-            }
-        }
-    }
-
-    private static void addCopy(SegmentMerge merge, Folder copy, FileHeader wanted) {
-        try {
-            FileHeader copied = header(copy, wanted.number());
-            if (copied == null || copied.key().equals(wanted.key())) {
-                merge.add(copy.open(wanted.file()));
-            }
-        } catch (IOException | StoreException missingOrDamaged) {
-            // The next copy may have the remaining records. Records that no copy has are reported as lost.
-        }
-    }
-
-    /** Returns the header of a segment from the store or a copy, or a new one if none has a valid header. */
-    private FileHeader headerFor(long first) throws IOException {
-        for (Folder each : Stream.concat(Stream.of(folder), copies.stream()).toList()) {
-            FileHeader header = header(each, first);
-            if (header != null && header.id() == id) {
-                return header;
-            }
-        }
-        long extent = typical == null ? LogSettings.DEFAULTS.segmentBytes() : typical.extent();
-        if (present.contains(first)) {
-            try (DataFile file = folder.open(Segments.name(first))) {
-                extent = Math.max(extent, file.size() & -Long.BYTES);
-            }
-        }
-        // A file's key is derived from its id and number. So the records can be decrypted with this new header,
-        // provided that the store's key is unchanged.
-        return (typical == null || !typical.key().isEmpty() ? secrets : StoreEncryption.NONE)
-                .header(FileHeader.Kind.SEGMENT, id, first, extent);
     }
 }

@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  * however many threads wait for it (group commit: DeWitt et al., "Implementation Techniques for Main Memory Database
  * Systems", SIGMOD 1984). Segments are preallocated, so that an fsync writes no metadata.
  *
+ * <p>This class connects the parts: {@link LogRecovery} opens the segments, {@link GroupCommitQueue} collects the
+ * batches, {@link LogWriter} commits them, and {@link Waiters} holds the callers until then. A caller that finds the
+ * log idle may <em>claim</em> its batch, and commit it in place of the writer thread.
+ *
  * <p>A failed write or fsync fails the log permanently, since the state of the disk is then unknown
  * ({@link DataFile#force}); every later call throws {@link StoreFailedException}. Positions are consecutive, except
  * that each clean close takes one.
@@ -117,15 +121,6 @@ public final class Log implements AutoCloseable {
         return open(folder, settings, 0, Reading.NOTHING, IoThread.executor());
     }
 
-    /** Whether a folder has no log. */
-    static boolean isMissing(Folder folder) {
-        try {
-            return Segments.in(folder).isEmpty();
-        } catch (IOException e) {
-            throw new StoreException("Cannot list the segments in " + folder + ": " + Advice.on(e) + ".", e);
-        }
-    }
-
     /**
      * Opens the log in a folder, or creates one. Verifies every record, and truncates and {@linkplain #torn() reports}
      * a torn tail.
@@ -165,6 +160,15 @@ public final class Log implements AutoCloseable {
             return new Log(folder, writerFolder, settings, secrets, found, access, bounds, preparation);
         } catch (IOException e) {
             throw new StoreException("Cannot open the journal in " + folder + ": " + Advice.on(e) + ".", e);
+        }
+    }
+
+    /** Whether a folder has no log. */
+    static boolean isMissing(Folder folder) {
+        try {
+            return Segments.in(folder).isEmpty();
+        } catch (IOException e) {
+            throw new StoreException("Cannot list the segments in " + folder + ": " + Advice.on(e) + ".", e);
         }
     }
 
@@ -356,13 +360,13 @@ public final class Log implements AutoCloseable {
     @GuardedBy("this")
     private void eraseIn(long first, long following, RecordEraser eraser) throws IOException {
         try {
-            SegmentErasure.of(folder, first, following, secrets, eraser, access);
+            SegmentErasure.erase(folder, first, following, secrets, eraser, access);
         } catch (StoreCorruptException damaged) {
-            if (!JournalRepair.discardCompactedDamage(folder, first, following, secrets, access)) {
+            if (!CompactedDamage.discardInSegment(folder, first, following, secrets, access)) {
                 throw damaged;
             }
             Environment.current().publish(StoreCode.JOURNAL_DAMAGE_SKIPPED.at(folder, damaged.file()));
-            SegmentErasure.of(folder, first, following, secrets, eraser, access);
+            SegmentErasure.erase(folder, first, following, secrets, eraser, access);
         }
     }
 

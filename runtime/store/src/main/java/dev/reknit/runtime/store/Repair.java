@@ -12,14 +12,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a damaged store openable, discarding as little as possible. Damaged snapshots are discarded. If an intact
- * snapshot covers the damaged part of the log, only that part is discarded; otherwise everything after the damage is
- * discarded too. Nothing is deleted: discarded files, and copies of truncated ones, stay in the folder with the suffix
- * {@value #ASIDE}. A repair can be interrupted at any point and run again. A torn end of the log is not repaired here;
- * it is truncated when the store is next opened.
+ * The two kinds of repair of a store that nobody has open.
  *
- * <p>That describes {@link #of}, whose effect {@link #plan} predicts. {@link #journal} is another kind of repair, which
- * keeps the records after the damage: it rewrites segments from their intact records and from copies of the store.
+ * <p>{@link #journal} keeps the records after the damage: it rewrites the segments of the log from their intact records
+ * and from copies of the store (see {@code JournalRepair}). {@link #planJournal} predicts its effect.
+ *
+ * <p>{@link #of} makes a store openable by discarding as little as possible, and {@link #plan} predicts its effect.
+ * Damaged snapshots are discarded. If an intact snapshot covers the damaged part of the log, only that part is
+ * discarded; otherwise everything after the damage is discarded too. {@code RepairStep} makes that choice. Nothing is
+ * deleted: discarded files, and copies of truncated ones, are <em>set aside</em> in the folder with the suffix
+ * {@value #ASIDE}. This repair can be interrupted at any point and run again. It leaves a torn end of the log, which is
+ * truncated when the store is next opened.
  *
  * @hidden Internal; not part of the API.
  */
@@ -243,7 +246,9 @@ public final class Repair {
     private static FileHeader header(List<SegmentScan> others, long first) {
         FileHeader known = null;
         for (SegmentScan each : others) {
-            known = known == null ? each.header() : known;
+            if (known == null) {
+                known = each.header();
+            }
         }
         long id = known == null ? StoreEncryption.randomId() : known.id();
         long bytes = known == null ? LogSettings.DEFAULTS.segmentBytes() : known.extent();

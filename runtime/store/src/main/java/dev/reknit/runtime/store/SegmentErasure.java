@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  * durable, so a crash leaves either version. An erased record is replaced by a clean-shutdown marker, which keeps its
  * number and has no data. All other records are copied unchanged, so their statements about which earlier records were
  * durable still hold.
+ *
+ * <p>The segment is read twice: a dry run finds out whether any record changes, and only then is the copy written.
  */
 final class SegmentErasure {
     /** The temporary name of the new segment. */
@@ -24,7 +26,9 @@ final class SegmentErasure {
     private final RecordEraser eraser;
     private final CRC32C scratch = new CRC32C();
 
+    /** The bytes of the new segment that have yet to be written, at the offset {@link #written}. */
     private ByteBuffer out = ByteBuffer.allocate(0);
+
     private long written;
 
     private SegmentErasure(
@@ -41,8 +45,9 @@ final class SegmentErasure {
      *
      * @param first the number of its first record
      * @param following the number of the first record of the next segment
+     * @param readers the access to the open log, whose offsets change; null if the log is closed
      */
-    static void of(
+    static void erase(
             Folder folder,
             long first,
             long following,
@@ -59,7 +64,7 @@ final class SegmentErasure {
                 throw new StoreCorruptException(folder.toString(), Flaw.damaged(name, 0, flaw));
             }
             erasure = new SegmentErasure(folder, header, following, secrets, eraser);
-            if (!erasure.applyEraser(file, null)) {
+            if (!erasure.applyEraser(file, /* to= */ null)) {
                 return;
             }
         }
@@ -128,13 +133,16 @@ final class SegmentErasure {
         }
     }
 
+    /** Buffers the current record: as it is stored if {@code remains} is null, and otherwise with that data. */
     private void write(Frames frames, @Nullable ByteBuffer remains, DataFile to) throws IOException {
         ByteBuffer stored = frames.stored();
         int maxBytes = Frame.size(
                 Math.max(stored.remaining(), remains == null ? 0 : remains.remaining()) + FileCipher.OVERHEAD);
         if (out.remaining() < maxBytes) {
             flush(to);
-            out = out.capacity() < maxBytes ? ByteBuffer.allocate(maxBytes) : out;
+            if (out.capacity() < maxBytes) {
+                out = ByteBuffer.allocate(maxBytes);
+            }
         }
         int at = out.position();
         if (remains == null) {

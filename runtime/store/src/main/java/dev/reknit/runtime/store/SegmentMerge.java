@@ -24,6 +24,10 @@ final class SegmentMerge implements AutoCloseable {
     /** The highest position up to which the collected records prove that all records were durable. */
     private long provenDurable;
 
+    /**
+     * Where a record is stored. {@code isLost} denotes a placeholder of an earlier repair, which a later source
+     * replaces.
+     */
     private record Located(DataFile file, int offset, int bytes, boolean isLost) {}
 
     /** Prepares to collect the records before a position. */
@@ -51,7 +55,9 @@ final class SegmentMerge implements AutoCloseable {
                 records.put(position, new Located(file, (int) frames.nextOffset() - bytes, bytes, frames.isLost()));
             }
         }
-        return size >= Math.min(header.extent(), frames.nextOffset() + Frame.HEADER) && frames.endsInZeros();
+        // A file that was cut off right after a record does not show that this record is its last.
+        boolean extendsBeyondRecords = size >= Math.min(header.extent(), frames.nextOffset() + Frame.HEADER);
+        return extendsBeyondRecords && frames.endsInZeros();
     }
 
     private boolean isAuthentic(Frames frames, Contents contents) {
@@ -97,8 +103,9 @@ final class SegmentMerge implements AutoCloseable {
         return missing;
     }
 
-    /** Atomically replaces the segment by one that ends at a position, with a mark for each missing record. */
+    /** Atomically replaces the segment by one that ends at a position, with a placeholder for each missing record. */
     void write(Folder folder, long last) throws IOException {
+        // Each position takes a frame header, which is all that a placeholder has.
         long bytes = FileHeader.BYTES + (last + 1 - header.number()) * Frame.HEADER;
         for (Located each : records.headMap(last, true).values()) {
             bytes += each.bytes - Frame.HEADER;
@@ -133,10 +140,10 @@ final class SegmentMerge implements AutoCloseable {
             int at = out.position();
             if (record != null) {
                 record.file.read(record.offset, out.slice(at, bytes));
-            }
-            out.position(at + bytes);
-            if (record == null) {
-                Frame.seal(out, at, position, 1, Frame.CLOSED, Frame.LOST, salt, scratch);
+                out.position(at + bytes);
+            } else {
+                out.position(at + bytes);
+                Frame.seal(out, at, position, /* place= */ 1, Frame.CLOSED, Frame.LOST, salt, scratch);
             }
         }
         to.write(offset, out.flip());

@@ -117,9 +117,12 @@ public final class StoreCopy {
         } catch (NoSuchFileException gone) {
             return false;
         }
-        return Snapshots.numbers(from).equals(snapshotNumbers)
-                && Segments.in(from).containsAll(segmentStarts)
-                && deleteObsolete(snapshotNumbers, segmentStarts);
+        boolean isConsistent = Snapshots.numbers(from).equals(snapshotNumbers)
+                && Segments.in(from).containsAll(segmentStarts);
+        if (isConsistent) {
+            deleteObsolete(snapshotNumbers, segmentStarts);
+        }
+        return isConsistent;
     }
 
     private void copyAll(String name) throws IOException {
@@ -130,6 +133,7 @@ public final class StoreCopy {
         }
     }
 
+    /** Copies the records of a segment that earlier passes have not copied, and keeps its header for the end. */
     private void copySegment(long first, boolean isLast) throws IOException {
         String name = Segments.name(first);
         long done = segments.getOrDefault(first, 0L);
@@ -138,7 +142,8 @@ public final class StoreCopy {
             if (done == size) {
                 return;
             }
-            long end = isLast ? lastEnd(first) : size;
+            // Bytes after the last valid record are being written, or were torn by a crash.
+            long end = isLast ? scanNewest(from, first).end() : size;
             if (done == 0) {
                 ByteBuffer header = ByteBuffer.allocate(FileHeader.BYTES);
                 original.read(0, header);
@@ -153,15 +158,11 @@ public final class StoreCopy {
         }
     }
 
-    /** Returns the offset after the last valid record. Later bytes are being written, or were torn by a crash. */
-    private long lastEnd(long first) throws IOException {
-        return last(from, first).end();
-    }
-
-    /** Scans the last segment of a log that may be in use. */
-    static SegmentScan last(Folder from, long first) throws IOException {
+    /** Scans the last segment of a log that may be in use. Throws only if several scans show the same damage. */
+    static SegmentScan scanNewest(Folder from, long first) throws IOException {
         SegmentScan scan = SegmentScan.of(from, first, 0, Reading.NOTHING);
-        for (int same = 1; scan.flaw() != null && scan.flaw().isDamage(); ) {
+        int same = 1;
+        while (scan.flaw() != null && scan.flaw().isDamage()) {
             if (same == CONFIRMING_SCANS) {
                 throw new StoreCorruptException(from.toString(), scan.flaw());
             }
@@ -173,8 +174,8 @@ public final class StoreCopy {
         return scan;
     }
 
-    /** Deletes from the copy the files that the store has deleted since the copy began. Always returns true. */
-    private boolean deleteObsolete(List<Long> snapshotNumbers, List<Long> segmentStarts) throws IOException {
+    /** Deletes from the copy the files that the store has deleted since the copy began. */
+    private void deleteObsolete(List<Long> snapshotNumbers, List<Long> segmentStarts) throws IOException {
         for (long each : Snapshots.numbers(to)) {
             if (!snapshotNumbers.contains(each)) {
                 to.delete(Segments.name(each, Snapshot.SUFFIX));
@@ -186,9 +187,9 @@ public final class StoreCopy {
                 segments.remove(each);
             }
         }
-        return true;
     }
 
+    /** Writes the headers of the segments, which makes the copy valid. */
     private void finish() throws IOException {
         to.sync();
         for (long each : segments.keySet()) {

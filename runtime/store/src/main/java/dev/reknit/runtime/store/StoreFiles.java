@@ -90,7 +90,7 @@ public final class StoreFiles {
             List<Long> segmentStarts = Segments.in(folder);
             SegmentScan last = segmentStarts.isEmpty()
                     ? null
-                    : StoreCopy.last(folder, segmentStarts.get(segmentStarts.size() - 1));
+                    : StoreCopy.scanNewest(folder, segmentStarts.get(segmentStarts.size() - 1));
             if (!Snapshots.numbers(folder).equals(snapshots)) {
                 return null;
             }
@@ -176,7 +176,7 @@ public final class StoreFiles {
             if (following > from) {
                 RecordEraser later =
                         (position, type, data) -> position < from ? null : eraser.remains(position, type, data);
-                SegmentErasure.of(folder, first, following, new StoreEncryption(keys), later, null);
+                SegmentErasure.erase(folder, first, following, new StoreEncryption(keys), later, null);
             }
         }
     }
@@ -249,12 +249,10 @@ public final class StoreFiles {
         try (DataFile file = folder.open(Segments.name(last))) {
             FileHeader header = header(file, last);
             // A store's first segment may be deliberately small; its size then says nothing about later segments.
-            return new FolderStoreSettings(
-                    last == 1 && header.extent() == FolderStore.SMALL_SEGMENT
-                            ? LogSettings.DEFAULTS
-                            : LogSettings.DEFAULTS.withSegmentBytes((int) header.extent()),
-                    header.key().isEmpty() ? null : keys,
-                    false);
+            boolean isSmallFirst = last == 1 && header.extent() == FolderStore.SMALL_SEGMENT;
+            LogSettings log =
+                    isSmallFirst ? LogSettings.DEFAULTS : LogSettings.DEFAULTS.withSegmentBytes((int) header.extent());
+            return new FolderStoreSettings(log, header.key().isEmpty() ? null : keys, /* compression= */ false);
         }
     }
 
@@ -306,7 +304,7 @@ public final class StoreFiles {
         @Override
         public DataFile open(String name) throws IOException {
             DataFile file = folder.open(name);
-            return name.equals(Segments.name(last)) ? new FilePrefix(file, end, true) : file;
+            return name.equals(Segments.name(last)) ? new FilePrefix(file, end, /* ownsFile= */ true) : file;
         }
 
         @Override

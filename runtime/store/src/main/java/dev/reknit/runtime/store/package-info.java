@@ -32,7 +32,7 @@
  *   <li>Encryption: {@code StoreEncryption}, {@code FileCipher}, {@code KeyProvider}, {@code KeyRing},
  *       {@code KeyChange}, {@code Reencryption}.
  *   <li>Verification and repair: {@code Verification}, {@code Flaw}, {@code Repair}, {@code RepairStep},
- *       {@code JournalRepair}, {@code SegmentMerge}.
+ *       {@code JournalRepair}, {@code SegmentMerge}, {@code CompactedDamage}.
  *   <li>Copies and backups: {@code StoreCopy}, {@code StoreFiles}, {@code CopyId}, {@code UnfinishedRestore},
  *       {@code BackupFile}, {@code BackupFileReader}, {@code BackupFileWriter}, {@code PackedRecord},
  *       {@code HistoryFiles}, {@code RecordComparison}.
