@@ -15,7 +15,15 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 
-/** {@link DirectAccess} to the files of a folder. Keeps the offsets of the log's records, and some files open. */
+/**
+ * {@link DirectAccess} to the files of a folder: reads single records of the log's segments and of snapshots.
+ * Thread-safe.
+ *
+ * <p>Each file has a {@link CursorPool}. A reader takes a {@link RecordCursor} from it and gives that back, so that a
+ * limited number of files stay open between reads. The pool of a segment also has its {@link SegmentOffsets}, which
+ * lead from a position to an offset close to the record. The log reports each segment that it adds, replaces or
+ * deletes.
+ */
 final class FolderAccess implements DirectAccess {
     private static final int MAX_IDLE_FILES = 64;
     private static final int SNAPSHOT_READ_BYTES = 3 << 10;
@@ -42,73 +50,12 @@ final class FolderAccess implements DirectAccess {
     private volatile boolean keepsFilesOpen = true;
     private volatile Runnable newSegmentListener = () -> {};
 
-    /** The idle cursors of one segment or snapshot. For a segment, it also has the offsets of the records. */
-    private final class CursorPool {
-        private final FileHeader.Kind kind;
-        private final long number;
-        private final Deque<RecordCursor> idle = new ArrayDeque<>(2);
-        private volatile @Nullable SegmentOffsets offsets;
-        private boolean closed;
-
-        /** For a segment, the total size of all earlier segments, counted since the store was opened. */
-        private long bytesBefore;
-
-        CursorPool(FileHeader.Kind kind, long number, @Nullable SegmentOffsets offsets) {
-            this.kind = kind;
-            this.number = number;
-            this.offsets = offsets;
-        }
-
-        synchronized SegmentOffsets offsets() throws IOException {
-            if (offsets == null) {
-                offsets = SegmentScan.of(folder, number, 0, Reading.NOTHING).offsets();
-            }
-            return offsets;
-        }
-
-        /**
-         * Returns the approximate size of the log up to a position. Performs no I/O, since the log's writer calls it.
-         */
-        long bytesUpTo(long position) {
-            SegmentOffsets known = offsets;
-            return bytesBefore + (known == null ? 0 : known.floor(position));
-        }
-
-        RecordCursor take() throws IOException {
-            synchronized (this) {
-                if (!idle.isEmpty()) {
-                    idleFiles.decrementAndGet();
-                    return idle.pop();
-                }
-            }
-            return RecordCursor.open(folder, kind, number, secrets);
-        }
-
-        synchronized void giveBack(RecordCursor cursor) {
-            // A file's first idle cursor may use the whole limit, and further ones only half of it.
-            if (closed
-                    || !keepsFilesOpen
-                    || idleFiles.get() >= (idle.isEmpty() ? MAX_IDLE_FILES : MAX_IDLE_FILES / 2)) {
-                cursor.close();
-            } else {
-                cursor.reset();
-                idleFiles.incrementAndGet();
-                idle.push(cursor);
-            }
-        }
-
-        synchronized void close() {
-            closed = true;
-            idleFiles.addAndGet(-idle.size());
-            idle.forEach(RecordCursor::close);
-            idle.clear();
-        }
-    }
-
     FolderAccess(Folder folder, StoreEncryption secrets) {
         this.folder = folder;
         this.secrets = secrets;
     }
+
+    // ---- changes of the files
 
     /** Adds a segment. If no offsets are given, the first reader of the segment scans it to find them. */
     void addSegment(long first, @Nullable SegmentOffsets offsets) {
@@ -130,14 +77,14 @@ final class FolderAccess implements DirectAccess {
         lost.putAll(offsets.lost());
     }
 
-    @Override
-    public NavigableMap<Long, Long> lostRecords() {
-        return Collections.unmodifiableNavigableMap(lost);
-    }
-
     void segmentBegun(long first, SegmentOffsets offsets) {
         addSegment(first, offsets);
         newSegmentListener.run();
+    }
+
+    @Override
+    public void onNewSegment(Runnable newListener) {
+        newSegmentListener = newListener;
     }
 
     /** Deletes a segment, after closing its files. */
@@ -176,9 +123,11 @@ final class FolderAccess implements DirectAccess {
         }
     }
 
+    // ---- reading the log
+
     @Override
     public LogRanges log() {
-        return new Ranges(0);
+        return new Ranges(/* bufferBytesLeft= */ 0);
     }
 
     @Override
@@ -186,6 +135,28 @@ final class FolderAccess implements DirectAccess {
         return new Ranges(maxBytes);
     }
 
+    @Override
+    public NavigableMap<Long, Long> lostRecords() {
+        return Collections.unmodifiableNavigableMap(lost);
+    }
+
+    @Override
+    public long logBytesFrom(long position) {
+        Map.Entry<Long, CursorPool> from =
+                Objects.requireNonNullElse(segments.floorEntry(position), segments.firstEntry());
+        return segments.lastEntry().getValue().bytesUpTo(Long.MAX_VALUE)
+                - from.getValue().bytesUpTo(position);
+    }
+
+    /** Returns the first position of the segment that has a position; 0 if it is pruned. */
+    long segmentOf(long position) {
+        return Objects.requireNonNullElse(segments.floorKey(position), 0L);
+    }
+
+    /**
+     * Reads ranges of the log. Whole segments are kept in memory while they fit a limit of bytes. With a limit of 0 it
+     * has no state that changes, and is thread-safe.
+     */
     private final class Ranges implements LogRanges {
         /** The closed cursors that still have a whole segment buffered in memory. */
         private final Map<CursorPool, RecordCursor> buffered = new HashMap<>();
@@ -264,6 +235,7 @@ final class FolderAccess implements DirectAccess {
         long offset = offsets.floor(from);
         long end = offsets.ceiling(last);
         for (long next = from; next <= last; ) {
+            // The offsets are sparse, so the first records may precede the range.
             int at = cursor.require(offset, Math.min(end, offset + MAX_READ_AHEAD));
             if (cursor.sequence(at) > next) {
                 throw cursor.damaged(offset, "record " + next + " is missing");
@@ -276,23 +248,7 @@ final class FolderAccess implements DirectAccess {
         }
     }
 
-    @Override
-    public long logBytesFrom(long position) {
-        Map.Entry<Long, CursorPool> from =
-                Objects.requireNonNullElse(segments.floorEntry(position), segments.firstEntry());
-        return segments.lastEntry().getValue().bytesUpTo(Long.MAX_VALUE)
-                - from.getValue().bytesUpTo(position);
-    }
-
-    /** Returns the first position of the segment that has a position; 0 if it is pruned. */
-    long segmentOf(long position) {
-        return Objects.requireNonNullElse(segments.floorKey(position), 0L);
-    }
-
-    @Override
-    public void onNewSegment(Runnable newListener) {
-        newSegmentListener = newListener;
-    }
+    // ---- reading snapshots
 
     @Override
     public long readSnapshot(Snapshot snapshot, long offset, RecordReader reader) {
@@ -316,6 +272,25 @@ final class FolderAccess implements DirectAccess {
         });
     }
 
+    private interface CursorAction {
+        long offset(RecordCursor cursor) throws IOException;
+    }
+
+    private long withCursor(Snapshot snapshot, CursorAction action) {
+        CursorPool source = snapshots.computeIfAbsent(
+                snapshot.number(), number -> new CursorPool(FileHeader.Kind.SNAPSHOT, number, null));
+        try {
+            RecordCursor cursor = source.take();
+            try {
+                return action.offset(cursor);
+            } finally {
+                source.giveBack(cursor);
+            }
+        } catch (IOException e) {
+            throw StoreException.on("Cannot read " + snapshot.file() + " in " + folder, e);
+        }
+    }
+
     @Override
     public boolean hasCurrentKey(Snapshot snapshot) {
         if (!secrets.encrypt()) {
@@ -334,22 +309,67 @@ final class FolderAccess implements DirectAccess {
         return folder.toString();
     }
 
-    private interface CursorAction {
-        long offset(RecordCursor cursor) throws IOException;
-    }
+    /** The idle cursors of one segment or snapshot. For a segment, it also has the offsets of the records. */
+    private final class CursorPool {
+        private final FileHeader.Kind kind;
+        /** The first position of the segment, or the number of the snapshot. */
+        private final long number;
 
-    private long withCursor(Snapshot snapshot, CursorAction action) {
-        CursorPool source = snapshots.computeIfAbsent(
-                snapshot.number(), number -> new CursorPool(FileHeader.Kind.SNAPSHOT, number, null));
-        try {
-            RecordCursor cursor = source.take();
-            try {
-                return action.offset(cursor);
-            } finally {
-                source.giveBack(cursor);
+        private final Deque<RecordCursor> idle = new ArrayDeque<>(2);
+        private volatile @Nullable SegmentOffsets offsets;
+        private boolean closed;
+
+        /** For a segment, the total size of all earlier segments, counted since the store was opened. */
+        private long bytesBefore;
+
+        CursorPool(FileHeader.Kind kind, long number, @Nullable SegmentOffsets offsets) {
+            this.kind = kind;
+            this.number = number;
+            this.offsets = offsets;
+        }
+
+        synchronized SegmentOffsets offsets() throws IOException {
+            if (offsets == null) {
+                offsets = SegmentScan.of(folder, number, 0, Reading.NOTHING).offsets();
             }
-        } catch (IOException e) {
-            throw StoreException.on("Cannot read " + snapshot.file() + " in " + folder, e);
+            return offsets;
+        }
+
+        /**
+         * Returns the approximate size of the log up to a position. Performs no I/O, since the log's writer calls it.
+         */
+        long bytesUpTo(long position) {
+            SegmentOffsets known = offsets;
+            return bytesBefore + (known == null ? 0 : known.floor(position));
+        }
+
+        RecordCursor take() throws IOException {
+            synchronized (this) {
+                if (!idle.isEmpty()) {
+                    idleFiles.decrementAndGet();
+                    return idle.pop();
+                }
+            }
+            return RecordCursor.open(folder, kind, number, secrets);
+        }
+
+        synchronized void giveBack(RecordCursor cursor) {
+            // A file's first idle cursor may use the whole limit, and further ones only half of it.
+            int limit = idle.isEmpty() ? MAX_IDLE_FILES : MAX_IDLE_FILES / 2;
+            if (closed || !keepsFilesOpen || idleFiles.get() >= limit) {
+                cursor.close();
+            } else {
+                cursor.reset();
+                idleFiles.incrementAndGet();
+                idle.push(cursor);
+            }
+        }
+
+        synchronized void close() {
+            closed = true;
+            idleFiles.addAndGet(-idle.size());
+            idle.forEach(RecordCursor::close);
+            idle.clear();
         }
     }
 }

@@ -62,11 +62,7 @@ final class Frames {
         for (long offset = nextOffset; offset >= 0; offset = nextNonZero(offset + Long.BYTES)) {
             int header = load(offset, Frame.HEADER);
             long sequence = header < 0 ? 0 : Frame.sequence(buffer, header);
-            // Test the number before the checksum: the file cannot have more records than headers fit into it.
-            if (sequence >= nextSequence
-                    && sequence < limit
-                    && sequence - nextSequence <= window.end() / Frame.HEADER
-                    && stands(offset)) {
+            if (sequence < limit && isPlausible(sequence) && stands(offset)) {
                 skipTo(offset + Frame.size(length), sequence + 1);
                 return true;
             }
@@ -80,14 +76,109 @@ final class Frames {
         nextSequence = sequence;
     }
 
-    /** Returns whether all bytes after the last record are 0. */
-    boolean endsInZeros() throws IOException {
-        return nextNonZero(nextOffset) < 0;
+    /** Returns the number of the record that {@link #next} expects. */
+    long nextSequence() {
+        return nextSequence;
+    }
+
+    /** Returns the file offset of the next record. */
+    long nextOffset() {
+        return nextOffset;
+    }
+
+    // ---- the current record
+
+    int type() {
+        return Frame.type(buffer, at);
     }
 
     /** Returns whether the current record is a placeholder for a lost one. */
     boolean isLost() {
         return type() == Frame.CLOSED && Frame.form(buffer, at) == Frame.LOST;
+    }
+
+    /** Returns the decrypted and decompressed data. Valid until the next call of this method or of {@link #next}. */
+    ByteBuffer data(Contents contents) throws Contents.AlteredException {
+        return contents.of(nextSequence - 1, type(), Frame.form(buffer, at), data());
+    }
+
+    private ByteBuffer data() {
+        int start = at + Frame.HEADER;
+        return view.limit(start + length).position(start).order(ByteOrder.BIG_ENDIAN);
+    }
+
+    /**
+     * Returns the record as stored, without its padding. Valid until the next call of this method, {@link #data} or
+     * {@link #next}.
+     */
+    ByteBuffer stored() {
+        return view.limit(at + Frame.HEADER + length).position(at);
+    }
+
+    /** Returns the distance to the last record that was known to be durable when the current one was written. */
+    int place() {
+        return (int) (nextSequence - 1 - Frame.safe(buffer, at));
+    }
+
+    /** Returns whether all earlier records were durable when the current one was written. */
+    boolean beginsBatch() {
+        return Frame.safe(buffer, at) == nextSequence - 2;
+    }
+
+    // ---- the bytes after the last valid record
+
+    /** Returns whether all bytes after the last record are 0. */
+    boolean endsInZeros() throws IOException {
+        return nextNonZero(nextOffset) < 0;
+    }
+
+    /**
+     * Classifies any non-zero bytes after the last valid record: either a torn last batch, or damage followed by
+     * durable records. {@link Frame} explains the difference.
+     */
+    @Nullable
+    Flaw rest(String file) throws IOException {
+        long nonZeroEnd = nextOffset;
+        for (long offset = nextNonZero(nextOffset); offset >= 0; offset = nextNonZero(nonZeroEnd)) {
+            nonZeroEnd = offset + Long.BYTES;
+            if (provesNextWasDurable(offset)) {
+                return damage(file, offset);
+            }
+        }
+        return nonZeroEnd == nextOffset
+                ? null
+                : Flaw.torn(
+                        file,
+                        nextOffset,
+                        "the last write was torn: " + (nonZeroEnd - nextOffset) + " bytes from record " + nextSequence
+                                + " on, which were never acknowledged as durable");
+    }
+
+    /** Returns whether an offset holds a record that was written after the missing next record had become durable. */
+    private boolean provesNextWasDurable(long offset) throws IOException {
+        int header = load(offset, Frame.HEADER);
+        if (header < 0) {
+            return false;
+        }
+        return isPlausible(Frame.sequence(buffer, header)) && stands(offset) && Frame.safe(buffer, at) >= nextSequence;
+    }
+
+    private Flaw damage(String file, long offset) {
+        return Flaw.damaged(
+                file,
+                nextOffset,
+                "record " + nextSequence + " is not valid, and record " + Frame.sequence(buffer, at) + " at byte "
+                        + offset + " shows that it had been fsynced");
+    }
+
+    // ---- probing the file
+
+    /**
+     * Returns whether a number is possible for a record after a gap: the file cannot have more records than headers fit
+     * into it. Callers test this before the checksum.
+     */
+    private boolean isPlausible(long sequence) {
+        return sequence >= nextSequence && sequence - nextSequence <= window.end() / Frame.HEADER;
     }
 
     /** Returns whether there is a valid record at an offset, and loads it if so. */
@@ -115,101 +206,18 @@ final class Frames {
         return index;
     }
 
-    /** Returns the number of the record that {@link #next} expects. */
-    long nextSequence() {
-        return nextSequence;
-    }
-
-    /** Returns the file offset of the next record. */
-    long nextOffset() {
-        return nextOffset;
-    }
-
-    /** Returns the decrypted and decompressed data. Valid until the next call of this method or of {@link #next}. */
-    ByteBuffer data(Contents contents) throws Contents.AlteredException {
-        return contents.of(nextSequence - 1, type(), Frame.form(buffer, at), data());
-    }
-
-    int type() {
-        return Frame.type(buffer, at);
-    }
-
-    /** Returns the distance to the last record that was known to be durable when the current one was written. */
-    int place() {
-        return (int) (nextSequence - 1 - Frame.safe(buffer, at));
-    }
-
-    /**
-     * Returns the record as stored, without its padding. Valid until the next call of this method, {@link #data} or
-     * {@link #next}.
-     */
-    ByteBuffer stored() {
-        return view.limit(at + Frame.HEADER + length).position(at);
-    }
-
-    /** Returns whether all earlier records were durable when the current one was written. */
-    boolean beginsBatch() {
-        return Frame.safe(buffer, at) == nextSequence - 2;
-    }
-
-    private ByteBuffer data() {
-        int start = at + Frame.HEADER;
-        return view.limit(start + length).position(start).order(ByteOrder.BIG_ENDIAN);
-    }
-
-    /**
-     * Classifies any non-zero bytes after the last valid record: either a torn last batch, or damage followed by
-     * durable records. {@link Frame} explains the difference.
-     */
-    @Nullable
-    Flaw rest(String file) throws IOException {
-        long nonZeroEnd = nextOffset;
-        for (long offset = nextNonZero(nextOffset); offset >= 0; offset = nextNonZero(nonZeroEnd)) {
-            nonZeroEnd = offset + Long.BYTES;
-            if (provesNextWasDurable(offset)) {
-                return damage(file, offset);
-            }
-        }
-        return nonZeroEnd == nextOffset
-                ? null
-                : Flaw.torn(
-                        file,
-                        nextOffset,
-                        "the last write was torn: " + (nonZeroEnd - nextOffset) + " bytes from record " + nextSequence
-                                + " on, which were never acknowledged as durable");
-    }
-
     /** Returns the offset of the first non-zero 8-byte word at or after an offset; -1 if there is none. */
     private long nextNonZero(long from) throws IOException {
         long offset = from;
         while (offset + Long.BYTES <= window.end()) {
             int index = load(offset, Long.BYTES);
-            int length = Math.min(ZEROS.capacity(), buffer.limit() - index) & -Long.BYTES;
-            int mismatch = buffer.slice(index, length).mismatch(ZEROS.slice(0, length));
+            int bytes = Math.min(ZEROS.capacity(), buffer.limit() - index) & -Long.BYTES; // Rounds down to whole words.
+            int mismatch = buffer.slice(index, bytes).mismatch(ZEROS.slice(0, bytes));
             if (mismatch >= 0) {
                 return offset + (mismatch & -Long.BYTES);
             }
-            offset += length;
+            offset += bytes;
         }
         return -1;
-    }
-
-    /** Returns whether an offset holds a record that was written after the missing next record had become durable. */
-    private boolean provesNextWasDurable(long offset) throws IOException {
-        int header = load(offset, Frame.HEADER);
-        if (header < 0) {
-            return false;
-        }
-        long sequence = Frame.sequence(buffer, header);
-        boolean isPlausible = sequence >= nextSequence && sequence - nextSequence <= window.end() / Frame.HEADER;
-        return isPlausible && stands(offset) && Frame.safe(buffer, at) >= nextSequence;
-    }
-
-    private Flaw damage(String file, long offset) {
-        return Flaw.damaged(
-                file,
-                nextOffset,
-                "record " + nextSequence + " is not valid, and record " + Frame.sequence(buffer, at) + " at byte "
-                        + offset + " shows that it had been fsynced");
     }
 }

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class GroupCommitQueue {
+    // The extremes of a delay or deadline.
+    private static final long AT_ONCE = 0;
     private static final long NEVER = Long.MAX_VALUE;
 
     /** The upper limit of both {@link #maxWaitNanos} and {@link #maxPollNanos}. */
@@ -61,8 +63,7 @@ final class GroupCommitQueue {
     /** Reports whether the remote storage is unavailable. */
     private final BooleanSupplier outage;
 
-    /** Whether {@link #due} is 0. The polling writer reads this flag without the lock. */
-    private volatile boolean urgent;
+    // The records.
 
     /** The batch to which records are being appended. */
     @GuardedBy("lock")
@@ -79,9 +80,27 @@ final class GroupCommitQueue {
     @GuardedBy("lock")
     private long untaken;
 
-    /** The writer's deadline, as {@link System#nanoTime} minus {@link #origin}; 0 means immediately. */
+    @GuardedBy("lock")
+    private boolean closed;
+
+    /** Whether the last record was appended by a caller. The clean-shutdown marker is written only in that case. */
+    @GuardedBy("lock")
+    private boolean needsShutdownMarker;
+
+    // When the writer takes the batch that is being filled.
+
+    private final long origin = System.nanoTime();
+
+    /** The writer's deadline, as {@link System#nanoTime} minus {@link #origin}. */
     @GuardedBy("lock")
     private long due = NEVER;
+
+    /** Whether {@link #due} is {@link #AT_ONCE}. The polling writer reads this flag without the lock. */
+    private volatile boolean urgent;
+
+    /** The shortest delay in the batch. A later record with an equal or longer delay cannot advance the deadline. */
+    @GuardedBy("lock")
+    private long shortestDelay = NEVER;
 
     /**
      * When the parked writer wakes by itself, on the scale of {@link #due}. A claim leaves this unchanged, so that the
@@ -89,6 +108,8 @@ final class GroupCommitQueue {
      */
     @GuardedBy("lock")
     private long alarm = NEVER;
+
+    // Who commits the batch in flight.
 
     /** Whether a batch is being committed. Whoever has set this flag may use the state of the {@link LogWriter}. */
     private volatile boolean inFlight;
@@ -102,11 +123,7 @@ final class GroupCommitQueue {
     /** Why the claimant has left the batch in flight to the writer. */
     private volatile @Nullable Throwable claimFailure;
 
-    /** The shortest delay in the batch. A later record with an equal or longer delay cannot advance the deadline. */
-    @GuardedBy("lock")
-    private long shortestDelay = NEVER;
-
-    private final long origin = System.nanoTime();
+    // How many threads a batch waits for, and for how long.
 
     /** The number of records that threads wait for in the batch that is being filled. */
     @GuardedBy("lock")
@@ -126,18 +143,13 @@ final class GroupCommitQueue {
     @GuardedBy("lock")
     private long maxWaitNanos;
 
+    // How long the writer polls before it parks.
+
     /** The longest time for which the writer polls: that of the last fsync, within a limit. Used only by the writer. */
     private long maxPollNanos;
 
     /** How long the writer has waited for the last batch. Used only by the writer. */
     private long idleNanos = NEVER;
-
-    @GuardedBy("lock")
-    private boolean closed;
-
-    /** Whether the last record was appended by a caller. The clean-shutdown marker is written only in that case. */
-    @GuardedBy("lock")
-    private boolean needsShutdownMarker;
 
     GroupCommitQueue(
             Batch one, Batch other, int maxBytes, long next, boolean needsShutdownMarker, BooleanSupplier outage) {
@@ -190,6 +202,22 @@ final class GroupCommitQueue {
         return outage.getAsBoolean() && filling.bytes() - maxBytes < OVERFLOW_BYTES;
     }
 
+    /**
+     * Offers the pending records for staging, and removes them from this queue if they are staged. The writer still
+     * wakes at their deadline, and may then find an empty batch.
+     */
+    void offer(Predicate<Batch> staging) {
+        spinThenLock();
+        try {
+            if (!closed && !filling.isEmpty() && staging.test(filling)) {
+                filling.begin(filling.next());
+                roomAvailable.signalAll();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Wakes the threads that wait for space, since a full batch may grow during an outage. */
     void wakeForOutage() {
         lock.lock();
@@ -198,77 +226,6 @@ final class GroupCommitQueue {
         } finally {
             lock.unlock();
         }
-    }
-
-    // ---- claims, and the end of a commit
-
-    /**
-     * Counts a waiting thread. Once all expected threads wait, this thread claims the batch, or the writer is woken.
-     */
-    @GuardedBy("lock")
-    private void claimOrHasten(long delayNanos, Predicate<Batch> claimable) {
-        if (++awaitedFilling < expected) {
-            hastenBy(Math.max(delayNanos, maxWaitNanos));
-        } else if (expected > 1 || inFlight || closed || other.isOversized() || !claimable.test(filling)) {
-            // Recycling an oversized batch allocates, and a caller must not fail once its record has been added.
-            hastenBy(0);
-        } else {
-            swap();
-            claimed = other;
-            claimant = Thread.currentThread();
-        }
-    }
-
-    /** Returns the batch that this thread has just claimed, if any. The thread must commit that batch. */
-    @Nullable
-    Batch claimed() {
-        if (claimant != Thread.currentThread()) {
-            return null;
-        }
-        Batch batch = claimed;
-        claimed = null;
-        return batch;
-    }
-
-    /** Ends the commit of a batch that the writer has taken, without the lock, for which the woken callers contend. */
-    void finishTaken() {
-        claimFailure = null;
-        inFlight = false;
-    }
-
-    /** Ends the successful commit of a claimed batch. */
-    void finishClaimed() {
-        spinThenLock();
-        try {
-            claimant = null;
-            inFlight = false;
-            wakeWriterBy(closed ? 0 : due);
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** Leaves a claimed batch in flight, for the writer to {@link #take}. */
-    void abandonClaimed(Throwable cause) {
-        while (!lock.tryLock()) {
-            // Parking could fail for the same cause: the heap is exhausted, or this thread must not block.
-        }
-        try {
-            if (claimant == Thread.currentThread()) {
-                claimant = null;
-                claimFailure = cause;
-                alarm = 0;
-                workAvailable.signal();
-            }
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** Returns why a caller has abandoned the batch that the writer has taken; null for any other batch. */
-    @Nullable
-    Throwable claimFailure() {
-        return claimFailure;
     }
 
     private void spinThenLock() {
@@ -311,7 +268,7 @@ final class GroupCommitQueue {
         spinThenLock();
         try {
             if (sequence >= untaken && sequence < filling.next()) {
-                hastenBy(0);
+                hastenBy(AT_ONCE);
             }
         } finally {
             lock.unlock();
@@ -319,18 +276,23 @@ final class GroupCommitQueue {
     }
 
     /**
-     * Offers the pending records for staging, and removes them from this queue if they are staged. The writer still
-     * wakes at their deadline, and may then find an empty batch.
+     * Counts a waiting thread. Once all expected threads wait, this thread claims the batch, or the writer is woken.
      */
-    void offer(Predicate<Batch> staging) {
-        spinThenLock();
-        try {
-            if (!closed && !filling.isEmpty() && staging.test(filling)) {
-                filling.begin(filling.next());
-                roomAvailable.signalAll();
-            }
-        } finally {
-            lock.unlock();
+    @GuardedBy("lock")
+    private void claimOrHasten(long delayNanos, Predicate<Batch> claimable) {
+        awaitedFilling++;
+        if (awaitedFilling < expected) {
+            hastenBy(Math.max(delayNanos, maxWaitNanos));
+            return;
+        }
+        boolean isAlone = expected <= 1 && !inFlight && !closed;
+        // Recycling an oversized batch allocates, and a caller must not fail once its record has been added.
+        if (isAlone && !other.isOversized() && claimable.test(filling)) {
+            swap();
+            claimed = other;
+            claimant = Thread.currentThread();
+        } else {
+            hastenBy(AT_ONCE);
         }
     }
 
@@ -338,25 +300,74 @@ final class GroupCommitQueue {
     @GuardedBy("lock")
     private void hastenBy(long delayNanos) {
         if (filling.bytes() >= maxBytes) {
-            delayNanos = 0;
+            delayNanos = AT_ONCE;
         }
         if (delayNanos < shortestDelay) {
             shortestDelay = delayNanos;
-            long then = delayNanos == 0 ? 0 : System.nanoTime() - origin + delayNanos;
-            if (then < due) {
-                due = then;
-                urgent = then == 0;
-                wakeWriterBy(then);
+            long deadline = delayNanos == AT_ONCE ? AT_ONCE : System.nanoTime() - origin + delayNanos;
+            if (deadline < due) {
+                due = deadline;
+                urgent = deadline == AT_ONCE;
+                wakeWriterBy(deadline);
             }
         }
     }
 
+    /** Signals the writer, unless it wakes in time by itself, or has to wait for the batch in flight anyway. */
     @GuardedBy("lock")
     private void wakeWriterBy(long deadline) {
         if (deadline < alarm && !inFlight) {
             alarm = deadline;
             workAvailable.signal();
         }
+    }
+
+    // ---- commits by a claimant
+
+    /** Returns the batch that this thread has just claimed, if any. The thread must commit that batch. */
+    @Nullable
+    Batch claimed() {
+        if (claimant != Thread.currentThread()) {
+            return null;
+        }
+        Batch batch = claimed;
+        claimed = null;
+        return batch;
+    }
+
+    /** Ends the successful commit of a claimed batch. */
+    void finishClaimed() {
+        spinThenLock();
+        try {
+            claimant = null;
+            inFlight = false;
+            wakeWriterBy(closed ? AT_ONCE : due);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Leaves a claimed batch in flight, for the writer to {@link #take}. */
+    void abandonClaimed(Throwable cause) {
+        while (!lock.tryLock()) {
+            // Parking could fail for the same cause: the heap is exhausted, or this thread must not block.
+        }
+        try {
+            if (claimant == Thread.currentThread()) {
+                claimant = null;
+                claimFailure = cause;
+                alarm = AT_ONCE;
+                workAvailable.signal();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns why a caller has abandoned the batch that the writer has taken; null for any other batch. */
+    @Nullable
+    Throwable claimFailure() {
+        return claimFailure;
     }
 
     // ---- the writer
@@ -372,7 +383,7 @@ final class GroupCommitQueue {
         lock.lock();
         try {
             while (inFlight || (!isDue() && !closed)) {
-                if (claimFailure != null) {
+                if (claimFailure != null) { // A claimant has left the batch in flight to the writer.
                     return other;
                 }
                 park();
@@ -417,7 +428,7 @@ final class GroupCommitQueue {
 
     @GuardedBy("lock")
     private boolean isDue() {
-        return due == 0 || due != NEVER && System.nanoTime() - origin >= due;
+        return due == AT_ONCE || (due != NEVER && System.nanoTime() - origin >= due);
     }
 
     /** Waits for a signal or the alarm. An alarm that has passed is first set to the current deadline. */
@@ -453,6 +464,12 @@ final class GroupCommitQueue {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Ends the commit of a batch that the writer has taken, without the lock, for which the woken callers contend. */
+    void finishTaken() {
+        claimFailure = null;
+        inFlight = false;
     }
 
     // ---- closing

@@ -31,17 +31,6 @@ import org.jspecify.annotations.Nullable;
  * it. The application's stores stay open until shutdown. Thread-safe.
  */
 public final class Stores implements AutoCloseable, ClosedOnShutdown {
-    // A name refers to one of three kinds of store, each with its own map:
-    // - ordinary (the map "open"): named() opens it from the configuration, or bind() supplies it. The stores of single
-    //   objects of a shared store are registered here too, by add() and addMovable();
-    // - shared by several processes: shared() opens it;
-    // - replicated: replicated() opens it.
-    //
-    // The stores end in one of three ways:
-    // - close() runs the beforeClosing tasks, and closes all stores. A later request opens a store again;
-    // - shutdown() does the same, but a bound name must be bound again before its next use;
-    // - end(), which the JVM's shutdown hook calls, runs the atEnd tasks and Store.end(), and leaves the stores open.
-
     /** The name of the store that is used where none is named. */
     public static final String DEFAULT = "default";
 
@@ -57,20 +46,27 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
 
     private final Environment environment;
     private final UnusedSettings unusedSettings;
+
+    // A name refers to one of three kinds of store, each with its own map: an ordinary store, one that several
+    // processes share, or a replicated one.
+
+    /**
+     * The ordinary stores, which {@link #named} opens from the configuration or {@link #bind} supplies. The stores of
+     * single objects of a shared store are registered here too, by {@link #add} and {@link #addMovable}.
+     */
     private final Map<String, Store> open = new LinkedHashMap<>();
+
     /** The results of {@link #shared(String, ClassLoader)}, by name; empty for a store that is not shared. */
     private final Map<String, Optional<SharedStore>> shared = new HashMap<>();
+
+    /** The results of {@link #replicated(String, ClassLoader)}, by name; empty for a store that is not replicated. */
+    private final Map<String, Optional<ReplicatedStore>> replicated = new HashMap<>();
 
     /** The setting {@code onFailure} of each shared store, which applies to the stores of its objects. */
     private final Map<String, OnFailure> sharedOnFailure = new ConcurrentHashMap<>();
     /** The setting {@code joinTransactions} of each store. */
     private final Map<String, Boolean> joinsByName = new ConcurrentHashMap<>();
 
-    /** The results of {@link #replicated(String, ClassLoader)}, by name; empty for a store that is not replicated. */
-    private final Map<String, Optional<ReplicatedStore>> replicated = new HashMap<>();
-
-    private final List<Runnable> beforeClosing = new ArrayList<>();
-    private final List<Runnable> atEnd = new ArrayList<>();
     /** The names of the open stores that the application has bound. */
     private final Set<String> bound = new HashSet<>();
 
@@ -82,6 +78,10 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
 
     /** Set by {@link #redirect}; null unless a test has replaced the configured stores. */
     private volatile @Nullable Function<StoreSettings, @Nullable Path> redirection;
+
+    private final List<Runnable> beforeClosing = new ArrayList<>();
+    private final List<Runnable> atEnd = new ArrayList<>();
+
     /** The JVM's shutdown hook; null while none is registered. Only the system environment has one. */
     private @Nullable ExitHook hook;
 
@@ -157,49 +157,6 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         toBindAgain.remove(name);
     }
 
-    /** Applies the decorators. Closes the store if one of them rejects it. */
-    private Store decorated(Store store, StoreSettings settings) {
-        Store outermost = store;
-        try {
-            for (StoreDecorator each : decorators(settings)) {
-                outermost = each.decorate(outermost, settings, environment);
-            }
-            return outermost;
-        } catch (RuntimeException | Error refused) {
-            outermost.close();
-            throw refused;
-        }
-    }
-
-    /**
-     * Lets the decorators validate their settings for a shared store, which they do not wrap. Closes the store on
-     * failure.
-     */
-    private static void validateWithoutDecorating(StoreSettings settings, Runnable close) {
-        try {
-            decorators(settings).forEach(each -> each.passOver(settings));
-        } catch (RuntimeException refused) {
-            close.run();
-            throw refused;
-        }
-    }
-
-    /** Returns the decorators on the class path. Rejects shipping settings if the decorator for shipping is missing. */
-    private static List<StoreDecorator> decorators(StoreSettings settings) {
-        List<StoreDecorator> found = Parts.of(StoreDecorator.class, settings.loader());
-        List<String> shipping = Providers.bundled(StoreDecorator.class.getSimpleName());
-        if (found.stream().noneMatch(each -> shipping.contains(each.getClass().getName()))) {
-            for (String key : SHIPPING_KEYS) {
-                if (!settings.textOfPart(key).isEmpty()) {
-                    // The message omits the value, which may contain a password.
-                    throw new IllegalArgumentException(
-                            "reknit.store." + settings.name() + "." + key + " " + NEEDS_SHIPPING);
-                }
-            }
-        }
-        return found;
-    }
-
     private Store register(String name, Store store) {
         assert Thread.holdsLock(this);
         open.put(name, store);
@@ -207,22 +164,31 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         return store;
     }
 
-    private void addHook() {
-        assert Thread.holdsLock(this);
-        if (environment == Environment.system() && hook == null) {
-            SystemTime.resume();
-            hook = ExitHook.add("reknit-end", this::end);
-        }
+    /** The stores that are open, by name. */
+    public synchronized Map<String, Store> open() {
+        return new LinkedHashMap<>(open);
     }
 
     /**
-     * Removes the shutdown hook once no store is open. A registered hook would keep the class loader of a stopped
-     * application alive.
+     * Retains the log of an open store from a position on, until a backup has copied it.
+     *
+     * @hidden Internal; not part of the API.
      */
-    private synchronized void removeHook() {
-        if (hook != null && open.isEmpty()) {
-            hook.remove();
-            hook = null;
+    public synchronized void keepLog(String name, long position) {
+        if (open.get(name) instanceof NamedStore store) {
+            store.keepFrom(position);
+        }
+    }
+
+    /** Closes one store; does nothing if there is none of that name. */
+    public void close(String name) {
+        Store store;
+        synchronized (this) {
+            store = open.remove(name);
+            bound.remove(name);
+        }
+        if (store != null) {
+            runAndLogFailure(StoreCode.STORE_CLOSE_FAILED, "store " + name, store::close);
         }
     }
 
@@ -312,30 +278,7 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         return new NamedStore(objectStoreName, store, OnFailure.FAIL, environment);
     }
 
-    /** Closes one store; does nothing if there is none of that name. */
-    public void close(String name) {
-        Store store;
-        synchronized (this) {
-            store = open.remove(name);
-            bound.remove(name);
-        }
-        if (store != null) {
-            runAndLogFailure(StoreCode.STORE_CLOSE_FAILED, "store " + name, store::close);
-        }
-    }
-
     // ---- opening a store from its settings
-
-    private static StoreProvider provider(Map<String, StoreProvider> providers, StoreSettings settings) {
-        StoreProvider provider = providers.get(settings.text(TYPE, FolderStoreProvider.TYPE));
-        if (provider == null) {
-            boolean standby = settings.text(TYPE, "").equals("standby");
-            throw settings.refused(
-                    TYPE, standby ? NEEDS_SHIPPING : "allowed: " + String.join(", ", providers.keySet()));
-        }
-        settings.checkTargets();
-        return provider;
-    }
 
     /** A store that is about to be opened, with valid settings. */
     private record Opening(StoreProvider provider, StoreSettings settings, OnFailure onFailure) {}
@@ -391,11 +334,93 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         return settings;
     }
 
+    private static StoreProvider provider(Map<String, StoreProvider> providers, StoreSettings settings) {
+        StoreProvider provider = providers.get(settings.text(TYPE, FolderStoreProvider.TYPE));
+        if (provider == null) {
+            boolean standby = settings.text(TYPE, "").equals("standby");
+            throw settings.refused(
+                    TYPE, standby ? NEEDS_SHIPPING : "allowed: " + String.join(", ", providers.keySet()));
+        }
+        settings.checkTargets();
+        return provider;
+    }
+
+    private static Map<String, StoreProvider> providers(@Nullable ClassLoader loader) {
+        Map<String, StoreProvider> byType = new TreeMap<>();
+        Parts.of(StoreProvider.class, loader, "store.FolderStoreProvider")
+                .forEach(each -> byType.putIfAbsent(each.type(), each));
+        return byType;
+    }
+
+    // ---- decorators, which add a feature such as shipping to a store
+
+    /** Applies the decorators. Closes the store if one of them rejects it. */
+    private Store decorated(Store store, StoreSettings settings) {
+        Store outermost = store;
+        try {
+            for (StoreDecorator each : decorators(settings)) {
+                outermost = each.decorate(outermost, settings, environment);
+            }
+            return outermost;
+        } catch (RuntimeException | Error refused) {
+            outermost.close();
+            throw refused;
+        }
+    }
+
+    /**
+     * Lets the decorators validate their settings for a shared store, which they do not wrap. Closes the store on
+     * failure.
+     */
+    private static void validateWithoutDecorating(StoreSettings settings, Runnable close) {
+        try {
+            decorators(settings).forEach(each -> each.passOver(settings));
+        } catch (RuntimeException refused) {
+            close.run();
+            throw refused;
+        }
+    }
+
+    /** Returns the decorators on the class path. Rejects shipping settings if the decorator for shipping is missing. */
+    private static List<StoreDecorator> decorators(StoreSettings settings) {
+        List<StoreDecorator> found = Parts.of(StoreDecorator.class, settings.loader());
+        List<String> shipping = Providers.bundled(StoreDecorator.class.getSimpleName());
+        if (found.stream().noneMatch(each -> shipping.contains(each.getClass().getName()))) {
+            for (String key : SHIPPING_KEYS) {
+                if (!settings.textOfPart(key).isEmpty()) {
+                    // The message omits the value, which may contain a password.
+                    throw new IllegalArgumentException(
+                            "reknit.store." + settings.name() + "." + key + " " + NEEDS_SHIPPING);
+                }
+            }
+        }
+        return found;
+    }
+
+    // ---- settings
+
+    /**
+     * Returns the settings of the store itself.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public StoreSettings settings(String name, @Nullable ClassLoader loader) {
+        return settings(name, providers(loader), loader);
+    }
+
     private StoreSettings settings(String name, Map<String, StoreProvider> providers, @Nullable ClassLoader loader) {
         return new StoreSettings(name, "", words(providers), loader, configuration(name, loader));
     }
 
-    // ---- settings
+    /**
+     * Returns the settings of a part of a store: {@code reknit.store.<name>.<part>.<word>}.
+     *
+     * @param loader the class loader whose {@code reknit.properties} also applies
+     * @hidden Internal; not part of the API.
+     */
+    public StoreSettings part(String name, String part, Set<String> words, @Nullable ClassLoader loader) {
+        return new StoreSettings(name, part + ".", words, loader, configuration(name, loader));
+    }
 
     /**
      * Replaces configured stores with plain folder stores that have no backups or shipping, to isolate a test.
@@ -433,13 +458,6 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         return words;
     }
 
-    private static Map<String, StoreProvider> providers(@Nullable ClassLoader loader) {
-        Map<String, StoreProvider> byType = new TreeMap<>();
-        Parts.of(StoreProvider.class, loader, "store.FolderStoreProvider")
-                .forEach(each -> byType.putIfAbsent(each.type(), each));
-        return byType;
-    }
-
     /**
      * Returns the journal positions in {@code reknit.store.<name>.skipEntries}, which recovery may skip.
      *
@@ -464,16 +482,6 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
     }
 
     /**
-     * Returns the settings of a part of a store: {@code reknit.store.<name>.<part>.<word>}.
-     *
-     * @param loader the class loader whose {@code reknit.properties} also applies
-     * @hidden Internal; not part of the API.
-     */
-    public StoreSettings part(String name, String part, Set<String> words, @Nullable ClassLoader loader) {
-        return new StoreSettings(name, part + ".", words, loader, configuration(name, loader));
-    }
-
-    /**
      * Returns whether all calls on the objects of an open store join the surrounding transaction.
      *
      * @hidden Internal; not part of the API.
@@ -483,34 +491,11 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         return joinsByName.getOrDefault(name, false);
     }
 
-    /**
-     * Returns the settings of the store itself.
-     *
-     * @hidden Internal; not part of the API.
-     */
-    public StoreSettings settings(String name, @Nullable ClassLoader loader) {
-        return settings(name, providers(loader), loader);
-    }
-
-    // ---- the open stores
-
-    /**
-     * Retains the log of an open store from a position on, until a backup has copied it.
-     *
-     * @hidden Internal; not part of the API.
-     */
-    public synchronized void keepLog(String name, long position) {
-        if (open.get(name) instanceof NamedStore store) {
-            store.keepFrom(position);
-        }
-    }
-
-    /** The stores that are open, by name. */
-    public synchronized Map<String, Store> open() {
-        return new LinkedHashMap<>(open);
-    }
-
     // ---- closing
+    // The stores end in one of three ways:
+    // - close() runs the beforeClosing tasks, and closes all stores. A later request opens a store again;
+    // - shutdown() does the same, but a bound name must be bound again before its next use;
+    // - end(), which the JVM's shutdown hook calls, runs the atEnd tasks and Store.end(), and leaves the stores open.
 
     /**
      * Registers a task that runs each time before the stores are closed. Tasks run in the order of registration, and
@@ -529,6 +514,16 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
      */
     public synchronized void atEnd(Runnable task) {
         atEnd.add(task);
+    }
+
+    /**
+     * Adds a task that precedes all others when the stores close or the JVM exits.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public synchronized void drainFirst(Runnable task) {
+        beforeClosing.add(0, task);
+        atEnd.add(0, task);
     }
 
     /** Closes all stores, even if some fail to close. A later request for a name reopens its store. */
@@ -634,13 +629,22 @@ public final class Stores implements AutoCloseable, ClosedOnShutdown {
         }
     }
 
+    private void addHook() {
+        assert Thread.holdsLock(this);
+        if (environment == Environment.system() && hook == null) {
+            SystemTime.resume();
+            hook = ExitHook.add("reknit-end", this::end);
+        }
+    }
+
     /**
-     * Adds a task that precedes all others when the stores close or the JVM exits.
-     *
-     * @hidden Internal; not part of the API.
+     * Removes the shutdown hook once no store is open. A registered hook would keep the class loader of a stopped
+     * application alive.
      */
-    public synchronized void drainFirst(Runnable task) {
-        beforeClosing.add(0, task);
-        atEnd.add(0, task);
+    private synchronized void removeHook() {
+        if (hook != null && open.isEmpty()) {
+            hook.remove();
+            hook = null;
+        }
     }
 }
