@@ -86,6 +86,7 @@ public final class BackupFileReader implements AutoCloseable {
 
     /** Reads the last record. The buffer is valid until the next read. */
     public ByteBuffer last() throws IOException {
+        // The extent is the offset of the last record, which only the end marker, a frame without data, follows.
         long bytes = size - header.extent();
         if (header.extent() < FileHeader.BYTES || bytes < 2 * Frame.HEADER || bytes > Contents.MAX_BYTES) {
             throw damaged(header.extent(), "its last record is not where its header says");
@@ -121,15 +122,16 @@ public final class BackupFileReader implements AutoCloseable {
     }
 
     /**
-     * Fills a buffer from the file. Reads ahead over consecutive small records, because each read of a file costs a
-     * thread switch.
+     * Fills a buffer from the file, and returns the number of bytes. Reads ahead over consecutive small records,
+     * because each read of a file costs a thread switch.
      */
     private int fill(long offset, ByteBuffer record) throws IOException {
         int bytes = record.remaining();
-        boolean follows = offset == lastEnd;
+        boolean isConsecutive = offset == lastEnd;
         lastEnd = offset + bytes;
-        if (offset < windowStart || lastEnd > windowStart + window.position()) {
-            if (!follows || bytes > READ_AHEAD / 4) {
+        boolean isInWindow = offset >= windowStart && lastEnd <= windowStart + window.position();
+        if (!isInWindow) {
+            if (!isConsecutive || bytes > READ_AHEAD / 4) {
                 return file.read(offset, record);
             }
             window = window.capacity() == 0 ? ByteBuffer.allocate(READ_AHEAD) : window.clear();

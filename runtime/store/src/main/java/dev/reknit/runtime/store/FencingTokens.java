@@ -11,13 +11,15 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The highest fencing token under which a store was written, for each lock and leader role. A lease holder normally
- * detects an expired lease by its own clock. If its machine was paused, the store rejects its writes, provided that a
- * later holder has written.
+ * The highest fencing token under which a store was written, for each lock and leader role. A <em>lease</em> is the
+ * hold of such a lock or role, and its <em>token</em> is a number that is higher for each later holder. A holder
+ * normally detects an expired lease by its own clock. If its machine was paused, the store rejects its writes, provided
+ * that a later holder has written.
  *
- * <p>All keyed locks share one token, which bounds the memory. Holders of different keys overlap in time, so the shared
- * token fences only the holders that took their lock before this process read the store. From then on no other process
- * writes, and within this process the holders of a key are sequential.
+ * <p>A <em>keyed</em> lock guards one key or object. All keyed locks share one token, which bounds the memory. Holders
+ * of different keys overlap in time, so the shared token fences only the holders that took their lock before this
+ * process read the store. From then on no other process writes, and within this process the holders of a key are
+ * sequential.
  *
  * <p>A token is a journal record that precedes the first record written under it, so it needs no extra fsync. Users of
  * the store do not see these records. Thread-safe.
@@ -47,6 +49,7 @@ final class FencingTokens {
      */
     private final boolean byKey;
 
+    /** A token, and the position of its record. */
     private record Token(long number, long position) {}
 
     FencingTokens(Store store, Environment environment) {
@@ -55,6 +58,7 @@ final class FencingTokens {
         this.environment = environment;
     }
 
+    /** Returns whether a token is that of a single key (see {@link #byKey}). Pruning drops such a token. */
     private static boolean isOfOneKey(String name) {
         return !name.equals(KeyedLockNames.tokenName(name));
     }
@@ -82,6 +86,7 @@ final class FencingTokens {
         }
     }
 
+    /** Parses a token record: the magic number, the token, and the name of the lease. The latest record counts. */
     private void note(long position, ByteBuffer data) {
         data.position(data.position() + Long.BYTES);
         Token token = new Token(data.getLong(), position);
@@ -129,7 +134,11 @@ final class FencingTokens {
         if (known == null || known.number() < token) {
             known = write(stored, token);
         }
-        return KeyedLockNames.isKeyed(name) ? Math.max(byKey ? known.number() : token, keyedFloor) : known.number();
+        if (!KeyedLockNames.isKeyed(name)) {
+            return known.number();
+        }
+        // A shared token that this process has written may be that of another key, and so does not count.
+        return Math.max(byKey ? known.number() : token, keyedFloor);
     }
 
     private Token write(String name, long number) {
@@ -157,8 +166,10 @@ final class FencingTokens {
                             each -> isOfOneKey(each.getKey()) && each.getValue().position() < before);
             for (Map.Entry<String, Token> each : highest.entrySet()) {
                 Token token = each.getValue();
-                last = Math.max(
-                        last, (token.position() < before ? write(each.getKey(), token.number()) : token).position());
+                if (token.position() < before) {
+                    token = write(each.getKey(), token.number());
+                }
+                last = Math.max(last, token.position());
             }
         }
         if (last > 0) {

@@ -37,6 +37,13 @@ record FileHeader(int version, Kind kind, long id, long number, long extent, lon
     static final int BYTES = 128;
     static final int VERSION = 4;
 
+    // The offsets of the fields after the magic number.
+    private static final int FORMAT = 8;
+    private static final int LENGTH = 12;
+    private static final int ID = 16;
+    private static final int NUMBER = 24;
+    private static final int EXTENT = 32;
+    private static final int CREATED = 40;
     private static final int CHECK = 48;
     private static final int KEY = 56;
     private static final int CHECKSUM = 124;
@@ -136,18 +143,18 @@ record FileHeader(int version, Kind kind, long id, long number, long extent, lon
     /** Returns whether a file has an intact header of a format that this version cannot read. */
     static boolean isOfLaterFormat(DataFile file) throws IOException {
         ByteBuffer bytes = load(file);
-        return bytes.getInt(CHECKSUM) == checksum(bytes) && bytes.getInt(8) > VERSION;
+        return bytes.getInt(CHECKSUM) == checksum(bytes) && bytes.getInt(FORMAT) > VERSION;
     }
 
     private static FileHeader of(ByteBuffer bytes, Kind kind, long number) {
         String key = new String(bytes.array(), KEY + 1, bytes.get(KEY), StandardCharsets.UTF_8);
         return new FileHeader(
-                bytes.getInt(8),
+                bytes.getInt(FORMAT),
                 kind,
-                bytes.getLong(16),
+                bytes.getLong(ID),
                 number,
-                bytes.getLong(32),
-                bytes.getLong(40),
+                bytes.getLong(EXTENT),
+                bytes.getLong(CREATED),
                 bytes.getLong(CHECK),
                 key);
     }
@@ -164,6 +171,7 @@ record FileHeader(int version, Kind kind, long id, long number, long extent, lon
     }
 
     private static @Nullable String flaw(ByteBuffer bytes, Kind kind, long number) {
+        // An unfinished restore, copy or repair leaves a marker that is named like a segment.
         if (bytes.getLong(0) == UnfinishedRestore.MAGIC) {
             return bytes.slice(Long.BYTES, Long.BYTES).equals(StandardCharsets.UTF_8.encode(StoreCopy.NOTE))
                     ? "a copy into this store was interrupted; run reknit copy again"
@@ -178,16 +186,16 @@ record FileHeader(int version, Kind kind, long id, long number, long extent, lon
         if (bytes.getLong(0) != kind.magic) {
             return "this is not a " + kind.name().toLowerCase(Locale.ROOT);
         }
-        if (bytes.getInt(8) < 1 || bytes.getInt(8) > VERSION || bytes.getInt(12) != BYTES) {
-            return "written in version " + bytes.getInt(8) + " of the format; this program reads up to version "
+        if (bytes.getInt(FORMAT) < 1 || bytes.getInt(FORMAT) > VERSION || bytes.getInt(LENGTH) != BYTES) {
+            return "written in version " + bytes.getInt(FORMAT) + " of the format; this program reads up to version "
                     + VERSION + ": open it with a newer Reknit";
         }
         if (bytes.get(KEY) < 0 || bytes.get(KEY) > StoreEncryption.LONGEST_ID) {
             return "the id of its key has no valid length";
         }
-        return bytes.getLong(24) == number
+        return bytes.getLong(NUMBER) == number
                 ? null
-                : "the header says number " + bytes.getLong(24) + ", the name " + number;
+                : "the header says number " + bytes.getLong(NUMBER) + ", the name " + number;
     }
 
     private static int checksum(ByteBuffer bytes) {

@@ -17,6 +17,8 @@ final class GrowingSegments {
     /** The size of new segments doubles after every four segments, at most this many times. */
     private static final int DOUBLINGS = 8;
 
+    private static final int LARGEST_USUAL = SMALLEST << DOUBLINGS;
+
     /** The read-ahead for the records of another process, which are usually few and small. */
     private static final int CATCH_UP_BYTES = 1 << 10;
 
@@ -28,13 +30,13 @@ final class GrowingSegments {
 
     private final long id;
 
-    /** The segment that is being appended to; null if the next record begins a new segment. */
+    /** The newest segment; null if there is none, or it was torn. */
+    private @Nullable Segment newest;
+
+    private @Nullable FileHeader newestHeader;
+
+    /** Equals {@link #newest} while records are appended to that; null if the next record begins a new segment. */
     private @Nullable Segment current;
-
-    /** The header of the newest segment, and that segment; null if there is none, or it was torn. */
-    private @Nullable FileHeader lastHeader;
-
-    private @Nullable Segment last;
 
     /** The position of the last record in the segments. */
     private long written;
@@ -62,13 +64,14 @@ final class GrowingSegments {
         return header.id();
     }
 
+    /** Makes a segment the newest. It is appended to only if it has the current format and key, and a usual size. */
     private void continueAt(FileHeader header, DataFile file, long end, SegmentOffsets offsets) {
         boolean isAppendable = header.version() == FileHeader.VERSION
                 && header.key().equals(secrets.currentId())
-                && header.extent() <= SMALLEST << DOUBLINGS;
-        lastHeader = header;
-        last = new Segment(header, file, end, isAppendable ? secrets.cipher(header) : null, offsets);
-        current = isAppendable ? last : null;
+                && header.extent() <= LARGEST_USUAL;
+        newestHeader = header;
+        newest = new Segment(header, file, end, isAppendable ? secrets.cipher(header) : null, offsets);
+        current = isAppendable ? newest : null;
     }
 
     /**
@@ -77,10 +80,10 @@ final class GrowingSegments {
      * @throws IOException if they do not continue this log
      */
     void catchUp(RecordReader reader) throws IOException {
-        if (lastHeader == null || last == null) {
+        if (newestHeader == null || newest == null) {
             throw new IOException("the end of the log is not known");
         }
-        readFrom(lastHeader, last.file(), last.end(), last.offsets(), reader);
+        readFrom(newestHeader, newest.file(), newest.end(), newest.offsets(), reader);
         for (long first : Segments.after(folder, firsts.last())) {
             firsts.add(first);
             DataFile file = folder.open(Segments.name(first));
@@ -133,7 +136,7 @@ final class GrowingSegments {
             left -= records.remaining();
             segment.write(records);
             written = batch.written();
-            current = batch.isWritten() ? segment : null;
+            current = batch.isWritten() ? segment : null; // The remaining records need a new segment.
         }
     }
 
@@ -155,13 +158,14 @@ final class GrowingSegments {
         FileHeader header = secrets.header(FileHeader.Kind.SEGMENT, id, written + 1, bytes);
         Segments.deleteTemporary(folder);
         DataFile file = folder.create(Segments.TEMPORARY);
-        file.write(bytes - 1, ByteBuffer.allocate(1));
+        file.write(bytes - 1, ByteBuffer.allocate(1)); // Gives the file its full size.
         file.write(0, header.bytes());
         folder.rename(Segments.TEMPORARY, header.file());
         firsts.add(header.number());
-        lastHeader = header;
-        last = new Segment(header, file, FileHeader.BYTES, secrets.cipher(header), new SegmentOffsets(header.number()));
-        return last;
+        newestHeader = header;
+        newest = new Segment(
+                header, file, FileHeader.BYTES, secrets.cipher(header), new SegmentOffsets(header.number()));
+        return newest;
     }
 
     void read(long last, Reading reading) {

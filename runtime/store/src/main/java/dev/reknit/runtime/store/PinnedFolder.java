@@ -26,8 +26,13 @@ final class PinnedFolder extends ReadFolder {
     /** The time to wait for a record that is being written to become valid. */
     private static final long WRITE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    /** An {@link #end} that hides nothing. */
+    private static final long WHOLE_FILE = Long.MAX_VALUE;
+
     private final Folder folder;
+    /** The open data files, by name. Other files are not pinned. */
     private final Map<String, DataFile> files = new HashMap<>();
+
     private List<String> names = List.of();
 
     /** The first position of the newest segment; 0 if there is no segment, or its header is damaged. */
@@ -65,25 +70,10 @@ final class PinnedFolder extends ReadFolder {
      */
     private boolean tryToPin() throws IOException {
         List<String> listed = stableNames();
-        Set<String> wanted = new HashSet<>(listed);
-        boolean hasNewSegment =
-                listed.stream().anyMatch(each -> StoreLayout.isSegment(each) && !files.containsKey(each));
-        for (String each : List.copyOf(files.keySet())) {
-            // An erasure starts a new segment, and then replaces the older segments with files of the same names.
-            if (!wanted.contains(each) || (hasNewSegment && StoreLayout.isSegment(each))) {
-                Objects.requireNonNull(files.remove(each)).close();
-            }
-        }
-        newest = hasNewSegment ? 0 : newest;
+        closeOutdated(listed);
         names = listed;
         try {
-            // Open the newest first. An erasure removes its tombstone last, so if the tombstone is gone, the older
-            // segments are already erased.
-            for (int i = listed.size() - 1; i >= 0; i--) {
-                if (StoreLayout.isData(listed.get(i)) && !files.containsKey(listed.get(i))) {
-                    files.put(listed.get(i), folder.open(listed.get(i)));
-                }
-            }
+            openNewestFirst(listed);
         } catch (NoSuchFileException deleted) {
             return false;
         }
@@ -91,10 +81,40 @@ final class PinnedFolder extends ReadFolder {
         return stableNames().equals(listed);
     }
 
+    /** Closes the files of earlier attempts that are no longer listed, or may have been replaced. */
+    private void closeOutdated(List<String> listed) throws IOException {
+        Set<String> wanted = new HashSet<>(listed);
+        // An erasure starts a new segment, and then replaces the older segments with files of the same names.
+        boolean hasNewSegment =
+                listed.stream().anyMatch(each -> StoreLayout.isSegment(each) && !files.containsKey(each));
+        for (String each : List.copyOf(files.keySet())) {
+            if (!wanted.contains(each) || (hasNewSegment && StoreLayout.isSegment(each))) {
+                Objects.requireNonNull(files.remove(each)).close();
+            }
+        }
+        if (hasNewSegment) {
+            newest = 0;
+        }
+    }
+
+    /**
+     * Opens the data files that are not open yet. An erasure removes its tombstone last, so if the tombstone is gone,
+     * the older segments are already erased.
+     */
+    private void openNewestFirst(List<String> listed) throws IOException {
+        for (int i = listed.size() - 1; i >= 0; i--) {
+            String name = listed.get(i);
+            if (StoreLayout.isData(name) && !files.containsKey(name)) {
+                files.put(name, folder.open(name));
+            }
+        }
+    }
+
     private List<String> stableNames() throws IOException {
         return folder.list().stream().filter(each -> !each.endsWith(".tmp")).toList();
     }
 
+    /** Moves {@link #end} past the valid records of the newest segment, from where the last attempt has left it. */
     private void findEnd() throws IOException {
         List<Long> segments = Segments.in(this);
         long last = segments.isEmpty() ? 0 : segments.get(segments.size() - 1);
@@ -104,11 +124,14 @@ final class PinnedFolder extends ReadFolder {
             nextRecord = last;
         }
         Frames frames = framesAtEnd();
-        while (frames != null && frames.next()) {
+        if (frames == null) {
+            newest = 0;
+            return;
+        }
+        while (frames.next()) {
             end = frames.nextOffset();
             nextRecord = frames.nextSequence();
         }
-        newest = frames == null ? 0 : newest;
     }
 
     /**
@@ -119,7 +142,9 @@ final class PinnedFolder extends ReadFolder {
         Frames frames = framesAtEnd();
         if (frames != null && !frames.endsInZeros()) {
             LockSupport.parkNanos(WRITE_NANOS);
-            end = Objects.requireNonNull(framesAtEnd()).next() ? end : Long.MAX_VALUE;
+            if (!Objects.requireNonNull(framesAtEnd()).next()) {
+                end = WHOLE_FILE;
+            }
         }
     }
 
@@ -148,7 +173,8 @@ final class PinnedFolder extends ReadFolder {
         if (file == null) {
             return folder.open(name);
         }
-        return new FilePrefix(file, newest != 0 && name.equals(Segments.name(newest)) ? end : Long.MAX_VALUE, false);
+        boolean isNewestSegment = newest != 0 && name.equals(Segments.name(newest));
+        return new FilePrefix(file, isNewestSegment ? end : WHOLE_FILE, /* ownsFile= */ false);
     }
 
     @Override

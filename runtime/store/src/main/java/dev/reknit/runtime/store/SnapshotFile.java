@@ -21,7 +21,7 @@ final class SnapshotFile {
     static Snapshot write(Folder folder, long number, long position, SnapshotForm form, SnapshotWriter writer)
             throws IOException {
         FileHeader header = form.secrets().header(FileHeader.Kind.SNAPSHOT, number, position);
-        long bytes = 0;
+        long bytes = 0; // Stays 0 unless the file is complete and fsynced.
         try (DataFile file = create(folder)) {
             long end = fill(file, header, form, writer);
             file.force();
@@ -120,36 +120,40 @@ final class SnapshotFile {
                 return new Read(null, Flaw.damaged(name, 0, flaw));
             }
             long size = file.size();
-            Flaw flaw = extent == Extent.HEADER ? null : read(file, size, header, extent, reading);
+            Flaw flaw = extent == Extent.HEADER ? null : readRecords(file, size, header, extent, reading);
             return new Read(Snapshot.of(header, size), flaw);
         }
     }
 
-    private static @Nullable Flaw read(DataFile file, long size, FileHeader header, Extent extent, Reading reading)
-            throws IOException {
+    /**
+     * Returns the first flaw, or null. A whole snapshot must end with a {@code CLOSED} record, at the end of its file.
+     */
+    private static @Nullable Flaw readRecords(
+            DataFile file, long size, FileHeader header, Extent extent, Reading reading) throws IOException {
         Contents contents = new Contents(header, reading.secrets());
         String name = header.file();
         int window = extent == Extent.FIRST_RECORD ? HEAD_BYTES : ReadAheadBuffer.BYTES;
         Frames frames = new Frames(file, size, header.id(), 1, window);
-        boolean isComplete = false;
-        long offset = frames.nextOffset();
-        while (!isComplete && frames.next()) {
-            isComplete = frames.type() == Frame.CLOSED || extent == Extent.FIRST_RECORD;
+        // A reading that starts at the maximum position wants no records, so they are not decoded.
+        boolean wantsRecords = reading.from() < Long.MAX_VALUE;
+        for (long offset = frames.nextOffset(); frames.next(); offset = frames.nextOffset()) {
+            boolean isEndMarker = frames.type() == Frame.CLOSED;
             try {
-                // A reading that starts at the maximum position wants no records, so they are not decoded.
-                if (frames.type() != Frame.CLOSED && reading.from() < Long.MAX_VALUE) {
+                if (wantsRecords && !isEndMarker) {
                     reading.reader().read(frames.nextSequence() - 1, frames.type(), frames.data(contents));
                 }
             } catch (Contents.AlteredException e) {
                 return Flaw.damaged(name, offset, "" + e.getMessage());
             }
-            offset = frames.nextOffset();
+            if (extent == Extent.FIRST_RECORD) {
+                return null;
+            }
+            if (isEndMarker) {
+                long end = frames.nextOffset();
+                return end == size ? null : Flaw.damaged(name, end, "there is data after its end");
+            }
         }
-        if (isComplete && (offset == size || extent == Extent.FIRST_RECORD)) {
-            return null;
-        }
-        String text = isComplete ? "there is data after its end" : "record " + frames.nextSequence() + " is not valid";
-        return Flaw.damaged(name, offset, text);
+        return Flaw.damaged(name, frames.nextOffset(), "record " + frames.nextSequence() + " is not valid");
     }
 
     /**

@@ -88,8 +88,11 @@ public final class StoreView implements Store {
             Flaw flaw = null;
             // The readable log ends within the first segment that has a flaw.
             for (SegmentScan each : scans) {
-                last = flaw == null ? each.next() - 1 : last;
-                flaw = flaw == null ? each.flaw() : flaw;
+                last = each.next() - 1;
+                flaw = each.flaw();
+                if (flaw != null) {
+                    break;
+                }
             }
             NavigableSet<Long> segmentStarts =
                     scans.stream().map(SegmentScan::first).collect(Collectors.toCollection(TreeSet::new));

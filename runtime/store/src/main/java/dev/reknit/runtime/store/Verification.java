@@ -33,27 +33,29 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
                 ? Reading.NOTHING
                 : new Reading(0, (position, type, data) -> {}, new StoreEncryption(keys));
         try {
+            // The log must reach the position of every snapshot. That is determined before the log is scanned, since a
+            // running application writes both.
             long promised =
                     reach(intactSnapshots(folder, SnapshotFile.Extent.HEADER, Reading.NOTHING, new ArrayList<>()));
-            return of(promised, scans(folder, reading), folder, reading);
+            return verify(promised, scans(folder, reading), folder, reading);
         } catch (IOException e) {
             throw new StoreException("Cannot read the store in " + folder + ": " + Advice.on(e) + ".", e);
         }
     }
 
     /**
-     * Verifies scanned segments. The position that the log must reach, {@code promised}, must be determined before the
-     * scan, since a running application writes both snapshots and the log.
+     * Collects the flaws of the segments, of the log's two ends and of the snapshots. The log must reach the position
+     * {@code promised}, and an intact snapshot must cover the part that was pruned.
      */
-    private static Verification of(long promised, List<SegmentScan> scans, Folder folder, Reading reading)
+    private static Verification verify(long promised, List<SegmentScan> scans, Folder folder, Reading reading)
             throws IOException {
         List<Flaw> flaws = new ArrayList<>();
         long last = 0;
-        boolean flawless = true;
         for (SegmentScan each : scans) {
-            last = flawless ? each.next() - 1 : last;
+            if (flaws.isEmpty()) { // The readable log ends within the first segment that has a flaw.
+                last = each.next() - 1;
+            }
             if (each.flaw() != null) {
-                flawless = false;
                 flaws.add(each.flaw());
             }
         }
@@ -75,18 +77,6 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
                 0,
                 "the journal begins here, and no intact checkpoint covers the earlier calls: objects"
                         + " that existed then cannot be recovered");
-    }
-
-    /**
-     * Returns a copy of this result without one flaw: that no checkpoint covers the start of the log. Used for a store
-     * whose packs, damaged or not, replace the pruned part of the log.
-     */
-    public Verification withPackedStart() {
-        return new Verification(
-                first,
-                last,
-                snapshots,
-                flaws.stream().filter(each -> !each.equals(uncovered(first))).toList());
     }
 
     /**
@@ -143,6 +133,18 @@ public record Verification(long first, long last, List<Snapshot> snapshots, List
     /** Returns the highest position that a snapshot covers; 0 if there is none. */
     private static long reach(List<Snapshot> snapshots) {
         return snapshots.stream().mapToLong(Snapshot::position).max().orElse(0);
+    }
+
+    /**
+     * Returns a copy of this result without one flaw: that no checkpoint covers the start of the log. Used for a store
+     * whose packs, damaged or not, replace the pruned part of the log.
+     */
+    public Verification withPackedStart() {
+        return new Verification(
+                first,
+                last,
+                snapshots,
+                flaws.stream().filter(each -> !each.equals(uncovered(first))).toList());
     }
 
     /** Returns the highest position that an intact snapshot covers; 0 if there is none. */

@@ -83,6 +83,8 @@ public record History(List<Branch> branches) {
         return branches.get(branches.size() - 1);
     }
 
+    // ---- deriving a history
+
     /** Returns a new history that has the records of this one up to a position. */
     public History branch(Cause cause, long position, Instant asOf) {
         return branch(cause, position, asOf, List.of());
@@ -94,23 +96,38 @@ public record History(List<Branch> branches) {
      * @param others the histories that the operation has found in copies of the store, the most recent last
      */
     public History branch(Cause cause, long position, Instant asOf, Collection<History> others) {
+        // Branches that began after the position are no ancestors of the new history.
         List<Branch> kept = new ArrayList<>(branches);
         long parent = id();
         while (!kept.isEmpty() && kept.get(kept.size() - 1).position > position) {
             parent = kept.remove(kept.size() - 1).parent;
         }
+        // The new branch lists only the replaced histories that do not follow from its ancestry.
+        Set<Long> replaced = idsWithPredecessors(others);
+        replaced.removeAll(new History(kept).predecessors());
+        replaced.remove(parent);
+        long id = new SplittableRandom().nextLong() | 1; // Never 0, the id of the original.
+        kept.add(new Branch(
+                id,
+                parent,
+                position,
+                asOf,
+                afterBeginning(),
+                cause,
+                /* lacksErased= */ false,
+                tail(List.copyOf(replaced), MAX_REPLACED)));
+        return new History(tail(kept, MAX_BRANCHES));
+    }
+
+    /** Returns the ids of this history and of others, each after its {@link #predecessors}. */
+    private Set<Long> idsWithPredecessors(Collection<History> others) {
         Set<Long> ids = predecessors();
         ids.add(id());
         for (History each : others) {
             ids.addAll(each.predecessors());
             ids.add(each.id());
         }
-        ids.removeAll(new History(kept).predecessors());
-        ids.remove(parent);
-        long id = new SplittableRandom().nextLong() | 1;
-        kept.add(new Branch(
-                id, parent, position, asOf, afterBeginning(), cause, false, tail(List.copyOf(ids), MAX_REPLACED)));
-        return new History(tail(kept, MAX_BRANCHES));
+        return ids;
     }
 
     private static <T> List<T> tail(List<T> all, int limit) {
@@ -134,7 +151,7 @@ public record History(List<Branch> branches) {
 
     /** Returns this history with a last branch that {@linkplain Branch#lacksErased lacks erased records}. */
     public History lackingErased() {
-        return withLast(last().began, true);
+        return withLast(last().began, /* lacksErased= */ true);
     }
 
     private History withLast(Instant began, boolean lacksErased) {
@@ -150,6 +167,8 @@ public record History(List<Branch> branches) {
         Instant now = Instant.ofEpochMilli(System.currentTimeMillis());
         return now.isAfter(began()) ? now : began().plusMillis(1);
     }
+
+    // ---- comparing histories
 
     /** Returns the ancestors of this history and the history itself, oldest first. */
     public List<History> lineage() {
@@ -193,12 +212,16 @@ public record History(List<Branch> branches) {
     /** Returns whether this history comes from a restore or takeover that the history with the given id lacks. */
     public boolean isPromotedSince(long id) {
         for (int i = branches.size() - 1; i >= 0 && branches.get(i).id != id; i--) {
-            if (branches.get(i).cause != Cause.REPAIR) {
-                return branches.get(i).cause != Cause.COPY;
+            // The latest branch that is not a repair decides.
+            Cause cause = branches.get(i).cause;
+            if (cause != Cause.REPAIR) {
+                return cause != Cause.COPY;
             }
         }
         return false;
     }
+
+    // ---- the stored form
 
     /** Returns the history of the store in a folder; {@link #ORIGINAL} also if it {@linkplain #isUnknown is unknown}. */
     public static History of(Folder folder) throws IOException {
@@ -232,11 +255,13 @@ public record History(List<Branch> branches) {
     /** Durably makes this the history of a store. */
     public void saveIn(Folder folder) throws IOException {
         for (String each : StoreLayout.HISTORY) {
-            if (!branches.isEmpty() && !equals(read(folder, each))) {
+            if (branches.isEmpty()) { // The original history has no files.
+                if (folder.list().contains(each)) {
+                    folder.delete(each);
+                    folder.sync();
+                }
+            } else if (!equals(read(folder, each))) {
                 SmallFiles.replace(folder, each, Checksummed.write(this::write));
-            } else if (branches.isEmpty() && folder.list().contains(each)) {
-                folder.delete(each);
-                folder.sync();
             }
         }
     }

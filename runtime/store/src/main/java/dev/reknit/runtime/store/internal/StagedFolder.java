@@ -26,9 +26,10 @@ import org.jspecify.annotations.Nullable;
  * {@link #commit} applies all changes atomically. So a repair can be tried, verified and described before anything is
  * changed. Thread-safe.
  *
- * <p>The commit writes its steps into a file that is named like a first segment, but is not a valid segment. Every
- * release refuses to open the store while that file exists, and {@link #finishInterrupted} repeats the steps after a
- * crash.
+ * <p>A commit consists of renames, its <em>steps</em>: first each discarded file is moved aside, and then each staged
+ * file gets its final name. The commit writes them into a file that is named like a first segment, but is not a valid
+ * segment. Every release refuses to open the store while that file exists, and {@link #finishInterrupted} repeats the
+ * steps after a crash.
  */
 public final class StagedFolder implements Folder {
     /** The name of the file with the steps of an unfinished commit. */
@@ -62,6 +63,7 @@ public final class StagedFolder implements Folder {
         /** The name of the store's file that this file equals or extends; null if this file is new. */
         private final @Nullable String origin;
 
+        /** Whether the bytes are in a staged file, which may be changed. Otherwise they are in the store or a copy. */
         private boolean isStaged;
 
         Source(Folder folder, String name, @Nullable String origin) {
@@ -109,6 +111,8 @@ public final class StagedFolder implements Folder {
         deleteIfStaged(files.put(name, new Source(copy, name, null)));
     }
 
+    // ---- committing
+
     /** Returns the data files of the store that are deleted or replaced. */
     public synchronized List<String> discarded() {
         return original.stream()
@@ -139,23 +143,17 @@ public final class StagedFolder implements Folder {
             throw new IllegalStateException("The changes are staged outside of " + store);
         }
         deleteReplaced(store);
-        List<String> setAside = new ArrayList<>();
         // Each line is one rename: the old name, a space, and the new name.
         StringBuilder steps = new StringBuilder();
-        // Plan to move the discarded files aside.
+        List<String> setAside = new ArrayList<>();
         for (String each : discarded()) {
-            String aside = keepsDiscarded ? each + KEPT_SUFFIX : REPLACED + each;
-            for (int i = 2; keepsDiscarded && original.contains(aside); i++) {
-                aside = each + KEPT_SUFFIX + i;
-            }
+            String aside = keepsDiscarded ? unusedKeptName(each) : REPLACED + each;
             setAside.add(aside);
             steps.append(each).append(' ').append(aside).append('\n');
         }
-        // Make the new and changed files durable in the staging folder, and plan their renames.
         for (Map.Entry<String, Source> each : files.entrySet()) {
             Source source = each.getValue();
-            if ((isData(each.getKey()) || StoreLayout.HISTORY.contains(each.getKey()))
-                    && (source.isStaged || !each.getKey().equals(source.origin))) {
+            if (needsCommit(each.getKey(), source)) {
                 stage(source);
                 try (DataFile file = staging.open(source.name)) {
                     file.force();
@@ -164,7 +162,7 @@ public final class StagedFolder implements Folder {
             }
         }
         store.sync();
-        // Write the plan, which is the commit point, and carry it out.
+        // Writing the steps is the commit point.
         byte[] text = steps.toString().getBytes(StandardCharsets.UTF_8);
         SmallFiles.replace(
                 store,
@@ -177,11 +175,60 @@ public final class StagedFolder implements Folder {
         return setAside;
     }
 
+    @GuardedBy("this")
+    private String unusedKeptName(String name) {
+        String kept = name + KEPT_SUFFIX;
+        for (int i = 2; original.contains(kept); i++) {
+            kept = name + KEPT_SUFFIX + i;
+        }
+        return kept;
+    }
+
+    /** Returns whether a file of this view is data or history, and is new, changed or renamed. */
+    private static boolean needsCommit(String name, Source source) {
+        return (isData(name) || StoreLayout.HISTORY.contains(name)) && (source.isStaged || !name.equals(source.origin));
+    }
+
     /** Returns whether a commit has begun and not finished. */
     public static boolean isInterrupted(Folder store) throws IOException {
         return steps(store) != null;
     }
 
+    /** Finishes a commit that has begun. Each step is a rename, and is skipped if it has already been done. */
+    public static void finishInterrupted(Folder store) throws IOException {
+        List<String> steps = steps(store);
+        if (steps == null) {
+            return;
+        }
+        Set<String> present = new HashSet<>(store.list());
+        // All discarded files are durably moved aside before a staged file replaces any of them.
+        for (String each : steps) {
+            String from = oldName(each);
+            String to = newName(each);
+            if (!isStagedName(from) && present.contains(from) && !present.contains(to)) {
+                store.rename(from, to);
+                if (!to.startsWith(REPLACED)) {
+                    Environment.current().publish(StoreCode.REPAIR_FILE_QUARANTINED.at(store, from, to));
+                }
+            }
+        }
+        store.sync();
+        for (String each : steps) {
+            String from = oldName(each);
+            if (isStagedName(from) && present.contains(from)) {
+                store.rename(from, newName(each));
+            }
+        }
+        store.sync();
+        deleteStaged(store);
+        StoreLayout.deleteBounds(store);
+        store.delete(STEPS);
+        store.sync();
+        StoreLayout.resetBounds(store);
+        deleteReplaced(store);
+    }
+
+    /** Reads the steps of an unfinished commit; null if there is none. */
     private static @Nullable List<String> steps(Folder store) throws IOException {
         byte[] bytes = SmallFiles.read(store, STEPS);
         if (bytes == null
@@ -194,33 +241,12 @@ public final class StagedFolder implements Folder {
                 .toList();
     }
 
-    /** Finishes a commit that has begun. Each step is a rename, and is skipped if it has already been done. */
-    public static void finishInterrupted(Folder store) throws IOException {
-        List<String> steps = steps(store);
-        if (steps == null) {
-            return;
-        }
-        Set<String> present = new HashSet<>(store.list());
-        // All discarded files are durably moved aside before a staged file replaces any of them.
-        for (boolean ofStaged : new boolean[] {false, true}) {
-            for (String each : steps) {
-                String from = each.substring(0, each.indexOf(' '));
-                String to = each.substring(each.indexOf(' ') + 1);
-                if (isStagedName(from) == ofStaged && present.contains(from) && (ofStaged || !present.contains(to))) {
-                    store.rename(from, to);
-                    if (!ofStaged && !to.startsWith(REPLACED)) {
-                        Environment.current().publish(StoreCode.REPAIR_FILE_QUARANTINED.at(store, from, to));
-                    }
-                }
-            }
-            store.sync();
-        }
-        deleteStaged(store);
-        StoreLayout.deleteBounds(store);
-        store.delete(STEPS);
-        store.sync();
-        StoreLayout.resetBounds(store);
-        deleteReplaced(store);
+    private static String oldName(String step) {
+        return step.substring(0, step.indexOf(' '));
+    }
+
+    private static String newName(String step) {
+        return step.substring(step.indexOf(' ') + 1);
     }
 
     /** Must not be called while a commit is unfinished, since these files show which of its steps are done. */
@@ -231,6 +257,8 @@ public final class StagedFolder implements Folder {
             }
         }
     }
+
+    // ---- the view
 
     @Override
     public synchronized DataFile create(String name) throws IOException {
