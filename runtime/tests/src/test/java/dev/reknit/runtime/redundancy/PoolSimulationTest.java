@@ -46,8 +46,8 @@ class PoolSimulationTest {
             defect("ejected instances get calls", "OutlierDetector", "isKeptAway", "keptAway", SKIPPED),
             defect("instances that hang are waited for", "ConcurrentCall$Attempt", "begin", "limit", SKIPPED),
             defect("one vote is a majority", "Election", "ask", "totalWeight", ONE),
-            defect("wrong results are not noticed", "ConcurrentCall", "ended", "wrong", NULL),
-            defect("after a failure the call is given up", "ConcurrentCall", "goOver", "nextIfAny", NULL));
+            defect("wrong results are not noticed", "Failover", "assess", "wrong", NULL),
+            defect("after a failure the call is given up", "ConcurrentCall", "failOver", "next", NULL));
 
     @Test
     @Tag("integration")
@@ -61,6 +61,7 @@ class PoolSimulationTest {
         Mutant mutant = new Mutant(List.of(defect.mutation()));
         assertThatThrownBy(() -> mutant.run(PoolSimulation.class))
                 .isInstanceOf(AssertionError.class)
-                .hasMessageStartingWith("seed ");
+                .hasMessageStartingWith("seed ")
+                .hasMessageNotContaining("there is nothing to change");
     }
 }
