@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * woven. Safe for use by several threads.
  */
 final class BuildTracking implements TrackingDecisions.Scope {
+    /** The internal names of the classes of the build. */
     private final Set<String> names = ConcurrentHashMap.newKeySet();
 
     /** The class files to survey, once all names, and so the origins of all classes, are known. */
@@ -36,7 +37,11 @@ final class BuildTracking implements TrackingDecisions.Scope {
     private final TrackingDecisions decisions;
     private final Weaver weaver;
     private final @Nullable Path folder;
+
+    /** Null once {@link #finish} has run. */
     private @Nullable Survey survey;
+
+    /** The answer of {@link #skipped}; set by {@link #finish}. */
     private @Nullable String firstSkipped;
 
     /**
@@ -107,6 +112,13 @@ final class BuildTracking implements TrackingDecisions.Scope {
         if (declared == null || declared.reads(RuntimePart.DURABLE) || declared.isSealed()) {
             return null;
         }
+        List<byte[]> woven = weaveAllOnTrial();
+        RuntimePart part = declared.toRequire(RuntimePart.neededBy(woven));
+        return !RuntimePart.isAnyNeededBy(woven) || declared.reads(part) ? null : part;
+    }
+
+    /** Returns the class files that weaving changes, in their woven form, and those that are already woven. */
+    private List<byte[]> weaveAllOnTrial() {
         List<byte[]> woven = new ArrayList<>();
         for (String each : names) {
             byte[] classFile = index.read(each);
@@ -117,8 +129,7 @@ final class BuildTracking implements TrackingDecisions.Scope {
                 }
             }
         }
-        RuntimePart part = declared.toRequire(RuntimePart.neededBy(woven));
-        return !RuntimePart.isAnyNeededBy(woven) || declared.reads(part) ? null : part;
+        return woven;
     }
 
     /** Returns the name of a class that needs weaving and that the engine skips; null if there is none. */
@@ -127,6 +138,7 @@ final class BuildTracking implements TrackingDecisions.Scope {
         return firstSkipped;
     }
 
+    /** Runs the survey once, over the added classes and those that an incremental build has skipped. */
     private synchronized void finish() {
         Survey open = survey;
         if (open != null) {

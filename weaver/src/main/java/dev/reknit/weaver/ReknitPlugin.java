@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The weaver as a plugin of Byte Buddy's build engine, for builds that use its Maven or Gradle plugin
  * already. Wrong annotations fail the build with all their messages.
+ *
+ * <p>The engine first shows every class to {@link #onPreprocess}, so that tracking is decided with all classes known.
+ * It then calls {@link #apply} for each class that {@link #matches}.
  */
 public final class ReknitPlugin implements Plugin.WithPreprocessor {
     private static final String MODULE = "module-info";
@@ -125,7 +128,7 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
         if (tracking == null || classFile == null) {
             return false;
         }
-        // kin: the supertypes, lambda interfaces and annotations from which the class may inherit annotations.
+        // The class may inherit annotations from its supertypes, the interfaces of its lambdas, and its annotations.
         for (String each : new RawClassFile(classFile).kin()) {
             if (!Marks.isOurs(each) && tracking.index().passesOnAnnotations(each)) {
                 return true;
@@ -169,29 +172,39 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
         if (classFile == null) {
             throw new IllegalStateException("the class file of " + type.getName() + " was not found");
         }
+        Rewrite rewrite = prepareRewrite(classFile, weaver, index, tracking);
+        return rewrite == null ? builder : builder.visit(rewrite);
+    }
+
+    /**
+     * Takes the steps of {@link Weaver#weave} that precede rewriting, and fails the build at the first that has errors.
+     * Returns null if the class stays as it is.
+     */
+    private @Nullable Rewrite prepareRewrite(
+            byte[] classFile, Weaver weaver, ClassIndex index, @Nullable BuildTracking tracking) {
         ClassModel model = ClassModelReader.whole(classFile);
         ClassPlan requested = weaver.plan(model, classFile, index);
         failOnErrors(requested.problems());
         // A woven class is not woven again, but the classes of its state may have changed since.
         if (model.isWoven()) {
-            failOnErrors(weaver.outdated(requested, classFile, /* nest= */ null, index));
-            return builder;
+            failOnErrors(weaver.problemsOfStateClasses(requested, classFile, /* nest= */ null, index));
+            return null;
         }
-        TrackedNest nest = weaver.nest(model, classFile, index);
+        TrackedNest nest = weaver.decideTracking(model, classFile, index);
         // Whether durable objects can be saved is known only once the tracking of the class is decided.
-        ClassPlan plan = weaver.possible(requested, nest, index);
+        ClassPlan plan = weaver.refuseIfUnsaveable(requested, nest, index);
         failOnErrors(plan.problems());
-        failOnErrors(weaver.outdated(plan, classFile, nest, index));
+        failOnErrors(weaver.problemsOfStateClasses(plan, classFile, nest, index));
         String error = tracking == null ? null : tracking.error(model);
         if (error != null) {
             throw failure(error);
         }
         boolean isHelper = weaver.isHelper(model, nest);
         boolean servesWorkflows = weaver.servesWorkflows(new RawClassFile(classFile));
-        return nest == null && plan.isEmpty() && !isHelper && !servesWorkflows
-                ? builder
-                : builder.visit(
-                        new Rewrite(classFile, plan, nest, isHelper, servesWorkflows ? weaver.steps() : null, index));
+        if (nest == null && plan.isEmpty() && !isHelper && !servesWorkflows) {
+            return null;
+        }
+        return new Rewrite(classFile, plan, nest, isHelper, servesWorkflows ? weaver.knownSteps() : null, index);
     }
 
     private static byte @Nullable [] read(ClassFileLocator classFiles, String name) {

@@ -3,7 +3,6 @@ package dev.reknit.weaver;
 import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.loaded.LoadedRefusals;
 import dev.reknit.weaver.loaded.LoadedRewriter;
-import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassFileException;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
@@ -15,13 +14,11 @@ import dev.reknit.weaver.rewrite.ClassRewriter;
 import dev.reknit.weaver.select.ClassPlan;
 import dev.reknit.weaver.select.Configured;
 import dev.reknit.weaver.select.Durability;
-import dev.reknit.weaver.select.MethodPlan;
 import dev.reknit.weaver.select.PolicyAnnotation;
 import dev.reknit.weaver.select.Rules;
 import dev.reknit.weaver.select.Selection;
 import dev.reknit.weaver.track.FrontFields;
 import dev.reknit.weaver.track.HelperRewriter;
-import dev.reknit.weaver.track.Reflection;
 import dev.reknit.weaver.track.Survey;
 import dev.reknit.weaver.track.TrackedNest;
 import dev.reknit.weaver.track.TrackingDecisions;
@@ -34,23 +31,28 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Weaves class files: the one engine behind the build plugin, the agent and Byte Buddy's plugins.
- * Immutable, and safe for use by several threads.
+ * Weaves class files: the one engine behind the build plugin, the agent and Byte Buddy's plugins. Immutable, and safe
+ * for use by several threads.
+ *
+ * <p>A class's <i>plan</i> lists the members to guard, their policies, and the problems found. A class is <i>tracked</i>
+ * if it records its changes in an undo log. That is decided for its whole <i>nest</i>, the classes that share private
+ * members with it. A <i>durable</i> class also saves its objects to a store. A <i>helper</i> is a class without saved
+ * state that has workflow methods, or whose code journaled methods may call.
  *
  * <p>A caller first asks {@code mayConcern}, which rejects most classes from their raw bytes. It passes a rejected
  * class to {@link #letPass}, and any other to {@link #weave}, which takes these steps:
  *
  * <ol>
- *   <li>{@link Selection} finds the members to guard and validates their annotations. A class that is already woven is
- *       not rewritten again.
- *   <li>{@link TrackingDecisions} decides whether the class's nest is <i>tracked</i>, that is, records its changes in
- *       an undo log. Durability is removed from the plan if the objects cannot be saved.
+ *   <li>{@link Selection} makes the plan. A class that is already woven is only reported.
+ *   <li>{@link TrackingDecisions} decides whether the nest is tracked. Durability is removed from the plan if the
+ *       objects cannot be saved.
  *   <li>{@link TrackingRewriter} and {@link ClassRewriter} change the bytecode.
- *   <li>{@link HelperRewriter} makes a <i>helper</i> read the time and random values through the journal. A helper is a
- *       class without saved state that has workflow methods, or whose code journaled methods may call.
+ *   <li>{@link HelperRewriter} makes a helper read the time and random values through the journal.
  *   <li>{@link WorkflowRewriter} makes a last pass over a class that may take part in workflows.
- *   <li>A {@link ClassReport} describes the result.
+ *   <li>{@link Reports} and {@link TrackingFindings} describe the result.
  * </ol>
+ *
+ * <p>The steps are package-private, because {@link ReknitPlugin} also runs them, within Byte Buddy's engine.
  */
 public final class Weaver {
     private static final Weaver STANDARD =
@@ -99,7 +101,7 @@ public final class Weaver {
      * warnings about state, and the woven code are the same.
      */
     public Weaver withoutHints() {
-        return new Weaver(rules, configured, tracking, false);
+        return new Weaver(rules, configured, tracking, /* hints= */ false);
     }
 
     // ---- deciding which classes to weave
@@ -107,8 +109,8 @@ public final class Weaver {
     /**
      * Whether a class file may concern this weaver. A fast test, to be called before {@link #weave}.
      *
-     * @param passesOn tests by internal name whether a type passes on annotations, such as
-     *     {@link ClassIndex#passesOnAnnotations}; applied to the class's supertypes and annotations outside the
+     * @param passesOn tests by internal name whether other classes can inherit Reknit annotations from a type, as
+     *     {@link ClassIndex#passesOnAnnotations} does; applied to the class's supertypes and annotations outside the
      *     platform
      */
     public boolean mayConcern(byte[] classFile, Predicate<String> passesOn) {
@@ -126,11 +128,15 @@ public final class Weaver {
 
     /** Like the other {@code mayConcern} methods, but for a caller that has already scanned the class file. */
     public boolean mayConcern(RawClassFile raw, Predicate<String> passesOn, ClassIndex.ClassFiles near) {
-        byte[] classFile = raw.bytes();
         return Prefilter.of(raw).mayHaveAnnotations(passesOn)
-                || rules.mayConcern(classFile, near)
+                || rules.mayConcern(raw.bytes(), near)
                 || servesWorkflows(raw)
-                || (tracking != null && (tracking.mayConcern(classFile, near) || StartClass.mayConcern(raw, near)));
+                || mayNeedTracking(raw, near);
+    }
+
+    /** A main class counts too: it loads before its nested classes, which cannot be tracked once it is left unwoven. */
+    private boolean mayNeedTracking(RawClassFile raw, ClassIndex.ClassFiles near) {
+        return tracking != null && (tracking.mayConcern(raw.bytes(), near) || StartClass.mayConcern(raw, near));
     }
 
     /**
@@ -144,36 +150,21 @@ public final class Weaver {
     }
 
     /**
-     * Whether a class needs a final pass through {@link HelperRewriter}. A nest with saved classes does not, because
-     * all its code already consults the journal.
+     * Starts the first pass of a build, which knows all classes before it weaves any. Returns null if tracking is off.
      */
-    boolean isHelper(ClassModel type, @Nullable TrackedNest nest) {
-        return (nest == null || nest.saved().isEmpty())
-                && (!WorkflowMethods.of(type).isEmpty() || (tracking != null && tracking.isHelper(type.name())));
-    }
-
-    /** Whether a class may need a final pass through {@link WorkflowRewriter}. */
-    boolean servesWorkflows(RawClassFile raw) {
-        return tracking != null && tracking.servesWorkflows(raw);
-    }
-
-    /** Returns the name and descriptor of each workflow step that has been seen. */
-    Set<String> steps() {
-        return tracking == null ? Set.of() : tracking.steps();
-    }
-
-    /** Starts a survey, for builds that know all classes before weaving the first. Returns null if tracking is off. */
     public @Nullable Survey survey(ClassIndex index) {
         return tracking == null
                 ? null
-                : tracking.survey(
-                        new NestPlans(this, rules, index),
-                        // A quick test of whether a class file may declare state or a workflow.
-                        each -> new RawClassFile(each).hasTextBeginning(PolicyAnnotation.CHECKPOINTED.descriptor())
-                                || new RawClassFile(each).hasTextBeginning(PolicyAnnotation.ATOMIC.descriptor())
-                                || new RawClassFile(each).hasTextBeginning(WorkflowMethods.WORKFLOW)
-                                || new RawClassFile(each).hasTextBeginning(WorkflowMethods.STEP)
-                                || rules.mayConcern(each, index::read));
+                : tracking.survey(nestPlans(index), each -> mayDeclareStateOrWorkflow(each, index));
+    }
+
+    private boolean mayDeclareStateOrWorkflow(byte[] classFile, ClassIndex index) {
+        RawClassFile raw = new RawClassFile(classFile);
+        return raw.hasTextBeginning(PolicyAnnotation.CHECKPOINTED.descriptor())
+                || raw.hasTextBeginning(PolicyAnnotation.ATOMIC.descriptor())
+                || raw.hasTextBeginning(WorkflowMethods.WORKFLOW)
+                || raw.hasTextBeginning(WorkflowMethods.STEP)
+                || rules.mayConcern(classFile, index::read);
     }
 
     // ---- weaving a class before it is loaded
@@ -187,118 +178,89 @@ public final class Weaver {
      */
     public Weaving weave(byte[] classFile, ClassIndex index) {
         ClassModel type = ClassModelReader.whole(classFile);
-        ClassPlan plan = plan(type, classFile, index);
+        ClassPlan requested = plan(type, classFile, index);
         if (type.isWoven()) {
-            if (tracking != null) {
-                tracking.woven(type);
-            }
-            return new Weaving(null, true, report(scheduleHelpers(plan, classFile, index), classFile, null, index));
+            return acceptWoven(type, requested, classFile, index);
         }
-        TrackedNest nest = nest(type, classFile, index);
-        ClassPlan feasible = scheduleHelpers(possible(plan, nest, index), classFile, index);
-        byte[] woven = rewrite(classFile, type, feasible, nest, index);
+        TrackedNest nest = decideTracking(type, classFile, index);
+        ClassPlan feasible = refuseIfUnsaveable(requested, nest, index);
+        ClassPlan plan = scheduleHelpers(feasible, classFile, index);
+
+        // Null as long as no pass has changed the class.
+        byte[] woven = rewrite(classFile, type, plan, nest, index);
         if (isHelper(type, nest)) {
             woven = HelperRewriter.rewrite(woven == null ? classFile : woven);
         }
         if (servesWorkflows(new RawClassFile(classFile))) {
-            byte[] rewritten = WorkflowRewriter.rewrite(woven == null ? classFile : woven, type, index, steps());
+            byte[] rewritten = WorkflowRewriter.rewrite(woven == null ? classFile : woven, type, index, knownSteps());
             woven = rewritten == null ? woven : rewritten;
         }
-        return new Weaving(woven, false, report(feasible, classFile, nest, index));
+        return new Weaving(woven, /* alreadyWoven= */ false, report(plan, classFile, nest, index));
     }
 
-    /** Schedules the helpers of a durable class for rewriting, and adds warnings for those that cannot be rewritten. */
-    private ClassPlan scheduleHelpers(ClassPlan plan, byte[] classFile, ClassIndex index) {
-        return plan.durable() == null || tracking == null
-                ? plan
-                : plan.withReplayProblems(
-                        tracking.recordHelpers(plan.type(), classFile, new NestPlans(this, rules, index)));
-    }
-
-    private ClassReport report(ClassPlan plan, byte[] classFile, @Nullable TrackedNest nest, ClassIndex index) {
-        ClassReport report = Reports.of(plan, configured, tracking, nest, index);
-        List<Problem> problems = new ArrayList<>(report.problems());
-        problems.addAll(outdated(plan, classFile, nest, index));
-        if (plan.durable() != null && nest != null) {
-            Reflection.warning(plan.type(), nest).ifPresent(problems::add);
+    /** Reports a class that is already woven. It stays as it is, but still affects the decisions on other classes. */
+    private Weaving acceptWoven(ClassModel type, ClassPlan requested, byte[] classFile, ClassIndex index) {
+        if (tracking != null) {
+            tracking.woven(type);
         }
-        Problem packageRuleWarning = tracking == null || nest == null ? null : tracking.assumed(plan.type());
-        if (packageRuleWarning != null) {
-            problems.add(packageRuleWarning);
-        }
-        if (hints && tracking != null && (nest != null || Application.isWovenAsState(plan.type()))) {
-            // An owner has checkpointed state itself, whereas other tracked classes are only parts of such state.
-            boolean isOwner = plan.durable() != null || plan.methods().stream().anyMatch(MethodPlan::hasState);
-            report = report.withRoles(tracking.roles(
-                    plan.type(),
-                    isOwner,
-                    /* isOnlyRolledBack= */ plan.durable() == null
-                            && plan.methods().stream().noneMatch(MethodPlan::isAtomic)));
-        }
-        return report.withProblems(problems);
+        ClassPlan plan = scheduleHelpers(requested, classFile, index);
+        return new Weaving(null, /* alreadyWoven= */ true, report(plan, classFile, /* nest= */ null, index));
     }
 
     /**
-     * Returns the problems with classes in a checkpointed object's state that are unwoven, or were woven before the
-     * weaver knew that they belong to this state.
+     * Plans the weaving of a class. Rules are not applied to a woven class, which already contains their annotations.
      */
-    List<Problem> outdated(ClassPlan plan, byte[] classFile, @Nullable TrackedNest nest, ClassIndex index) {
-        if (tracking == null || (plan.durable() == null && nest == null)) {
-            return List.of();
-        }
-        NestPlans plans = new NestPlans(this, rules, index);
-        List<TrackingDecisions.Failure> failures = plan.durable() == null
-                ? tracking.unwoven(plan.type(), classFile, plans)
-                : tracking.outdated(plan.type(), classFile, nest, plans, plan.logsEffects());
-        return failures.stream()
-                .map(each -> each.severity() == Problem.Severity.WARNING
-                        ? new Problem(
-                                each.severity(),
-                                plan.type().binaryName(),
-                                "",
-                                "Checkpointed",
-                                null,
-                                null,
-                                each.why(),
-                                each.code())
-                        : Problem.at(plan.type().binaryName(), each.severity(), each.why()))
-                .toList();
-    }
-
-    /** Returns the feasible part of a plan: durability is removed, with an error, if the objects cannot be saved. */
-    ClassPlan possible(ClassPlan plan, @Nullable TrackedNest nest, ClassIndex index) {
-        if (plan.durable() == null || (nest != null && nest.saves(plan.type().name()))) {
-            // Tracking is no obstacle. If the checks have already refused durability, constructors must throw.
-            return Durability.refusingConstruction(plan, index);
-        }
-        String why = tracking == null
-                ? "tracking is switched off, and saving depends on it; switch it on"
-                : tracking.whyNotSaved(plan.type());
-        return Durability.refused(
-                plan,
-                Problem.ofClass(
-                        plan.type().binaryName(),
-                        "Checkpointed",
-                        "objects of the class cannot be saved, because " + why),
-                index);
+    public ClassPlan plan(ClassModel type, byte[] classFile, ClassIndex index) {
+        Rules.ForClass fromRules = type.isWoven() ? Rules.ForClass.NOTHING : rules.of(type, classFile);
+        ClassPlan selected = Selection.select(type, index, fromRules, configured, hints);
+        // Drop @Redundant from the class if code may access a field of its stateless proxy.
+        ClassPlan checked = FrontFields.checked(selected, classFile, index);
+        // Empty the plan if AspectJ has already woven the class.
+        return LeftToAspectJ.unless(classFile, checked);
     }
 
     /**
      * Returns how a class is tracked, or null if it is not tracked. A decision not to track a class is never revised.
      */
     @Nullable
-    TrackedNest nest(ClassModel type, byte[] classFile, ClassIndex index) {
+    TrackedNest decideTracking(ClassModel type, byte[] classFile, ClassIndex index) {
         if (tracking == null) {
             return null;
         }
-        TrackingDecisions.Plans plans = new NestPlans(this, rules, index);
+        NestPlans plans = nestPlans(index);
         TrackedNest nest = tracking.nest(type, classFile, plans);
+        if (nest != null) {
+            return nest;
+        }
         // Make "not tracked" final. If letPass refuses, a decision on another class has meanwhile required barriers in
         // this one, so ask again.
-        return nest != null || tracking.letPass(type.name()) ? nest : tracking.nest(type, classFile, plans);
+        return tracking.letPass(type.name()) ? null : tracking.nest(type, classFile, plans);
     }
 
-    /** Returns the woven class file, or null if there is nothing to weave. */
+    /** Returns the feasible part of a plan: durability is removed, with an error, if the objects cannot be saved. */
+    ClassPlan refuseIfUnsaveable(ClassPlan plan, @Nullable TrackedNest nest, ClassIndex index) {
+        boolean isUnsaveable = plan.durable() != null
+                && (nest == null || !nest.saves(plan.type().name()));
+        if (!isUnsaveable) {
+            // The selection may already have refused durability, in which case the constructors must throw.
+            return Durability.refusingConstruction(plan, index);
+        }
+        String why = tracking == null
+                ? "tracking is switched off, and saving depends on it; switch it on"
+                : tracking.whyNotSaved(plan.type());
+        Problem error = Problem.ofClass(
+                plan.type().binaryName(), "Checkpointed", "objects of the class cannot be saved, because " + why);
+        return Durability.refused(plan, error, index);
+    }
+
+    /** Schedules the helpers of a durable class for rewriting, and adds warnings for those that cannot be rewritten. */
+    private ClassPlan scheduleHelpers(ClassPlan plan, byte[] classFile, ClassIndex index) {
+        return plan.durable() == null || tracking == null
+                ? plan
+                : plan.withReplayProblems(tracking.recordHelpers(plan.type(), classFile, nestPlans(index)));
+    }
+
+    /** Adds the tracking code and the wrappers of guarded methods. Returns null if the class needs neither. */
     static byte @Nullable [] rewrite(
             byte[] classFile, ClassModel type, ClassPlan plan, @Nullable TrackedNest nest, ClassIndex index) {
         if (nest != null) {
@@ -306,6 +268,55 @@ public final class Weaver {
                     classFile, plan, index, (reader, next) -> TrackingRewriter.before(next, reader, type, nest, index));
         }
         return plan.isEmpty() ? null : ClassRewriter.rewrite(classFile, plan, index);
+    }
+
+    /**
+     * Whether a class needs a pass through {@link HelperRewriter}. A nest with saved classes does not, because all its
+     * code already consults the journal.
+     */
+    boolean isHelper(ClassModel type, @Nullable TrackedNest nest) {
+        if (nest != null && !nest.saved().isEmpty()) {
+            return false;
+        }
+        return !WorkflowMethods.of(type).isEmpty() || (tracking != null && tracking.isHelper(type.name()));
+    }
+
+    /** Whether a class may need a pass through {@link WorkflowRewriter}. */
+    boolean servesWorkflows(RawClassFile raw) {
+        return tracking != null && tracking.servesWorkflows(raw);
+    }
+
+    /** Returns the name and descriptor of each workflow step that has been seen. */
+    Set<String> knownSteps() {
+        return tracking == null ? Set.of() : tracking.steps();
+    }
+
+    private ClassReport report(ClassPlan plan, byte[] classFile, @Nullable TrackedNest nest, ClassIndex index) {
+        ClassReport report = Reports.of(plan, configured, tracking, nest, index);
+        if (tracking == null) {
+            return report;
+        }
+        TrackingFindings findings = new TrackingFindings(tracking, plan, nest);
+        List<Problem> problems = new ArrayList<>(report.problems());
+        problems.addAll(findings.problemsOfStateClasses(classFile, nestPlans(index)));
+        problems.addAll(findings.warningsOfClass());
+        if (hints && findings.hasRoles()) {
+            report = report.withRoles(findings.roles());
+        }
+        return report.withProblems(problems);
+    }
+
+    /** As {@link TrackingFindings#problemsOfStateClasses}; empty if tracking is off. */
+    List<Problem> problemsOfStateClasses(
+            ClassPlan plan, byte[] classFile, @Nullable TrackedNest nest, ClassIndex index) {
+        return tracking == null
+                ? List.of()
+                : new TrackingFindings(tracking, plan, nest).problemsOfStateClasses(classFile, nestPlans(index));
+    }
+
+    /** Returns the callback by which {@link TrackingDecisions} plans other classes, and weaves them on trial. */
+    private NestPlans nestPlans(ClassIndex index) {
+        return new NestPlans(this, rules, index);
     }
 
     // ---- weaving a loaded class
@@ -333,26 +344,16 @@ public final class Weaver {
     private Weaving weaveLoaded(byte[] classFile, ClassIndex index, boolean inUse) {
         ClassModel type = ClassModelReader.whole(classFile);
         if (type.isWoven()) {
-            return new Weaving(null, true, Reports.of(plan(type, classFile, index), configured, tracking, null, index));
+            return new Weaving(null, /* alreadyWoven= */ true, reportLoaded(plan(type, classFile, index), index));
         }
         letPass(type.name());
         // A loaded class cannot gain members, so it stays untracked, and keeps only the policies that need none.
         ClassPlan plan = LoadedRefusals.possible(plan(type, classFile, index), inUse, index);
         byte[] woven = plan.isEmpty() ? null : LoadedRewriter.rewrite(classFile, plan, index);
-        return new Weaving(woven, false, Reports.of(plan, configured, tracking, null, index));
+        return new Weaving(woven, /* alreadyWoven= */ false, reportLoaded(plan, index));
     }
 
-    // ---- planning, for both kinds of weaving
-
-    /**
-     * Plans the weaving of a class. Rules are not applied to a woven class, which already contains their annotations.
-     */
-    public ClassPlan plan(ClassModel type, byte[] classFile, ClassIndex index) {
-        Rules.ForClass fromRules = type.isWoven() ? Rules.ForClass.NOTHING : rules.of(type, classFile);
-        // From the inside out: select the members; drop @Redundant if code may access a field of its stateless proxy
-        // (FrontFields); and empty the plan if AspectJ has already woven the class (LeftToAspectJ).
-        return LeftToAspectJ.unless(
-                classFile,
-                FrontFields.checked(Selection.select(type, index, fromRules, configured, hints), classFile, index));
+    private ClassReport reportLoaded(ClassPlan plan, ClassIndex index) {
+        return Reports.of(plan, configured, tracking, /* nest= */ null, index);
     }
 }

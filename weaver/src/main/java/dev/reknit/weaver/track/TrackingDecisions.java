@@ -59,7 +59,7 @@ public final class TrackingDecisions {
     private final Decisions decisions = new Decisions();
     /** Describes the decisions for the weave report. */
     private final Accounts accounts;
-    /** The package patterns of which {@link #assumed} has already warned. */
+    /** The package patterns of which {@link #packageRuleWarning} has already warned. */
     private final Set<String> reportedPatterns = ConcurrentHashMap.newKeySet();
     /** The additional decisions for durable state: saved types, helpers and workflow classes. */
     private final Saving saving;
@@ -407,7 +407,7 @@ public final class TrackingDecisions {
     }
 
     /** Returns a warning if a class is woven as state only because of its package, once for each pattern; else null. */
-    public @Nullable Problem assumed(ClassModel type) {
+    public @Nullable Problem packageRuleWarning(ClassModel type) {
         String pattern = type.isInterface() ? null : types.libraries().assumedPattern(type);
         return pattern == null || !reportedPatterns.add(pattern)
                 ? null

@@ -1,0 +1,76 @@
+package dev.reknit.weaver;
+
+import dev.reknit.weaver.check.Problem;
+import dev.reknit.weaver.model.Application;
+import dev.reknit.weaver.report.ClassReport;
+import dev.reknit.weaver.select.ClassPlan;
+import dev.reknit.weaver.select.MethodPlan;
+import dev.reknit.weaver.track.Reflection;
+import dev.reknit.weaver.track.TrackedNest;
+import dev.reknit.weaver.track.TrackingDecisions;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The problems and field roles that change tracking adds to the report of one class.
+ *
+ * @param nest null if the class is untracked, or was woven earlier
+ */
+record TrackingFindings(
+        TrackingDecisions tracking,
+        ClassPlan plan,
+        @Nullable TrackedNest nest) {
+
+    /**
+     * Returns the problems with classes in a checkpointed object's state that are unwoven, or were woven before the
+     * weaver knew that they belong to this state.
+     */
+    List<Problem> problemsOfStateClasses(byte[] classFile, NestPlans plans) {
+        if (plan.durable() == null && nest == null) {
+            return List.of();
+        }
+        List<TrackingDecisions.Failure> failures = plan.durable() == null
+                ? tracking.unwoven(plan.type(), classFile, plans)
+                : tracking.outdated(plan.type(), classFile, nest, plans, plan.logsEffects());
+        return failures.stream().map(this::asProblem).toList();
+    }
+
+    private Problem asProblem(TrackingDecisions.Failure failure) {
+        String className = plan.type().binaryName();
+        return failure.severity() == Problem.Severity.WARNING
+                ? new Problem(
+                        failure.severity(), className, "", "Checkpointed", null, null, failure.why(), failure.code())
+                : Problem.at(className, failure.severity(), failure.why());
+    }
+
+    /** Returns the warnings that a tracked class may write by reflection, or is tracked only because of its package. */
+    List<Problem> warningsOfClass() {
+        if (nest == null) {
+            return List.of();
+        }
+        List<Problem> warnings = new ArrayList<>();
+        if (plan.durable() != null) {
+            Reflection.warning(plan.type(), nest).ifPresent(warnings::add);
+        }
+        Problem packageRuleWarning = tracking.packageRuleWarning(plan.type());
+        if (packageRuleWarning != null) {
+            warnings.add(packageRuleWarning);
+        }
+        return warnings;
+    }
+
+    /** Whether the class has {@link #roles} to report: it is woven as state, now or by an earlier run. */
+    boolean hasRoles() {
+        return nest != null || Application.isWovenAsState(plan.type());
+    }
+
+    /** Returns the {@link ClassReport#roles} of the class. */
+    List<ClassReport.Role> roles() {
+        boolean isDurable = plan.durable() != null;
+        // An owner has checkpointed state itself, whereas other tracked classes are only parts of such state.
+        boolean isOwner = isDurable || plan.methods().stream().anyMatch(MethodPlan::hasState);
+        boolean isOnlyRolledBack = !isDurable && plan.methods().stream().noneMatch(MethodPlan::isAtomic);
+        return tracking.roles(plan.type(), isOwner, isOnlyRolledBack);
+    }
+}
