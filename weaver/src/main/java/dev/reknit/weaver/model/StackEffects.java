@@ -1,10 +1,11 @@
 package dev.reknit.weaver.model;
 
 import net.bytebuddy.jar.asm.Opcodes;
+import net.bytebuddy.jar.asm.Type;
 
 /**
  * The stack slots that each instruction without operands pops and pushes, except for {@code pop}, {@code dup} and
- * {@code swap}. The Java Virtual Machine Specification, section 6.5.
+ * {@code swap}, and the slots of a call. The Java Virtual Machine Specification, section 6.5.
  */
 public final class StackEffects {
     private static final byte[] POPPED = new byte[Opcodes.MONITOREXIT + 1];
@@ -74,5 +75,16 @@ public final class StackEffects {
     /** Returns the number of stack slots that an instruction pushes. */
     public static int left(int opcode) {
         return PUSHED[opcode];
+    }
+
+    /** Returns the number of stack slots that the arguments of a call take, without its receiver. */
+    public static int argumentSlots(String descriptor) {
+        // ASM packs the argument slots, plus 1 for a receiver, above two bits for the result.
+        return (Type.getArgumentsAndReturnSizes(descriptor) >> 2) - 1;
+    }
+
+    /** Returns the number of stack slots that the result of a call takes. */
+    public static int resultSlots(String descriptor) {
+        return Type.getArgumentsAndReturnSizes(descriptor) & 3;
     }
 }

@@ -19,7 +19,7 @@ final class Construction {
     }
 
     /** Records a {@code new} instruction, whose constructor call is still to come. */
-    void created() {
+    void recordNew() {
         created++;
     }
 
@@ -27,7 +27,7 @@ final class Construction {
      * Records a constructor call, and returns whether it is the {@code super(...)} or {@code this(...)} call that
      * initializes {@code this}.
      */
-    boolean isOwn() {
+    boolean recordConstructorCall() {
         if (complete) {
             return false;
         }

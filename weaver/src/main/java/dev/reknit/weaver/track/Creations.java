@@ -102,7 +102,7 @@ final class Creations extends MethodVisitor {
     public void visitTypeInsn(int opcode, String name) {
         boolean creates = opcode == Opcodes.NEW;
         if (creates) {
-            construction.created();
+            construction.recordNew();
             staysOnStack.push(false);
         }
         super.visitTypeInsn(opcode, creates ? twin(name) : name);
@@ -150,7 +150,7 @@ final class Creations extends MethodVisitor {
             super.visitMethodInsn(opcode, NEW_COLLECTIONS, name, descriptor, false);
             return;
         }
-        boolean ofCreated = name.equals("<init>") && !construction.isOwn();
+        boolean ofCreated = name.equals("<init>") && !construction.recordConstructorCall();
         super.visitMethodInsn(opcode, ofCreated ? twin(owner) : owner, name, descriptor, isInterface);
         boolean isOnStack = ofCreated && !staysOnStack.isEmpty() && staysOnStack.pop();
         if (isOnStack && mayNotFit(owner)) {

@@ -177,14 +177,14 @@ final class DirtyChecks extends Operands {
     @Override
     public void visitTypeInsn(int opcode, String created) {
         if (opcode == Opcodes.NEW) {
-            construction.created();
+            construction.recordNew();
         }
         super.visitTypeInsn(opcode, created);
     }
 
     @Override
     public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-        boolean initializesThis = name.equals("<init>") && construction.isOwn();
+        boolean initializesThis = name.equals("<init>") && construction.recordConstructorCall();
         super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
         if (initializesThis && owner.equals("java/lang/Object")) {
             hideSelf();

@@ -250,12 +250,10 @@ abstract class Operands extends MethodVisitor {
 
     /** Updates the simulated stack for a call: pops the arguments and pushes the result. */
     final void called(String descriptor, boolean onObject) {
-        int sizes = Type.getArgumentsAndReturnSizes(descriptor);
-        // The sizes are packed: the argument slots plus 1 for a receiver, then two bits for the result.
-        int taken = (sizes >> 2) - (onObject ? 0 : 1);
+        int taken = StackEffects.argumentSlots(descriptor) + (onObject ? 1 : 0);
         escape(taken);
         pop(taken);
-        pushOther(sizes & 3);
+        pushOther(StackEffects.resultSlots(descriptor));
     }
 
     @Override

@@ -25,8 +25,8 @@ final class Scan extends ClassVisitor {
      * @param line its first line; negative if it is not known
      * @param locals how many locals its code has
      * @param checkpointed whether scopes are opened for it
-     * @param writesArrays as in {@link Barriers#writesArrays}
-     * @param letsArraysOut as in {@link Barriers#letsArraysOut}
+     * @param writesArrays as in {@link BarrierEmitter#writesArrays}
+     * @param letsArraysOut as in {@link BarrierEmitter#letsArraysOut}
      */
     record Found(int line, int locals, boolean checkpointed, boolean writesArrays, boolean letsArraysOut) {}
 
@@ -62,7 +62,8 @@ final class Scan extends ClassVisitor {
                 nest,
                 escapes,
                 open,
-                new Barriers.Body(type.version(), access, name, descriptor, -1, 0, opens));
+                new Barriers.Body(
+                        type.version(), access, name, descriptor, Barriers.Body.NO_LOG, /* locals= */ 0, opens));
         return new MethodVisitor(api, barriers) {
             private int line = -1;
 
@@ -74,10 +75,11 @@ final class Scan extends ClassVisitor {
 
             @Override
             public void visitMaxs(int maxStack, int maxLocals) {
-                if (barriers.written() > 0) {
+                BarrierEmitter emitted = barriers.emitted();
+                if (emitted.hasBarriers()) {
                     methods.put(
                             name + descriptor,
-                            new Found(line, maxLocals, opens, barriers.writesArrays(), barriers.letsArraysOut()));
+                            new Found(line, maxLocals, opens, emitted.writesArrays(), emitted.letsArraysOut()));
                 }
             }
         };

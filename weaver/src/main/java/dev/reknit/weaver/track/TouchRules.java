@@ -17,20 +17,20 @@ import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which operands of a call may be changed by code without barriers, and therefore need a {@code TouchLog}
- * barrier before the call.
+ * Decides which operands of a call must be <i>touched</i>: reported to the runtime's {@code TouchLog} before the call,
+ * because code without barriers may change them. The choice depends on the class that the call names:
+ *
+ * <ul>
+ *   <li>A harmless class, or a comparing method of any class, needs no barriers.
+ *   <li>For the JDK, {@link JdkTouchRules} chooses by the method and the argument types.
+ *   <li>A collection library may write to each argument.
+ *   <li>Code of this nest that cannot be overridden has barriers of its own.
+ *   <li>For any other class, the runtime mostly decides whether the callee has barriers.
+ * </ul>
+ *
+ * <p>Immutable operands never get a barrier. A call that starts or awaits other threads gets a special one.
  */
 final class TouchRules {
-    // To "touch" an object is to report it to the runtime before code without barriers may change it. The method "of"
-    // chooses by the class that a call names:
-    // - A harmless class or a comparing method: no barriers.
-    // - The JDK: by the method and the argument types (chooseForJdk).
-    // - A collection library: each argument may be written.
-    // - Any other class, unless the callee is known to have barriers: mostly left to the runtime
-    //   (chooseForApplication).
-    //
-    // It then drops the barriers of immutable operands, and marks the calls that start or await other threads.
-
     private static final String ATOMIC = "Ldev/reknit/Atomic;";
 
     /** Prefixes of classes that change none of their arguments: loggers, checks, language runtimes, and Reknit. */
@@ -45,10 +45,6 @@ final class TouchRules {
 
     /** The methods of the {@code HARMLESS} classes that nevertheless write to an argument. */
     private static final List<String> NOT_HARMLESS = words("appendReplacement appendTail formatTo");
-
-    /** Descriptor prefixes of the types that write to an underlying object; see {@link #isCursor}. */
-    private static final List<String> CURSORS =
-            words("Ljava/util/Iterator; Ljava/util/ListIterator; Ljava/util/PrimitiveIterator Ljava/util/Formatter;");
 
     /** Like {@code HARMLESS}, but whole names rather than prefixes. */
     private static final List<String> HARMLESS_CLASSES =
@@ -65,58 +61,6 @@ final class TouchRules {
 
     /** Methods of any class that only read. */
     private static final List<String> COMPARING = words("equals hashCode toString compareTo getClass");
-
-    /** Methods of the JDK's mutable classes that neither write nor return a writable view. */
-    private static final Set<String> READING = Set.copyOf(words("""
-            get getOrDefault getFirst getLast getKey getValue getTime getInt getLong getShort getChar getFloat getDouble
-            size isEmpty contains containsKey containsValue containsAll indexOf lastIndexOf peek peekFirst peekLast
-            element first last firstKey lastKey firstEntry lastEntry floor ceiling higher lower floorKey ceilingKey
-            higherKey lowerKey floorEntry ceilingEntry higherEntry lowerEntry stream parallelStream spliterator forEach
-            toArray clone length charAt substring intValue longValue doubleValue sum before after toInstant cardinality
-            nextSetBit position limit capacity remaining hasRemaining flip rewind order slice duplicate
-            """));
-
-    /** Endings of the names of the collection types in {@code java.util} and below. */
-    private static final List<String> COLLECTIONS =
-            words("Collection List Set Map Queue Deque Vector Stack Hashtable Properties Entry KeySetView");
-
-    /** Methods of collections that return a view which writes to the collection. */
-    private static final List<String> VIEWS = words("""
-            keySet values entrySet subList navigableKeySet descendingKeySet descendingMap descendingSet headMap tailMap
-            subMap headSet tailSet subSet reversed sequencedKeySet sequencedValues sequencedEntrySet
-            """);
-
-    /** Prefixes of the other mutable types that can be state. */
-    private static final List<String> MUTABLE = words("""
-            java/util/concurrent/atomic/ java/util/Date java/util/Random java/util/random/ java/lang/StringBu
-            java/lang/Appendable java/util/Calendar java/util/GregorianCalendar
-            """);
-
-    /** Name prefixes of types that pass their elements to functions without changing those elements. */
-    private static final List<String> PIPES = words("""
-            java/util/stream/ java/util/Optional java/util/Iterator java/util/ListIterator
-            java/util/concurrent/CompletableFuture
-            """);
-
-    /** The function types that get {@link Barrier#CALLBACK}. */
-    private static final List<String> CALLBACKS = words("""
-            java/util/function/Consumer java/util/function/BiConsumer java/util/function/Function
-            java/util/function/BiFunction java/util/function/UnaryOperator java/util/function/BinaryOperator
-            java/util/function/Predicate java/util/function/ToIntFunction java/util/function/ToLongFunction
-            java/util/function/ToDoubleFunction
-            """);
-
-    /** Methods of {@code Collections}, {@code Arrays} and queues that write to their first argument, or wrap it. */
-    private static final List<String> FILLING = words("""
-            sort parallelSort shuffle reverse swap rotate fill copy addAll replaceAll setAll drainTo asLifoQueue
-            """);
-
-    /** Prefixes of the types, besides futures and executors, by which code runs or awaits tasks. */
-    private static final List<String> TASKS = words("""
-            java/lang/Thread$Builder java/util/concurrent/Completion java/util/concurrent/ForkJoin
-            java/util/concurrent/FutureTask java/util/concurrent/CountDownLatch java/util/concurrent/StructuredTaskScope
-            java/util/concurrent/Semaphore java/util/concurrent/CyclicBarrier java/util/concurrent/Phaser
-            """);
 
     private final ClassModel type;
     private final TrackedNest nest;
@@ -158,7 +102,8 @@ final class TouchRules {
         this.enabled = !nest.saved().isEmpty() || hasAtomicMethod();
     }
 
-    private static List<String> words(String text) {
+    /** Splits a list of names at spaces and line breaks. */
+    static List<String> words(String text) {
         return List.of(text.replace('\n', ' ').trim().split(" ", -1));
     }
 
@@ -185,71 +130,76 @@ final class TouchRules {
         return enabled;
     }
 
+    /** Whether a method returns a view that writes to its receiver. */
+    boolean returnsView(String owner, String name) {
+        return enabled && JdkTouchRules.returnsView(owner, name);
+    }
+
+    /** Returns whether a field's type is a JDK type that writes to an underlying object which it does not expose. */
+    boolean isCursor(String descriptor) {
+        return enabled && JdkTouchRules.isCursor(descriptor);
+    }
+
     /**
      * Returns the barriers of a call: the receiver's first, then one for each argument. Returns null if the call needs
      * no barriers.
      */
     Barrier @Nullable [] of(int opcode, String owner, String name, String descriptor) {
-        if (!enabled
-                || COMPARING.contains(name)
-                || (InjectedFields.startsWithAny(owner, HARMLESS) && !NOT_HARMLESS.contains(name))
-                || HARMLESS_CLASSES.contains(owner)) {
+        if (!enabled || isHarmless(owner, name)) {
             return null;
         }
         Type[] arguments = Type.getArgumentTypes(descriptor);
         Barrier[] barriers = new Barrier[arguments.length + 1];
         Arrays.fill(barriers, Barrier.NONE);
         if (owner.startsWith("java/") || owner.equals("sun/misc/Unsafe")) {
-            chooseForJdk(opcode, owner, name, arguments, barriers);
+            JdkTouchRules.choose(opcode, owner, name, arguments, barriers);
         } else if (InjectedFields.startsWithAny(owner, COLLECTION_LIBRARIES)) {
             Arrays.fill(barriers, Barrier.WRITING);
             barriers[0] = Barrier.CALLING;
         } else if (!escapes.isLogged(opcode, owner, name, descriptor)) {
             chooseForApplication(owner, name, descriptor, barriers);
         }
-        // A constructor has no receiver yet. A static call needs a barrier only if its class has static state.
-        if (name.equals("<init>")
-                || (opcode == Opcodes.INVOKESTATIC && !(barriers[0] == Barrier.CALLING && hasStaticState(owner)))) {
-            barriers[0] = Barrier.NONE;
-        }
-        Barrier threadBarrier = threadBarrier(owner, name);
-        if (threadBarrier != Barrier.NONE) {
-            barriers[0] = threadBarrier;
-        }
-        boolean any = barriers[0] != Barrier.NONE;
+        barriers[0] = receiverBarrier(opcode, owner, name, barriers[0]);
         for (int i = 0; i < arguments.length; i++) {
-            if (arguments[i].getSort() < Type.ARRAY || Escapes.isValue(arguments[i])) {
+            boolean isPrimitive = arguments[i].getSort() < Type.ARRAY;
+            if (isPrimitive || Escapes.isValue(arguments[i])) {
                 barriers[i + 1] = Barrier.NONE;
             }
-            any |= barriers[i + 1] != Barrier.NONE;
         }
-        return any ? barriers : null;
+        return hasAny(barriers) ? barriers : null;
     }
 
-    /** Returns the barrier of a call that starts or awaits work on another thread; {@code NONE} for any other call. */
-    private static Barrier threadBarrier(String owner, String name) {
-        boolean isTask = owner.equals("java/lang/Thread")
-                || owner.endsWith("Future")
-                || InjectedFields.startsWithAny(owner, TASKS)
-                || (owner.startsWith("java/") && owner.endsWith("BlockingQueue"));
-        if (!isTask && !owner.endsWith("Executor") && !owner.endsWith("ExecutorService")) {
-            return owner.startsWith("java/util/") && name.startsWith("parallel") ? Barrier.PARALLEL : Barrier.NONE;
+    /** Returns whether any operand has a barrier. */
+    static boolean hasAny(Barrier[] barriers) {
+        for (Barrier each : barriers) {
+            if (each != Barrier.NONE) {
+                return true;
+            }
         }
-        return switch (name) {
-            case "execute", "submit", "schedule", "start", "startVirtualThread", "fork" -> Barrier.FORKING;
-            case "get",
-                    "join",
-                    "await",
-                    "awaitTermination",
-                    "close",
-                    "acquire",
-                    "tryAcquire",
-                    "take",
-                    "poll",
-                    "arriveAndAwaitAdvance" -> Barrier.JOINING;
-            case "invoke", "invokeAll", "invokeAny" -> Barrier.PARALLEL;
-            default -> name.endsWith("Async") ? Barrier.FORKING : Barrier.NONE;
-        };
+        return false;
+    }
+
+    private static boolean isHarmless(String owner, String name) {
+        return COMPARING.contains(name)
+                || (InjectedFields.startsWithAny(owner, HARMLESS) && !NOT_HARMLESS.contains(name))
+                || HARMLESS_CLASSES.contains(owner);
+    }
+
+    /** Corrects the barrier chosen for the receiver, if the call has no receiver or involves other threads. */
+    private Barrier receiverBarrier(int opcode, String owner, String name, Barrier chosen) {
+        boolean isNeeded;
+        if (name.equals("<init>")) {
+            isNeeded = false; // The receiver does not exist yet.
+        } else if (opcode == Opcodes.INVOKESTATIC) {
+            isNeeded = chosen == Barrier.CALLING && hasStaticState(owner);
+        } else {
+            isNeeded = true;
+        }
+        Barrier threadBarrier = JdkTouchRules.threadBarrier(owner, name);
+        if (threadBarrier != Barrier.NONE) {
+            return threadBarrier;
+        }
+        return isNeeded ? chosen : Barrier.NONE;
     }
 
     private boolean hasStaticState(String owner) {
@@ -261,80 +211,26 @@ final class TouchRules {
             return false;
         }
         for (FieldModel each : callee.fields()) {
-            Type of = Type.getType(each.descriptor());
-            if ((each.access() & (Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC)) == Opcodes.ACC_STATIC
-                    && of.getSort() >= Type.ARRAY
-                    && !Escapes.isValue(of)
-                    && !each.descriptor().endsWith("Logger;")) {
+            if (isStaticState(each)) {
                 return true;
             }
         }
         return false;
     }
 
-    /** Whether a method returns a view that writes to its receiver. */
-    boolean returnsView(String owner, String name) {
-        return enabled && VIEWS.contains(name) && isCollection(owner);
-    }
-
-    /** Returns whether a field's type is a JDK type that writes to an underlying object which it does not expose. */
-    boolean isCursor(String descriptor) {
-        return enabled && InjectedFields.startsWithAny(descriptor, CURSORS);
-    }
-
-    private static void chooseForJdk(int opcode, String owner, String name, Type[] arguments, Barrier[] barriers) {
-        boolean isContainer = isCollection(owner) || isMutable(owner);
-        if (isFieldAccess(owner)) {
-            // Reflection or a handle writes to the object that is its first argument.
-            if (arguments.length > 0 && (!name.startsWith("get") || name.startsWith("getAnd"))) {
-                barriers[1] = Barrier.WRITING;
-            }
-        } else if (name.startsWith("invoke")
-                || name.equals("bindTo")
-                || owner.endsWith("ThreadLocal")
-                || owner.startsWith("java/lang/ScopedValue")) {
-            // The arguments go to unknown code, or are stored where any code can get them.
-            Arrays.fill(barriers, 1, barriers.length, Barrier.ESCAPING);
-        } else if (opcode == Opcodes.INVOKEINTERFACE && !isContainer && !InjectedFields.startsWithAny(owner, PIPES)) {
-            // Any class may implement the JDK's interface.
-            Arrays.fill(barriers, Barrier.PASSING);
-            barriers[0] = Barrier.CALLING;
-        } else {
-            barriers[0] = isContainer && !READING.contains(name) ? Barrier.WRITING : Barrier.NONE;
-            boolean isStatic = opcode == Opcodes.INVOKESTATIC;
-            boolean fills = FILLING.contains(name) && (isStatic || name.equals("drainTo"));
-            for (int i = 0; i < arguments.length; i++) {
-                String argument = arguments[i].getInternalName();
-                if ((i == 0 && fills) || (isMutable(argument) && !argument.equals("java/util/Date"))) {
-                    barriers[i + 1] = Barrier.WRITING;
-                } else if (isContainer || InjectedFields.startsWithAny(owner, PIPES)) {
-                    barriers[i + 1] = functionBarrier(owner, argument);
-                }
-            }
-        }
-    }
-
-    /** Returns the barrier for an argument of a JDK method if the argument is a function that the JDK calls. */
-    private static Barrier functionBarrier(String owner, String argument) {
-        if (CALLBACKS.contains(argument)) {
-            return Barrier.CALLBACK;
-        }
-        if (owner.equals("java/util/stream/Collectors") && argument.equals("java/util/function/Supplier")) {
-            return Barrier.SUPPLYING;
-        }
-        return argument.startsWith("java/util/function/") || argument.equals("java/lang/Runnable")
-                ? Barrier.CALLING
-                : Barrier.NONE;
+    /** Returns whether a field is static, is declared in the source, and may hold a mutable object but no logger. */
+    private static boolean isStaticState(FieldModel field) {
+        Type of = Type.getType(field.descriptor());
+        return (field.access() & (Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC)) == Opcodes.ACC_STATIC
+                && of.getSort() >= Type.ARRAY
+                && !Escapes.isValue(of)
+                && !field.descriptor().endsWith("Logger;");
     }
 
     private void chooseForApplication(String owner, String name, String descriptor, Barrier[] barriers) {
         ClassModel callee = owner.equals(type.name()) ? type : index.find(owner).orElse(null);
-        // The constructor and the accessors of a record are taken to change nothing.
-        if (callee != null
-                && "java/lang/Record".equals(callee.superName())
-                && (name.equals("<init>")
-                        || (barriers.length == 1 && callee.field(name).isPresent()))) {
-            return;
+        if (callee != null && isRecordConstructorOrAccessor(callee, name, barriers.length - 1)) {
+            return; // These are taken to change nothing.
         }
         if (callee != null && isForeignDefault(callee, name, descriptor)) {
             Arrays.fill(barriers, Barrier.ESCAPING);
@@ -342,6 +238,12 @@ final class TouchRules {
             Arrays.fill(barriers, Barrier.PASSING);
             barriers[0] = owner.equals(type.name()) || nest.marks(owner) ? Barrier.NONE : Barrier.CALLING;
         }
+    }
+
+    private static boolean isRecordConstructorOrAccessor(ClassModel callee, String name, int argumentCount) {
+        return "java/lang/Record".equals(callee.superName())
+                && (name.equals("<init>")
+                        || (argumentCount == 0 && callee.field(name).isPresent()));
     }
 
     /**
@@ -374,26 +276,5 @@ final class TouchRules {
 
     private static String host(ClassModel member) {
         return Objects.requireNonNullElse(member.nest().host(), member.name());
-    }
-
-    private static boolean isFieldAccess(String owner) {
-        return owner.equals("java/lang/reflect/Field")
-                || owner.equals("java/lang/invoke/VarHandle")
-                || owner.equals("sun/misc/Unsafe")
-                || owner.endsWith("FieldUpdater");
-    }
-
-    private static boolean isCollection(String name) {
-        for (String each : COLLECTIONS) {
-            if (name.endsWith(each)) {
-                return name.startsWith("java/util/");
-            }
-        }
-        return name.equals("java/lang/Iterable");
-    }
-
-    /** Whether a type is one of the JDK's mutable ones, other than a collection. */
-    static boolean isMutable(String name) {
-        return InjectedFields.startsWithAny(name, MUTABLE) || (name.startsWith("java/nio/") && name.endsWith("Buffer"));
     }
 }

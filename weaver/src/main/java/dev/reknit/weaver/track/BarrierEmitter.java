@@ -1,0 +1,202 @@
+package dev.reknit.weaver.track;
+
+import dev.reknit.weaver.track.TouchRules.Barrier;
+import net.bytebuddy.jar.asm.MethodVisitor;
+import net.bytebuddy.jar.asm.Opcodes;
+import net.bytebuddy.jar.asm.Type;
+
+/**
+ * Generates the barriers that {@link Barriers} chooses for one method, and records which kinds it has generated. A
+ * barrier passes copies of operands to the runtime, and so leaves the operand stack as it was, unless noted otherwise.
+ * No barrier contains a branch, so none needs a stack map frame.
+ */
+final class BarrierEmitter {
+    /** The additional operand stack slots that a barrier needs: for an array, an index and the undo log. */
+    static final int EXTRA_STACK = 3;
+
+    private static final String OBJECT = "Ljava/lang/Object;";
+
+    private final MethodVisitor code;
+    private final int log;
+    private final int firstFreeLocal;
+
+    private int localsNeeded;
+    private boolean hasBarriers;
+    private boolean writesArrays;
+    private boolean letsArraysOut;
+
+    /**
+     * Creates an emitter.
+     *
+     * @param log the local variable that holds the undo log; negative if each barrier looks it up
+     */
+    BarrierEmitter(MethodVisitor code, int log, int firstFreeLocal) {
+        this.code = code;
+        this.log = log;
+        this.firstFreeLocal = firstFreeLocal;
+    }
+
+    /** Returns whether any barrier was generated, other than by {@link #afterUntrackedCreation}. */
+    boolean hasBarriers() {
+        return hasBarriers;
+    }
+
+    /**
+     * Returns whether the code writes elements of arrays that it has not created, or passes such arrays to code that
+     * may.
+     */
+    boolean writesArrays() {
+        return writesArrays;
+    }
+
+    /** Returns whether the code passes arrays that it has not created to code without barriers. */
+    boolean letsArraysOut() {
+        return letsArraysOut;
+    }
+
+    /** Returns the number of local variables that the barriers need, including those of the method if they add any. */
+    int localsNeeded() {
+        return localsNeeded;
+    }
+
+    /** Has the parameter in a local variable copied if it is known to be state. */
+    void reportParameter(int local) {
+        code.visitVarInsn(Opcodes.ALOAD, local);
+        call(Names.LOG, "meet", OBJECT);
+    }
+
+    // ---- fields
+
+    /** Calls the method that {@link Members} adds to the declaring class, which logs the fields of the target. */
+    void beforeLoggedWrite(String accessibleOwner, String declaring, int valueSlots) {
+        copyTargetToTop(valueSlots);
+        call(accessibleOwner, Names.TOUCH, "L" + declaring + ";");
+    }
+
+    void beforeUnloggedWrite(int valueSlots) {
+        copyTargetToTop(valueSlots);
+        call(Names.OPEN_FIELDS, "writing", OBJECT);
+    }
+
+    void beforeWriteOutsideNest(int valueSlots) {
+        copyTargetToTop(valueSlots);
+        new TouchBarriers(code, log).writing();
+        hasBarriers = true;
+    }
+
+    /** Turns the stack {@code target, value} into {@code target, value, target}. */
+    private void copyTargetToTop(int valueSlots) {
+        if (valueSlots == 1) {
+            code.visitInsn(Opcodes.DUP2);
+            code.visitInsn(Opcodes.POP);
+        } else {
+            code.visitInsn(Opcodes.DUP2_X1);
+            code.visitInsn(Opcodes.POP2);
+            code.visitInsn(Opcodes.DUP_X2);
+        }
+    }
+
+    /** Has the value that was read copied if it is untracked. */
+    void afterLoggedRead() {
+        code.visitInsn(Opcodes.DUP);
+        call(Names.LOG, "reach", OBJECT);
+    }
+
+    /** Leaves a copy of the target on the stack, which {@link #afterUnloggedRead} consumes. */
+    void beforeUnloggedRead() {
+        code.visitInsn(Opcodes.DUP);
+    }
+
+    /** Reports the target and the value that was read from it. */
+    void afterUnloggedRead() {
+        code.visitInsn(Opcodes.DUP_X1);
+        call(Names.OPEN_FIELDS, "reading", OBJECT + OBJECT);
+    }
+
+    void beforeCursorRead() {
+        new TouchBarriers(code, log).usingCursor();
+        hasBarriers = true;
+    }
+
+    // ---- arrays
+
+    /** Logs an element. The stack {@code array, index, value} first gets copies of the array and the index on top. */
+    void beforeElementWrite(int valueSlots) {
+        if (valueSlots == 1) {
+            code.visitInsn(Opcodes.DUP_X2);
+            code.visitInsn(Opcodes.POP);
+            code.visitInsn(Opcodes.DUP2_X1);
+        } else {
+            code.visitInsn(Opcodes.DUP2_X2);
+            code.visitInsn(Opcodes.POP2);
+            code.visitInsn(Opcodes.DUP2_X2);
+        }
+        call(Names.ARRAYS, "write", OBJECT + "I");
+    }
+
+    /** Has the element that was read copied if it is untracked. */
+    void afterElementRead() {
+        code.visitInsn(Opcodes.DUP);
+        call(Names.LOG, "reachElement", OBJECT);
+    }
+
+    /** Replaces a call of {@code System.arraycopy} by the runtime's logging version, and so consumes the arguments. */
+    void loggingArraycopy() {
+        call(Names.ARRAYS, "arraycopy", OBJECT + "I" + OBJECT + "II");
+    }
+
+    /** Saves the whole array on top of the stack, because code without barriers may write to it. */
+    void saveEscapingArray() {
+        code.visitInsn(Opcodes.DUP);
+        call(Names.ARRAYS, "all", OBJECT);
+        letsArraysOut = true;
+    }
+
+    /**
+     * Saves the argument at index {@code first} and the arrays after it. To bring each to the top of the stack, the
+     * later arguments are spilled to locals, and then reloaded.
+     */
+    void saveEscapingArguments(Type[] arguments, int first) {
+        int spillLocal = firstFreeLocal;
+        for (int i = arguments.length - 1; i >= first; i--) {
+            if (i == first || arguments[i].getSort() == Type.ARRAY) {
+                saveEscapingArray();
+            }
+            if (i > first) {
+                code.visitVarInsn(arguments[i].getOpcode(Opcodes.ISTORE), spillLocal);
+                spillLocal += arguments[i].getSize();
+            }
+        }
+        localsNeeded = Math.max(localsNeeded, spillLocal);
+        for (int i = first + 1; i < arguments.length; i++) {
+            spillLocal -= arguments[i].getSize();
+            code.visitVarInsn(arguments[i].getOpcode(Opcodes.ILOAD), spillLocal);
+        }
+    }
+
+    // ---- calls
+
+    /** Generates the barriers of a call's receiver and arguments, as {@link TouchRules#of} lists them. */
+    void beforeCall(int opcode, String owner, String name, String descriptor, Barrier[] barriers) {
+        int locals = new TouchBarriers(code, log).before(opcode, owner, name, descriptor, barriers, firstFreeLocal);
+        localsNeeded = Math.max(localsNeeded, locals);
+        hasBarriers = true;
+    }
+
+    /** Reports the untracked object on top of the stack as new. */
+    void afterUntrackedCreation() {
+        new TouchBarriers(code, log).created();
+    }
+
+    /** Emits a call of a static barrier method, and passes the undo log as the last argument if a local has it. */
+    private void call(String owner, String name, String parameters) {
+        boolean hasLogLocal = log >= 0;
+        if (hasLogLocal) {
+            code.visitVarInsn(Opcodes.ALOAD, log);
+        }
+        String descriptor = "(" + parameters + (hasLogLocal ? Names.LOG_DESCRIPTOR : "") + ")V";
+        code.visitMethodInsn(Opcodes.INVOKESTATIC, owner, name, descriptor, false);
+        hasBarriers = true;
+        writesArrays |= owner.equals(Names.ARRAYS);
+    }
+}
