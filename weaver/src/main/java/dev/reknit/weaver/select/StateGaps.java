@@ -94,7 +94,7 @@ final class StateGaps {
      */
     private boolean changesState() {
         return statePolicy.source() == Applied.Source.CLASS
-                ? writes.areIn(classPlan.type().name(), methodPlan.method())
+                ? writes.changesState(classPlan.type().name(), methodPlan.method())
                 : statePolicy.guard() != PolicyAnnotation.CHECKPOINTED
                         || !statePolicy.values().flag("readOnly");
     }
@@ -168,7 +168,7 @@ final class StateGaps {
     /** A fallback is not journaled like an alternate, because it must still answer when the store has failed. */
     private void checkFallback(String name) {
         for (Located each : subject.hierarchy().methods(name)) {
-            if (writes.areIn(each.owner(), each.method())) {
+            if (writes.changesState(each.owner(), each.method())) {
                 problems.warning(
                         WeaveCode.WRITE_NOT_COVERED,
                         subject,
@@ -186,7 +186,7 @@ final class StateGaps {
                 continue;
             }
             String gap = describeGap(alternate);
-            if (!gap.isEmpty() && writes.areIn(each.owner(), alternate)) {
+            if (!gap.isEmpty() && writes.changesState(each.owner(), alternate)) {
                 problems.warning(WeaveCode.WRITE_NOT_COVERED, subject, gap);
             } else if (commitsByItself(alternate) && rejectsResults()) {
                 problems.warning(

@@ -6,6 +6,7 @@ import dev.reknit.weaver.check.MemberAccesses.Access;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.CodeUses.Use;
+import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.RawClassFile;
 import java.util.HashMap;
@@ -17,22 +18,33 @@ import java.util.regex.Pattern;
 
 /**
  * Finds evidence that a method changes its object's state: it assigns a saved field, or calls a mutator of the JDK's
- * collections or atomics on an object that it reaches through one. The search follows calls and lambdas, but not into a
- * method with a state annotation. It misses array elements and objects in local variables, so it serves only for
- * warnings. Not thread-safe.
+ * collections or atomics on an object that it reaches through saved fields.
+ *
+ * <p>The search reads a method as a list of {@linkplain Access accesses}, which are its field instructions and calls.
+ * Each knows the origin of its receiver, so {@code this.orders.add(x)} forms a <i>chain</i>: the call {@code add}, the
+ * field {@code orders}, and {@code this}. An access is <i>on state</i> if its chain starts at {@code this}, and leads
+ * only through saved fields and getters. Calls and lambdas on state are searched in turn, except for methods that have
+ * a state annotation ({@link #isAnnotated}).
+ *
+ * <p>The search misses array elements and objects in local variables, so it serves only for warnings. Not thread-safe.
  */
 public final class StateWrites {
     private static final Pattern MUTATOR = Pattern.compile("(add|put|remove|retain|replace|clear|set|offer|poll|push"
             + "|pop|merge|compute|sort|increment|decrement|accumulate|update|getAnd|compareAnd)([A-Z].*)?");
 
+    /** The origin of local variable 0, which is {@code this}, or the first argument of a static method. */
+    private static final Integer FIRST_LOCAL = 0;
+
     private final ClassIndex index;
-    private final Map<String, Map<String, List<Access>>> classes = new HashMap<>();
+
+    /** A cache of the accesses of each method: by class, and then by method name and descriptor. */
+    private final Map<String, Map<String, List<Access>>> accessesByClass = new HashMap<>();
 
     public StateWrites(ClassIndex index) {
         this.index = index;
     }
 
-    /** Returns whether a method has a state annotation of its own, as opposed to that of its class. */
+    /** Returns whether a method itself, and not just its class, is journaled, atomic or checkpointed. */
     public static boolean isAnnotated(MethodModel method) {
         return method.annotation(JournaledCheck.ANNOTATION).isPresent()
                 || method.annotation(AtomicCheck.ANNOTATION).isPresent()
@@ -40,63 +52,95 @@ public final class StateWrites {
     }
 
     /** Returns whether a method of a class is known to change its receiver or, if it is static, its first argument. */
-    public boolean areIn(String owner, MethodModel method) {
-        return areIn(new Use(false, owner, method.name(), method.descriptor()), new HashSet<>());
+    public boolean changesState(String owner, MethodModel method) {
+        return changesReceiver(
+                new Use(/* isField= */ false, owner, method.name(), method.descriptor()), new HashSet<>());
     }
 
-    private boolean areIn(Use called, Set<Use> seen) {
-        if (RawClassFile.isPlatform(called.owner())) {
-            return called.owner().startsWith("java/util/")
-                    && MUTATOR.matcher(called.name()).matches();
+    /** Searches a method, unless it is in {@code searched}; that set ends recursion. */
+    private boolean changesReceiver(Use method, Set<Use> searched) {
+        if (RawClassFile.isPlatform(method.owner())) {
+            return method.owner().startsWith("java/util/")
+                    && MUTATOR.matcher(method.name()).matches();
         }
-        return seen.add(called)
-                && accesses(called).stream()
-                        .filter(each -> isOfState(each, new HashSet<>()))
-                        .anyMatch(each -> each.use.isField() ? each.isWrite() : areIn(each.use, seen));
+        if (!searched.add(method)) {
+            return false;
+        }
+        for (Access each : accessesOf(method)) {
+            if (isOnState(each, new HashSet<>()) && writes(each, searched)) {
+                return true;
+            }
+        }
+        return false;
     }
 
-    /** Returns the accesses of a method; none if it has a state annotation. */
-    private List<Access> accesses(Use called) {
-        for (ClassModel type : superclasses(called)) {
-            MethodModel method = type.method(called.name(), called.descriptor()).orElse(null);
-            if (method != null) {
-                return isAnnotated(method)
-                        ? List.of()
-                        : classes.computeIfAbsent(type.name(), name -> MemberAccesses.of(name, index))
-                                .getOrDefault(called.member(), List.of());
+    private boolean writes(Access access, Set<Use> searched) {
+        return access.use.isField() ? access.isWrite() : changesReceiver(access.use, searched);
+    }
+
+    /**
+     * Follows the chain of an access back to its start.
+     *
+     * @param examinedGetters the methods that {@link #yieldsPartOfReceiver} has begun to examine, which ends recursion
+     */
+    private boolean isOnState(Access access, Set<Use> examinedGetters) {
+        if (access.use.isField() && !isSavedField(access.use)) {
+            return false;
+        }
+        if (access.origin instanceof Access previous) {
+            return isOnState(previous, examinedGetters) && yieldsPartOfReceiver(previous.use, examinedGetters);
+        }
+        return FIRST_LOCAL.equals(access.origin);
+    }
+
+    /**
+     * Returns whether a member yields a part of its receiver, rather than a copy or a builder. A field does, and JDK
+     * methods are assumed to. Any other method is judged by its last access, which is taken to be its result.
+     */
+    private boolean yieldsPartOfReceiver(Use member, Set<Use> examinedGetters) {
+        if (member.isField() || RawClassFile.isPlatform(member.owner())) {
+            return true;
+        }
+        if (!examinedGetters.add(member)) {
+            return true;
+        }
+        List<Access> body = accessesOf(member);
+        if (body.isEmpty()) {
+            return false;
+        }
+        Access last = body.get(body.size() - 1);
+        return isOnState(last, examinedGetters) && yieldsPartOfReceiver(last.use, examinedGetters);
+    }
+
+    /** Returns whether the nearest declaration of a field is part of the state. */
+    private boolean isSavedField(Use field) {
+        for (ClassModel type : ownerAndSuperclasses(field)) {
+            FieldModel declared = type.field(field.name()).orElse(null);
+            if (declared != null) {
+                return State.has(declared);
+            }
+        }
+        return false;
+    }
+
+    /** Returns the accesses of the nearest declaration of a method; none if that has a state annotation. */
+    private List<Access> accessesOf(Use method) {
+        for (ClassModel type : ownerAndSuperclasses(method)) {
+            MethodModel declared =
+                    type.method(method.name(), method.descriptor()).orElse(null);
+            if (declared != null) {
+                return isAnnotated(declared) ? List.of() : accessesIn(type).getOrDefault(method.member(), List.of());
             }
         }
         return List.of();
     }
 
-    /** Returns whether an access starts from the first local variable, and leads through saved fields only. */
-    private boolean isOfState(Access access, Set<Use> getters) {
-        boolean isSaved = !access.use.isField()
-                || superclasses(access.use).stream()
-                        .flatMap(each -> each.field(access.use.name()).stream())
-                        .limit(1)
-                        .anyMatch(State::has);
-        return isSaved
-                && (access.origin instanceof Access before
-                        ? isOfState(before, getters) && yieldsPart(before.use, getters)
-                        : Integer.valueOf(0).equals(access.origin));
+    private Map<String, List<Access>> accessesIn(ClassModel type) {
+        return accessesByClass.computeIfAbsent(type.name(), name -> MemberAccesses.of(name, index));
     }
 
-    /** Returns whether a member yields a part of its receiver, not a copy or builder. JDK methods are assumed to. */
-    private boolean yieldsPart(Use member, Set<Use> getters) {
-        if (member.isField() || RawClassFile.isPlatform(member.owner()) || !getters.add(member)) {
-            return true;
-        }
-        List<Access> body = accesses(member);
-        if (body.isEmpty()) {
-            return false;
-        }
-        Access last = body.get(body.size() - 1);
-        return isOfState(last, getters) && yieldsPart(last.use, getters);
-    }
-
-    private List<ClassModel> superclasses(Use use) {
-        return index.find(use.owner())
+    private List<ClassModel> ownerAndSuperclasses(Use member) {
+        return index.find(member.owner())
                 .map(each -> new Hierarchy(each, index).classes())
                 .orElse(List.of());
     }
