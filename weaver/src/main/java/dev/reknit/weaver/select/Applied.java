@@ -1,5 +1,6 @@
 package dev.reknit.weaver.select;
 
+import dev.reknit.weaver.check.Problem;
 import dev.reknit.weaver.model.AnnotationValues;
 import dev.reknit.weaver.model.MethodModel;
 import java.util.Map;
@@ -59,5 +60,10 @@ public record Applied(
      */
     public boolean isFromRules() {
         return rule != null || !fromRules.isEmpty();
+    }
+
+    /** Returns a problem of this policy so that it names the rule which added the policy, if a rule did. */
+    Problem withRule(Problem problem) {
+        return rule == null ? problem : problem.by(rule);
     }
 }

@@ -35,10 +35,11 @@ public record MethodPlan(
      */
     boolean forbidsRepeats() {
         Applied declared = applied(PolicyAnnotation.IDEMPOTENT);
-        return declared != null
-                && declared.source() == Applied.Source.METHOD
-                && // A value of the wrong type keeps the method in the plan, where it is reported.
-                !Boolean.TRUE.equals(declared.values().written().values().getOrDefault("value", true));
+        if (declared == null || declared.source() != Applied.Source.METHOD) {
+            return false;
+        }
+        // A value of the wrong type keeps the method in the plan, where it is reported.
+        return !Boolean.TRUE.equals(declared.values().written().values().getOrDefault("value", true));
     }
 
     /** Returns whether the method has a policy in the state tier. */
@@ -59,15 +60,6 @@ public record MethodPlan(
         return values(PolicyAnnotation.ATOMIC) != null;
     }
 
-    private boolean has(PolicyAnnotation.Tier tier) {
-        for (Applied each : applied) {
-            if (each.guard().tier() == tier) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /**
      * Returns whether a call that succeeds on its first attempt runs without involving any policy of the attempts tier.
      */
@@ -86,7 +78,10 @@ public record MethodPlan(
                 slots++;
             }
         }
-        return Math.min(deferred || readsOnce || mayMarkCallers() ? Math.max(slots, 1) : slots, Way.SLOTS);
+        if (deferred || readsOnce || mayMarkCallers()) {
+            slots = Math.max(slots, 1);
+        }
+        return Math.min(slots, Way.SLOTS);
     }
 
     /** Returns whether a call may have to mark the enclosing calls, so that they do not repeat it. */
@@ -126,25 +121,6 @@ public record MethodPlan(
                 && !method.descriptor().endsWith(")V");
     }
 
-    /** Drops the qualifiers if there is no policy that they could qualify. */
-    static List<Applied> effective(List<Applied> applied) {
-        List<Applied> rest = new ArrayList<>();
-        for (Applied each : applied) {
-            if (each.guard().tier() == PolicyAnnotation.Tier.ATTEMPTS) {
-                return applied;
-            }
-            if (each.guard().tier() == PolicyAnnotation.Tier.STATE) {
-                rest.add(each);
-            }
-        }
-        return rest;
-    }
-
-    private boolean isGiven(PolicyAnnotation guard, String attribute) {
-        AnnotationValues values = values(guard);
-        return values != null && !values.text(attribute).isEmpty();
-    }
-
     /** Whether attempts run on another thread, which requires a separate method for the body. */
     public boolean leavesThread() {
         AnnotationValues timeout = values(PolicyAnnotation.TIMEOUT);
@@ -165,10 +141,43 @@ public record MethodPlan(
         return isWorkflow() || values(PolicyAnnotation.STEP) != null;
     }
 
+    /** Whether its calls are runs of a workflow. */
+    public boolean isWorkflow() {
+        return values(PolicyAnnotation.WORKFLOW) != null;
+    }
+
     /** Whether the state of the arguments is captured, too. */
     public boolean capturesArguments() {
         AnnotationValues checkpointed = values(PolicyAnnotation.CHECKPOINTED);
         return checkpointed != null && checkpointed.flag("arguments");
+    }
+
+    /** Drops the qualifiers if there is no policy that they could qualify. */
+    static List<Applied> effective(List<Applied> applied) {
+        List<Applied> rest = new ArrayList<>();
+        for (Applied each : applied) {
+            if (each.guard().tier() == PolicyAnnotation.Tier.ATTEMPTS) {
+                return applied;
+            }
+            if (each.guard().tier() == PolicyAnnotation.Tier.STATE) {
+                rest.add(each);
+            }
+        }
+        return rest;
+    }
+
+    private boolean has(PolicyAnnotation.Tier tier) {
+        for (Applied each : applied) {
+            if (each.guard().tier() == tier) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isGiven(PolicyAnnotation guard, String attribute) {
+        AnnotationValues values = values(guard);
+        return values != null && !values.text(attribute).isEmpty();
     }
 
     private @Nullable AnnotationValues values(PolicyAnnotation guard) {
@@ -185,10 +194,5 @@ public record MethodPlan(
             }
         }
         return null;
-    }
-
-    /** Whether its calls are runs of a workflow. */
-    public boolean isWorkflow() {
-        return values(PolicyAnnotation.WORKFLOW) != null;
     }
 }

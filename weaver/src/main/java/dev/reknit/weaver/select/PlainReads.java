@@ -26,7 +26,7 @@ public final class PlainReads {
         }
         Set<String> all = new HashSet<>();
         for (MethodModel each : plan.type().methods()) {
-            if (Selection.isCoveredByClass(each) && isWritten(plan, each) && !isGuarded(plan, each)) {
+            if (PolicyLookup.isCoveredByClass(each) && isWritten(plan, each) && !isGuarded(plan, each)) {
                 all.add(each.name() + each.descriptor());
             }
         }

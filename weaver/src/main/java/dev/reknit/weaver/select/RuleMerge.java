@@ -52,28 +52,33 @@ final class RuleMerge {
      */
     @Nullable
     Applied merge(@Nullable Applied own, List<Added> added) {
-        String first = null;
-        boolean changed = false;
         if (own != null) {
             values.putAll(own.values().written().chosen());
         }
+        String firstRule = null;
+        boolean changed = false;
         for (Added each : added) {
             if (each.annotation().descriptor().equals(guard.descriptor())) {
-                first = first == null ? each.place() : first;
+                if (firstRule == null) {
+                    firstRule = each.place();
+                }
                 changed |= add(each);
             }
         }
-        if (first == null || (own != null && !changed)) {
+        if (firstRule == null) {
             return own;
         }
-        AnnotationValues merged = new AnnotationValues(
-                guard.annotation(),
-                own == null
-                        ? new AnnotationModel(guard.descriptor(), values)
-                        : own.values().written().with(values));
-        return own == null
-                ? new Applied(guard, merged, Applied.Source.RULE, null, first, origins)
-                : new Applied(guard, merged, own.source(), own.inheritedFrom(), null, origins);
+        if (own == null) {
+            AnnotationValues merged =
+                    new AnnotationValues(guard.annotation(), new AnnotationModel(guard.descriptor(), values));
+            return new Applied(guard, merged, Applied.Source.RULE, null, firstRule, origins);
+        }
+        if (!changed) {
+            return own;
+        }
+        AnnotationValues merged =
+                new AnnotationValues(guard.annotation(), own.values().written().with(values));
+        return new Applied(guard, merged, own.source(), own.inheritedFrom(), null, origins);
     }
 
     /** Adds the attributes of a rule that are not set yet. Returns true if it added any, or the rule has none. */
@@ -84,15 +89,15 @@ final class RuleMerge {
         for (Map.Entry<String, Object> each : rule.annotation().values().entrySet()) {
             String attribute = each.getKey();
             if (values.containsKey(attribute)) {
-                compare(attribute, each.getValue(), rule);
+                warnOfContradiction(attribute, each.getValue(), rule);
             } else if (isUnitTaken(attribute, ruleValues, before)) {
                 problems.warning(
                         subject(ruleValues),
                         attribute,
                         each.getValue(),
-                        rule.place() + ": not applied, because " + earlier(attribute)
+                        rule.place() + ": not applied, because " + sourceOfUnit(attribute)
                                 + " sets the related value in another unit; set both in one place");
-            } else if (existsFor(each.getValue(), attribute, ruleValues, rule)) {
+            } else if (checkClassesExist(each.getValue(), attribute, ruleValues, rule)) {
                 values.put(attribute, each.getValue());
                 origins.put(attribute, rule.place());
                 changed = true;
@@ -102,7 +107,7 @@ final class RuleMerge {
     }
 
     /** Warns if two rules disagree, which is probably a mistake. An annotation that overrides a rule is intentional. */
-    private void compare(String attribute, Object value, Added rule) {
+    private void warnOfContradiction(String attribute, Object value, Added rule) {
         String winner = origins.get(attribute);
         if (winner != null && !value.equals(values.get(attribute))) {
             AnnotationValues ruleValues = new AnnotationValues(guard.annotation(), rule.annotation());
@@ -144,7 +149,7 @@ final class RuleMerge {
     }
 
     /** Names the source that has fixed an attribute's unit, for a message. */
-    private String earlier(String attribute) {
+    private String sourceOfUnit(String attribute) {
         String unit = unitOf(attribute);
         for (Map.Entry<String, String> each : origins.entrySet()) {
             if (unit != null && unit.equals(unitOf(each.getKey()))) {
@@ -155,7 +160,7 @@ final class RuleMerge {
     }
 
     /** Checks that the classes in a value exist. The compiler does that for annotations, but not for rules. */
-    private boolean existsFor(Object value, String attribute, AnnotationValues ruleValues, Added rule) {
+    private boolean checkClassesExist(Object value, String attribute, AnnotationValues ruleValues, Added rule) {
         List<?> all = value instanceof List<?> several ? several : List.of(value);
         for (Object each : all) {
             if (each instanceof Type named

@@ -4,7 +4,6 @@ import dev.reknit.Classify;
 import dev.reknit.FormerNames;
 import dev.reknit.Key;
 import dev.reknit.Replicated;
-import dev.reknit.preset.Resilient;
 import dev.reknit.runtime.GeneratedClasses;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.weaver.check.DeferredWork;
@@ -29,46 +28,43 @@ import java.lang.annotation.Annotation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which members of a class are woven. A member with an invalid annotation is left out, and the plan lists the
- * error. A class annotation also applies to subclasses. Classes that a
- * {@linkplain GeneratedClasses container generated} are skipped.
+ * Decides which members of a class are woven, and validates their annotations. The result is a {@link ClassPlan}.
+ *
+ * <p>An {@link Applied} is one policy annotation with its values and its origin; its {@code guard()} is the kind of
+ * policy. A <i>qualifier</i>, such as {@code @Idempotent} or {@code @Classify}, only modifies other policies. A
+ * <i>recorded</i> method is a workflow, a step or an undo method. A class annotation also applies to subclasses.
+ *
+ * <p>{@link #select} handles the class's {@code @Checkpointed} and {@code @Redundant}, then the methods, fields and
+ * lambdas, and last the warnings that need the whole plan. Classes that a
+ * {@linkplain GeneratedClasses container generated} are skipped. {@link PolicyLookup} finds the policies of each
+ * method, which then ends in one of three ways:
+ *
+ * <ul>
+ *   <li>It is <i>guarded</i>: woven with its policies.
+ *   <li>It is <i>refused</i>: it has an error and must not run unguarded, so it is rewritten to throw.
+ *   <li>It is left unchanged: it has no policy, cannot be woven, or has an error but may run unguarded.
+ * </ul>
  */
 public final class Selection {
-    // select handles the class's @Checkpointed and @Redundant, then the methods, fields and lambdas, and last the
-    // warnings that need the whole plan. For a method, policiesOf collects the policies, and addMethod validates them.
-    // The method then ends in one of three ways:
-    // - It is guarded: it is added to "methods".
-    // - It is refused: it has an error and must not run unguarded, so it is added to "refused", and will throw.
-    // - It is left unchanged: it has no policy, cannot be woven, or has an error but may run unguarded.
-    //
-    // An Applied is one policy annotation with its values and its origin, and guard() is its kind. A qualifier, such as
-    // @Idempotent or @Classify, only modifies other policies. A recorded method is a workflow, step or undo method.
-
     private static final int GENERATED = Opcodes.ACC_SYNTHETIC;
-    private static final String SKIPPED_AS_GENERATED =
-            "not applied: the name or the synthetic flag of the class marks it as generated, and calls"
-                    + " are guarded in the class that it extends; if you wrote it, give it a name without $$";
 
     private final ClassModel type;
     private final ClassIndex index;
-    private final Rules.ForClass rules;
     /** Whether to compute the costly warnings about call policies. */
     private final boolean hints;
-    /** What an already woven class records about the weaving rules that were applied to it. */
-    private final RuleMarks ruleMarks;
-    /** The locations of the weaving rules that match the class. */
-    private final Set<String> rulePlaces = new TreeSet<>();
     /** Finds the annotations that apply to a method, including inherited ones. */
     private final Origins origins;
 
     private final RecordedMethods recorded;
+    private final PolicyLookup lookup;
+    private final UnappliedAnnotations unapplied;
+
+    // The parts of the plan.
     private final List<MethodPlan> methods = new ArrayList<>();
 
     /** The invalid methods that must fail when called, rather than run without their policies. */
@@ -90,11 +86,10 @@ public final class Selection {
         this.hints = hints;
         this.type = type;
         this.index = index;
-        this.rules = rules;
         this.recorded = new RecordedMethods(type, index);
         this.origins = new Origins(type, index);
-        this.ruleMarks = RuleMarks.of(type);
-        this.rulePlaces.addAll(ruleMarks.places());
+        this.lookup = new PolicyLookup(type, index, rules, origins, recorded);
+        this.unapplied = new UnappliedAnnotations(type, index, origins);
         String failure = rules.failure();
         if (failure != null) {
             problems.add(new Problem(Problem.Severity.ERROR, type.binaryName(), "", "", null, null, failure));
@@ -110,80 +105,32 @@ public final class Selection {
             ClassModel type, ClassIndex index, Rules.ForClass rules, Configured configured, boolean hints) {
         Selection selection = new Selection(type, index, rules, hints);
         if (GeneratedClasses.isContainerMade(type.name(), (type.access() & GENERATED) != 0)) {
-            selection.skipGeneratedClass();
+            selection.problems.addAll(selection.unapplied.ofGeneratedClass());
         } else {
             selection.selectDurability();
             selection.selectReplicas();
             selection.selectMembers();
             selection.selectLambdas();
-            selection.problems.addAll(StateGaps.warnings(selection.plan(), index));
-            selection.problems.addAll(UndeclaredIdempotency.warnings(selection.plan(), index, configured));
-            selection.problems.addAll(UnprefixedAttributes.warnings(selection.plan(), index));
-            if (hints) {
-                selection.problems.addAll(Multiplied.warnings(type, selection.methods, index));
-                selection.problems.addAll(SharedPolicies.warnings(type, selection.methods, index));
-            }
+            selection.checkWholePlan(configured);
         }
         selection.problems.addAll(configured.check(selection.plan(), index));
         return selection.plan();
     }
 
+    private void checkWholePlan(Configured configured) {
+        problems.addAll(StateGaps.warnings(plan(), index));
+        problems.addAll(UndeclaredIdempotency.warnings(plan(), index, configured));
+        problems.addAll(UnprefixedAttributes.warnings(plan(), index));
+        if (hints) {
+            problems.addAll(Multiplied.warnings(type, methods, index));
+            problems.addAll(SharedPolicies.warnings(type, methods, index));
+        }
+    }
+
     /** Returns the plan as far as it has been selected. */
     private ClassPlan plan() {
         return new ClassPlan(
-                type, methods, fields, List.copyOf(problems), rulePlaces, durable, refused, replicas, journal);
-    }
-
-    // ---- generated classes
-
-    /**
-     * Skips a generated class, which may have copies of annotations. Reports a warning, because a handwritten class may
-     * have been mistaken for a generated class.
-     */
-    private void skipGeneratedClass() {
-        if (type.name().contains("$Proxy$_$$_Weld") || type.name().contains("$MockitoMock$")) {
-            return; // Weld and Mockito copy the annotations into each of their subclasses.
-        }
-        if (type.interfaces().contains("kotlin/jvm/internal/FunctionAdapter")) {
-            warnOfAdapter();
-            return;
-        }
-        List<AnnotationModel> annotations = new ArrayList<>(type.annotations());
-        for (MethodModel each : type.methods()) {
-            annotations.addAll(each.annotations());
-        }
-        List<Class<? extends Annotation>> policies = new ArrayList<>(List.of(Resilient.class));
-        for (PolicyAnnotation guard : PolicyAnnotation.values()) {
-            policies.add(guard.annotation());
-        }
-        for (Class<? extends Annotation> policy : policies) {
-            Optional<AnnotationModel> found = AnnotationModel.find(annotations, Type.getDescriptor(policy));
-            if (found.isPresent()) {
-                AnnotationValues values = new AnnotationValues(policy, found.get());
-                Problems skipped = new Problems();
-                skipped.warning(
-                        WeaveCode.ANNOTATION_NOT_APPLIED,
-                        new Subject(type, null, null, values, index),
-                        SKIPPED_AS_GENERATED);
-                problems.addAll(skipped.all());
-                return;
-            }
-        }
-    }
-
-    /** Kotlin's counterpart of a method reference: a synthetic class that adapts a function to an interface. */
-    private void warnOfAdapter() {
-        for (String implemented : type.interfaces()) {
-            for (MethodModel each :
-                    index.find(implemented).map(ClassModel::methods).orElse(List.of())) {
-                MethodModel.Call body = new MethodModel.Call(type.name(), each.name(), each.descriptor(), null);
-                ClassModel.Lambda adapter = new ClassModel.Lambda(implemented, each.name(), each.descriptor(), body);
-                List<Applied> applied = each.has(Opcodes.ACC_ABSTRACT) ? origins.find(adapter) : List.of();
-                if (!applied.isEmpty()) {
-                    reportUnguarded(adapter, applied, "a function");
-                }
-            }
-        }
+                type, methods, fields, List.copyOf(problems), lookup.rulePlaces(), durable, refused, replicas, journal);
     }
 
     // ---- annotations of the class
@@ -206,16 +153,7 @@ public final class Selection {
         Problems found = new Problems();
         Subject subject = new Subject(type, null, null, classPolicy.values(), index);
         Checks.check(subject, found);
-        List<String> uncheckpointedMethods =
-                InheritedChanges.of(type, PolicyAnnotation.CHECKPOINTED.descriptor(), index);
-        if (!uncheckpointedMethods.isEmpty()) {
-            found.warning(
-                    WeaveCode.WRITE_INHERITED,
-                    subject,
-                    "inherits " + String.join(", ", uncheckpointedMethods)
-                            + ", whose calls are not checkpointed, so that its changes go undetected; annotate the"
-                            + " class that it comes from, or override it");
-        }
+        warnOfInheritedChanges(subject, found);
         if (!found.hasErrors()) {
             journal = JournalChoice.of(subject, journaledMethods(), found);
             checkReplay(subject, found);
@@ -227,17 +165,33 @@ public final class Selection {
         }
     }
 
+    private void warnOfInheritedChanges(Subject subject, Problems found) {
+        List<String> uncheckpointedMethods =
+                InheritedChanges.of(type, PolicyAnnotation.CHECKPOINTED.descriptor(), index);
+        if (!uncheckpointedMethods.isEmpty()) {
+            found.warning(
+                    WeaveCode.WRITE_INHERITED,
+                    subject,
+                    "inherits " + String.join(", ", uncheckpointedMethods)
+                            + ", whose calls are not checkpointed, so that its changes go undetected; annotate the"
+                            + " class that it comes from, or override it");
+        }
+    }
+
     /**
      * Runs the replay checks. If the class logs effects, the findings are kept as hazards for the runtime to report,
      * because configuration can still replicate the class, which requires replay.
      */
     private void checkReplay(Subject subject, Problems found) {
         JournalChoice choice = journal;
-        if (choice != null && choice.logsEffects()) {
+        if (choice == null) {
+            return;
+        }
+        if (choice.logsEffects()) {
             Problems hazards = new Problems();
             ReplayCheck.check(subject, hazards);
             journal = choice.with(hazards.all());
-        } else if (choice != null) {
+        } else {
             ReplayCheck.check(subject, found);
             if (choice.fallback()) {
                 ReplayFallback.check(subject, String.valueOf(choice.reason()), found.all(), found);
@@ -248,17 +202,20 @@ public final class Selection {
     private List<MethodModel> journaledMethods() {
         List<MethodModel> journaled = new ArrayList<>();
         for (MethodModel each : type.methods()) {
-            if (isDeclared(each) && new MethodPlan(each, policiesOf(each, new Problems())).isJournaled()) {
+            if (isDeclared(each)
+                    && new MethodPlan(each, lookup.policiesOf(each, checkpointed, new Problems())).isJournaled()) {
                 journaled.add(each);
             }
         }
         return journaled;
     }
 
+    /** Handles {@code @Redundant} on the class, which gives each durable object several replicas. */
     private void selectReplicas() {
         ClassIndex.OnClass onClass = index.annotation(type, Marks.REDUNDANT).orElse(null);
         if (onClass != null) {
-            Applied applied = plainPolicy(PolicyAnnotation.REDUNDANT, onClass.annotation(), Applied.Source.CLASS);
+            Applied applied =
+                    PolicyLookup.plainPolicy(PolicyAnnotation.REDUNDANT, onClass.annotation(), Applied.Source.CLASS);
             Problems found = new Problems();
             Checks.check(new Subject(type, null, null, applied.values(), index), found);
             problems.addAll(found.all());
@@ -305,27 +262,26 @@ public final class Selection {
     }
 
     private void selectMethod(MethodModel method) {
-        if (!isDeclared(method) || refusesOverride(method)) {
+        if (!isDeclared(method) || refuseIfInvalidOverride(method)) {
             return;
         }
-        Problems found = new Problems();
-        List<Applied> applied = policiesOf(method, found);
-        warnOfOverride(method, applied);
+        Problems ofRules = new Problems();
+        List<Applied> applied = lookup.policiesOf(method, checkpointed, ofRules);
+        if (PolicyLookup.hasBody(method) && !promisesDurabilityOrAtomicity(new MethodPlan(method, applied))) {
+            problems.addAll(unapplied.ofOverriddenMethod(method));
+        }
         if (method.isSuspend()) {
             applied = withoutState(method, applied);
         }
-        if (applied.isEmpty() || !isWeavable(method, applied)) {
-            return;
+        if (!applied.isEmpty() && checkWeavable(method, applied)) {
+            addMethod(method, applied, ofRules);
         }
-        int before = problems.size();
-        problems.addAll(found.all());
-        addMethod(method, applied, !found.hasErrors(), before);
     }
 
     /** Refuses a method that is an invalid override of a recorded method, and returns whether it did so. */
-    private boolean refusesOverride(MethodModel method) {
+    private boolean refuseIfInvalidOverride(MethodModel method) {
         Problems found = new Problems();
-        if (hasBody(method)) {
+        if (PolicyLookup.hasBody(method)) {
             recorded.checkOverride(method, found);
         }
         if (found.hasErrors()) {
@@ -336,62 +292,95 @@ public final class Selection {
     }
 
     /**
-     * Adds a method to the plan, unless it has an error. An invalid annotation from an interface, abstract method or
-     * composed annotation is dropped instead, so that the other policies still apply.
-     *
-     * @param rulesAreValid whether the weaving rules were merged with the annotations without an error
-     * @param before the number of problems that were found before this method was checked
+     * Removes the state policies from a suspend function. The object's lock and the undo log belong to a thread, so
+     * they cannot span a suspension.
      */
-    private void addMethod(MethodModel method, List<Applied> applied, boolean rulesAreValid, int before) {
-        boolean canWeave = rulesAreValid;
-        List<Applied> active = new ArrayList<>();
+    private List<Applied> withoutState(MethodModel method, List<Applied> applied) {
+        List<Applied> rest = new ArrayList<>();
         for (Applied each : applied) {
-            // @Journaled also needs a class that was accepted as durable.
-            boolean isValid = validate(method, each) && (each.guard() != PolicyAnnotation.JOURNALED || durable != null);
-            if (isValid) {
-                active.add(each);
+            if (each.guard().tier() == PolicyAnnotation.Tier.STATE) {
+                problems.addAll(unapplied.ofMethod(
+                        method,
+                        List.of(each),
+                        "a suspend function cannot keep its object locked while it is suspended;"
+                                + " make the changes in a function that does not suspend"));
+            } else {
+                rest.add(each);
             }
-            canWeave &= isValid || origins.isElsewhere(each);
         }
-        active = withoutUnusedQualifiers(method, active);
-        if (canWeave && !active.isEmpty()) {
-            warnOfCallerLookups(method, active.get(0));
-            methods.add(planMethod(method, active));
-        } else if (!canWeave
-                && (mustNotRunUnwoven(new MethodPlan(method, applied)) || new MethodPlan(method, applied).isRecorded())
-                && hasBody(method)) {
-            refused.add(Durability.refused(type, method, errorsSince(before)));
+        return PolicyLookup.withoutUnusedQualifiers(method, rest);
+    }
+
+    /** Returns whether a method can be woven at all; if not, reports its policies as inapplicable. */
+    private boolean checkWeavable(MethodModel method, List<Applied> applied) {
+        Optional<String> reason = Refusals.reason(type, method, index);
+        if (reason.isPresent()) {
+            problems.addAll(unapplied.ofMethod(method, applied, reason.get()));
         }
+        return reason.isEmpty();
     }
 
     /**
-     * Warns if an override lacks the {@code @Journaled} or {@code @Atomic} on which callers of the overridden method
-     * rely. An explicit {@code @Checkpointed} on the override counts as intentional.
+     * Adds a method to the plan, unless it has an error. An invalid annotation from an interface, abstract method or
+     * composed annotation is dropped instead, so that the other policies still apply.
+     *
+     * @param ofRules the problems that arose when the weaving rules were merged with the annotations
      */
-    private void warnOfOverride(MethodModel method, List<Applied> applied) {
-        if (!hasBody(method)
-                || mustNotRunUnwoven(new MethodPlan(method, applied))
-                || origins.isOn(method, PolicyAnnotation.CHECKPOINTED)) {
-            return;
-        }
-        for (PolicyAnnotation guard : List.of(PolicyAnnotation.JOURNALED, PolicyAnnotation.ATOMIC)) {
-            Applied overridden = origins.findOnOverridden(guard, method);
-            if (overridden != null) {
-                Problems found = new Problems();
-                found.warning(
-                        WeaveCode.ANNOTATION_NOT_APPLIED,
-                        new Subject(type, method, null, overridden.values(), index),
-                        "not applied: it is on " + overridden.inheritedFrom()
-                                + ", which this overrides, so it does not cover the changes made here; annotate"
-                                + " this method, too");
-                problems.addAll(found.all());
+    private void addMethod(MethodModel method, List<Applied> applied, Problems ofRules) {
+        int firstProblemOfMethod = problems.size();
+        problems.addAll(ofRules.all());
+        boolean canWeave = !ofRules.hasErrors();
+        List<Applied> valid = new ArrayList<>();
+        for (Applied each : applied) {
+            boolean lacksDurableClass = each.guard() == PolicyAnnotation.JOURNALED && durable == null;
+            if (validate(method, each) && !lacksDurableClass) {
+                valid.add(each);
+            } else if (!origins.isElsewhere(each)) {
+                canWeave = false;
             }
+        }
+        List<Applied> active = PolicyLookup.withoutUnusedQualifiers(method, valid);
+        if (canWeave && !active.isEmpty()) {
+            warnOfCallerLookups(method, active.get(0));
+            methods.add(planMethod(method, active));
+        } else if (!canWeave && mustNotRunUnguarded(new MethodPlan(method, applied)) && PolicyLookup.hasBody(method)) {
+            refused.add(Durability.refused(type, method, errorsSince(firstProblemOfMethod)));
         }
     }
 
-    /** Returns whether the method promises durability or atomicity, and so must not run unwoven. */
-    private static boolean mustNotRunUnwoven(MethodPlan method) {
+    /** Checks one policy of a method, records its problems, and returns whether it has no error. */
+    private boolean validate(MethodModel method, Applied applied) {
+        // Hints are optional only for call policies, which form the attempts tier.
+        Problems found = new Problems(hints || applied.guard().tier() != PolicyAnnotation.Tier.ATTEMPTS);
+        Subject subject = new Subject(type, method, null, applied.values(), index);
+        Checks.check(subject, found);
+        checkReplay(subject, found);
+        for (Problem each : found.all()) {
+            Problem reported = origins.isElsewhere(applied) ? each.asWarning() : each;
+            problems.add(applied.withRule(reported));
+        }
+        return !found.hasErrors();
+    }
+
+    private static boolean mustNotRunUnguarded(MethodPlan method) {
+        return promisesDurabilityOrAtomicity(method) || method.isRecorded();
+    }
+
+    private static boolean promisesDurabilityOrAtomicity(MethodPlan method) {
         return method.isJournaled() || method.isAtomic();
+    }
+
+    /** Returns the error messages of a method, or the error messages of its class if the method has none. */
+    private String errorsSince(int from) {
+        List<String> own = errorLines(problems.subList(from, problems.size()));
+        return String.join("; ", own.isEmpty() ? errorLines(problems) : own);
+    }
+
+    private static List<String> errorLines(List<Problem> problems) {
+        return problems.stream()
+                .filter(each -> each.severity() == Problem.Severity.ERROR)
+                .map(Problem::line)
+                .toList();
     }
 
     /**
@@ -419,7 +408,7 @@ public final class Selection {
         Applied outermost = active.get(0);
         DeferredWork.warn(new Subject(type, method, null, outermost.values(), index), found);
         for (Problem each : found.all()) {
-            problems.add(outermost.rule() == null ? each : each.by(outermost.rule()));
+            problems.add(outermost.withRule(each));
         }
         if (hints) {
             problems.addAll(Unreached.warnings(type, method, active, index));
@@ -440,33 +429,6 @@ public final class Selection {
                 : LockFreeAlternates.of(type, plan.method(), redundant.values().texts("alternates"), index);
     }
 
-    /** Returns the error messages of a method, or the error messages of its class if the method has none. */
-    private String errorsSince(int from) {
-        List<String> own = errorLines(problems.subList(from, problems.size()));
-        return String.join("; ", own.isEmpty() ? errorLines(problems) : own);
-    }
-
-    private static List<String> errorLines(List<Problem> problems) {
-        return problems.stream()
-                .filter(each -> each.severity() == Problem.Severity.ERROR)
-                .map(Problem::line)
-                .toList();
-    }
-
-    /** Checks one policy of a method, records its problems, and returns whether it has no error. */
-    private boolean validate(MethodModel method, Applied applied) {
-        // Hints are optional only for call policies, which form the attempts tier.
-        Problems found = new Problems(hints || applied.guard().tier() != PolicyAnnotation.Tier.ATTEMPTS);
-        Subject subject = new Subject(type, method, null, applied.values(), index);
-        Checks.check(subject, found);
-        checkReplay(subject, found);
-        for (Problem each : found.all()) {
-            Problem reported = origins.isElsewhere(applied) ? each.asWarning() : each;
-            problems.add(applied.rule() == null ? reported : reported.by(applied.rule()));
-        }
-        return !found.hasErrors();
-    }
-
     // ---- lambdas
 
     /** Guards lambdas, whose bodies are synthetic methods of the enclosing class. */
@@ -480,181 +442,49 @@ public final class Selection {
     }
 
     private void selectLambda(ClassModel.Lambda lambda, List<Applied> applied) {
-        // Only a synthetic method of this class is a lambda body. Anything else is the target of a method reference.
-        MethodModel body = lambda.body().owner().equals(type.name())
-                ? type.method(lambda.body().name(), lambda.body().descriptor())
-                        .filter(each -> each.has(GENERATED))
-                        .orElse(null)
-                : null;
-        boolean isPlanned =
-                body != null && methods.stream().anyMatch(each -> each.method().equals(body));
-        if (isPlanned) {
-            return;
+        MethodModel body = bodyOf(lambda);
+        if (body != null && methods.stream().anyMatch(each -> each.method().equals(body))) {
+            return; // The body is already in the plan.
         }
         if (body == null || applied.get(0).guard().isRecorded()) {
-            reportUnguarded(lambda, applied, lambda.body().name());
-        } else if (isWeavable(body, applied)) {
-            addMethod(body, applied, /* rulesAreValid= */ true, problems.size());
+            problems.addAll(
+                    unapplied.ofLambda(lambda, applied.get(0), lambda.body().name()));
+        } else if (checkWeavable(body, applied)) {
+            addMethod(body, applied, /* ofRules= */ new Problems());
         }
     }
 
-    private void reportUnguarded(ClassModel.Lambda lambda, List<Applied> applied, String target) {
-        Problems found = new Problems();
-        Subject subject = new Subject(type, null, null, applied.get(0).values(), index);
-        String interfaceName = lambda.type().replace('/', '.');
-        if (applied.get(0).guard().isRecorded()) {
-            found.error(
-                    subject,
-                    "implements " + interfaceName
-                            + " by a lambda or method reference, which has no stable name to record; write a class");
-        } else {
-            found.warning(
-                    WeaveCode.ANNOTATION_NOT_APPLIED,
-                    subject,
-                    "not applied: " + interfaceName + " asks for it, but is implemented by a reference to " + target
-                            + ", which others may call as well; write a lambda that calls it");
+    /** Returns the body of a lambda, which is a synthetic method of this class; null for a method reference. */
+    private @Nullable MethodModel bodyOf(ClassModel.Lambda lambda) {
+        MethodModel.Call target = lambda.body();
+        if (!target.owner().equals(type.name())) {
+            return null;
         }
-        problems.addAll(found.all());
-    }
-
-    // ---- finding the policies of a method
-
-    /** Returns the policies of a method: its annotations, merged with those that weaving rules add. */
-    private List<Applied> policiesOf(MethodModel method, Problems found) {
-        List<Rules.Added> added = fromRules(method);
-        List<Applied> applied = new ArrayList<>();
-        for (PolicyAnnotation guard : PolicyAnnotation.values()) {
-            Applied merged =
-                    new RuleMerge(guard, type, method, index, found).merge(fromAnnotations(guard, method), added);
-            if (merged != null) {
-                applied.add(merged);
-            }
-        }
-        return withoutUnusedQualifiers(method, applied);
-    }
-
-    /**
-     * Drops qualifiers that have no policy to qualify, unless the method is declared not idempotent: enclosing retries
-     * must learn of that even so.
-     */
-    private static List<Applied> withoutUnusedQualifiers(MethodModel method, List<Applied> applied) {
-        return hasBody(method) && new MethodPlan(method, applied).forbidsRepeats()
-                ? applied
-                : MethodPlan.effective(applied);
-    }
-
-    /** Returns a policy as annotations apply it to a method, before rules are merged; null if they do not. */
-    private @Nullable Applied fromAnnotations(PolicyAnnotation guard, MethodModel method) {
-        if (recorded.isReplayed(method) && !origins.isOn(method, guard)) {
-            return null; // Policies of the class do not apply to a replayed body.
-        }
-        if (guard == PolicyAnnotation.STEP && !origins.isOn(method, guard)) {
-            // A method can be a step without having the annotation itself.
-            AnnotationModel step = hasBody(method) ? recorded.step(method) : null;
-            return step == null ? null : plainPolicy(guard, step, Applied.Source.METHOD);
-        }
-        if (guard.tier() == PolicyAnnotation.Tier.QUALIFIER) {
-            Applied qualifier = origins.findQualifier(guard, method);
-            return qualifier == null ? null : ruleMarks.read(method, qualifier);
-        }
-        // The only state policy that a class implies is @Checkpointed. Methods that change nothing do not need it,
-        // unless the class is replicated.
-        if (guard.tier() == PolicyAnnotation.Tier.STATE && !origins.isOn(method, guard)) {
-            return isCoveredByClass(method)
-                            && guard == PolicyAnnotation.CHECKPOINTED
-                            && (isReplicated() || Changes.maybeMadeBy(type, method))
-                    ? checkpointed
-                    : null;
-        }
-        // Any other policy. If it comes from the class, it applies only to the methods that a class annotation covers.
-        Applied found = origins.find(guard, method);
-        return found == null || (found.source() != Applied.Source.METHOD && !isCoveredByClass(method))
-                ? null
-                : ruleMarks.read(method, found);
-    }
-
-    /**
-     * Returns whether the class is {@code @Replicated}, in which case even reads must involve the other cluster
-     * members.
-     */
-    private boolean isReplicated() {
-        return index.annotation(type, Type.getDescriptor(Replicated.class)).isPresent();
-    }
-
-    private static Applied plainPolicy(PolicyAnnotation guard, AnnotationModel annotation, Applied.Source source) {
-        return Applied.plain(guard, new AnnotationValues(guard.annotation(), annotation), source, null);
-    }
-
-    private List<Rules.Added> fromRules(MethodModel method) {
-        if (!hasBody(method)) {
-            return List.of();
-        }
-        List<Rules.Added> added = rules.of(method);
-        for (Rules.Added each : added) {
-            rulePlaces.add(each.place());
-        }
-        return added;
-    }
-
-    /**
-     * Returns whether a class-level annotation applies to a method, which must be a non-private instance method with a
-     * body.
-     */
-    static boolean isCoveredByClass(MethodModel method) {
-        return hasBody(method) && !method.isStatic() && !method.has(Opcodes.ACC_PRIVATE);
-    }
-
-    private static boolean hasBody(MethodModel method) {
-        return (method.access() & (Opcodes.ACC_ABSTRACT | Opcodes.ACC_NATIVE)) == 0;
-    }
-
-    /** Returns whether a method can be woven at all; if not, reports its policies as inapplicable. */
-    private boolean isWeavable(MethodModel method, List<Applied> applied) {
-        Optional<String> reason = Refusals.reason(type, method, index);
-        if (reason.isEmpty()) {
-            return true;
-        }
-        reportInapplicable(method, applied, reason.get());
-        return false;
-    }
-
-    /**
-     * Removes the state policies from a suspend function. The object's lock and the undo log belong to a thread, so
-     * they cannot span a suspension.
-     */
-    private List<Applied> withoutState(MethodModel method, List<Applied> applied) {
-        List<Applied> rest = new ArrayList<>();
-        for (Applied each : applied) {
-            if (each.guard().tier() == PolicyAnnotation.Tier.STATE) {
-                reportInapplicable(
-                        method,
-                        List.of(each),
-                        "a suspend function cannot keep its object locked while it is suspended;"
-                                + " make the changes in a function that does not suspend");
-            } else {
-                rest.add(each);
-            }
-        }
-        return withoutUnusedQualifiers(method, rest);
-    }
-
-    /** Reports policies that cannot apply: as an error if the method itself has them, otherwise as a warning. */
-    private void reportInapplicable(MethodModel method, List<Applied> applied, String reason) {
-        for (Applied each : applied) {
-            Problems found = new Problems();
-            Subject subject = new Subject(type, method, null, each.values(), index);
-            if (each.source() == Applied.Source.METHOD && !origins.isElsewhere(each)) {
-                found.error(subject, reason);
-            } else {
-                found.warning(WeaveCode.ANNOTATION_NOT_APPLIED, subject, "not applied: " + reason);
-            }
-            for (Problem problem : found.all()) {
-                problems.add(each.rule() == null ? problem : problem.by(each.rule()));
-            }
-        }
+        return type.method(target.name(), target.descriptor())
+                .filter(each -> each.has(GENERATED))
+                .orElse(null);
     }
 
     // ---- fields and marker annotations
+
+    private void selectField(FieldModel field) {
+        checkMarker(FormerNames.class, field.annotations(), field);
+        checkMarker(Key.class, field.annotations(), field);
+        checkMarker(Classify.class, field.annotations(), field);
+        for (PolicyAnnotation guard : PolicyAnnotation.values()) {
+            Optional<AnnotationModel> own = field.annotation(guard.descriptor());
+            if (own.isPresent() && guard.onField() && guard.tier() == PolicyAnnotation.Tier.ATTEMPTS) {
+                Applied applied = PolicyLookup.plainPolicy(guard, own.get(), Applied.Source.FIELD);
+                Problems found = new Problems();
+                Checks.check(new Subject(type, null, field, applied.values(), index), found);
+                problems.addAll(found.all());
+                if (!found.hasErrors()) {
+                    fields.add(new ClassPlan.FieldPlan(field, applied));
+                }
+                return;
+            }
+        }
+    }
 
     /** Checks an annotation that adds no guard, but affects what is saved. */
     private void checkMarker(
@@ -664,25 +494,6 @@ public final class Selection {
             Problems found = new Problems();
             Checks.check(new Subject(type, null, field, new AnnotationValues(mark, own.get()), index), found);
             problems.addAll(found.all());
-        }
-    }
-
-    private void selectField(FieldModel field) {
-        checkMarker(FormerNames.class, field.annotations(), field);
-        checkMarker(Key.class, field.annotations(), field);
-        checkMarker(Classify.class, field.annotations(), field);
-        for (PolicyAnnotation guard : PolicyAnnotation.values()) {
-            Optional<AnnotationModel> own = field.annotation(guard.descriptor());
-            if (own.isPresent() && guard.onField() && guard.tier() == PolicyAnnotation.Tier.ATTEMPTS) {
-                Applied applied = plainPolicy(guard, own.get(), Applied.Source.FIELD);
-                Problems found = new Problems();
-                Checks.check(new Subject(type, null, field, applied.values(), index), found);
-                problems.addAll(found.all());
-                if (!found.hasErrors()) {
-                    fields.add(new ClassPlan.FieldPlan(field, applied));
-                }
-                return;
-            }
         }
     }
 }

@@ -25,7 +25,7 @@ import net.bytebuddy.jar.asm.Type;
  * Warns of the methods for which a state annotation cannot ensure that a call which returns has applied its changes
  * once, and that a call which fails has applied none. An instance checks one state annotation of one method, for
  * deferred work, for results that count as failed, and for writes by the fallback or by the alternates of
- * {@code @Redundant}.
+ * {@code @Redundant}. The state annotations are {@code @Checkpointed}, {@code @Journaled} and {@code @Atomic}.
  */
 final class StateGaps {
     private static final String ROLL_BACK_FAILED_RESULT = "rollBackFailedResult";
@@ -61,6 +61,26 @@ final class StateGaps {
     }
 
     private List<Problem> find() {
+        checkDeferredWork();
+        checkFailedResult();
+        boolean isJournaledOrAtomic = methodPlan.isJournaled() || methodPlan.isAtomic();
+        if (statePolicy.guard() == PolicyAnnotation.CHECKPOINTED && isJournaledOrAtomic) {
+            return problems.all(); // The other annotation reports the fallback and the alternates.
+        }
+        Applied fallback = methodPlan.applied(PolicyAnnotation.FALLBACK);
+        if (fallback != null && classPlan.durable() != null && isJournaledOrAtomic) {
+            checkFallback(fallback.values().text("fallbackMethod"));
+        }
+        Applied redundant = methodPlan.applied(PolicyAnnotation.REDUNDANT);
+        if (redundant != null) {
+            for (String each : redundant.values().texts("alternates")) {
+                checkAlternate(each);
+            }
+        }
+        return problems.all();
+    }
+
+    private void checkDeferredWork() {
         if (DeferredWork.isReturnedBy(methodPlan.method(), subject.index()) && changesState()) {
             problems.warning(
                     WeaveCode.METHOD_DEFERS_WORK,
@@ -71,21 +91,6 @@ final class StateGaps {
                             + " make the changes in an annotated method that returns when they are done, and call"
                             + " that one when the value has arrived");
         }
-        checkFailedResult();
-        if (statePolicy.guard() == PolicyAnnotation.CHECKPOINTED
-                && (methodPlan.isJournaled() || methodPlan.isAtomic())) {
-            return problems.all(); // The other annotation reports the fallback and the alternates.
-        }
-        Applied fallback = methodPlan.applied(PolicyAnnotation.FALLBACK);
-        if (fallback != null && classPlan.durable() != null && (methodPlan.isJournaled() || methodPlan.isAtomic())) {
-            checkFallback(fallback.values().text("fallbackMethod"));
-        }
-        Applied redundant = methodPlan.applied(PolicyAnnotation.REDUNDANT);
-        for (String each :
-                redundant == null ? List.<String>of() : redundant.values().texts("alternates")) {
-            checkAlternate(each);
-        }
-        return problems.all();
     }
 
     /**
@@ -93,20 +98,17 @@ final class StateGaps {
      * read-only. The annotation of a durable class also covers queries, so the code is searched for writes.
      */
     private boolean changesState() {
-        return statePolicy.source() == Applied.Source.CLASS
-                ? writes.changesState(classPlan.type().name(), methodPlan.method())
-                : statePolicy.guard() != PolicyAnnotation.CHECKPOINTED
-                        || !statePolicy.values().flag("readOnly");
+        if (statePolicy.source() == Applied.Source.CLASS) {
+            return writes.changesState(classPlan.type().name(), methodPlan.method());
+        }
+        return statePolicy.guard() != PolicyAnnotation.CHECKPOINTED
+                || !statePolicy.values().flag("readOnly");
     }
 
     /** Warns if {@code rollBackFailedResult} is missing where it matters, or is set where it has no effect. */
     private void checkFailedResult() {
         if (!statePolicy.values().isWritten(ROLL_BACK_FAILED_RESULT)) {
-            if (methodPlan.applied(PolicyAnnotation.FALLBACK) != null
-                    && methodPlan.applied(PolicyAnnotation.RETRY) == null
-                    && methodPlan.applied(PolicyAnnotation.REDUNDANT) == null
-                    && mayFailResult()
-                    && changesState()) {
+            if (fallsBackWithoutRepeating() && mayFailResult() && changesState()) {
                 problems.warning(
                         WeaveCode.FAILED_RESULT_COMMITTED,
                         subject,
@@ -125,13 +127,20 @@ final class StateGaps {
         }
     }
 
+    private boolean fallsBackWithoutRepeating() {
+        return methodPlan.applied(PolicyAnnotation.FALLBACK) != null
+                && methodPlan.applied(PolicyAnnotation.RETRY) == null
+                && methodPlan.applied(PolicyAnnotation.REDUNDANT) == null;
+    }
+
     /** Returns whether {@code @Classify} may count a result of the method as a failure. */
     private boolean mayFailResult() {
         Applied applied = methodPlan.applied(PolicyAnnotation.CLASSIFY);
-        if (applied == null
-                || !methodPlan.classifiesResults()
-                || !(Types.boxed(Signatures.result(methodPlan.method())) instanceof TypeUse.Named result)) {
-            return applied != null && methodPlan.classifiesResults(); // The result is an array or a type variable.
+        if (applied == null || !methodPlan.classifiesResults()) {
+            return false;
+        }
+        if (!(Types.boxed(Signatures.result(methodPlan.method())) instanceof TypeUse.Named result)) {
+            return true; // The result is an array or a type variable.
         }
         AnnotationValues classify = applied.values();
         for (String attribute : List.of("failIf", "retryIf")) {
@@ -146,10 +155,12 @@ final class StateGaps {
 
     /** Returns whether a predicate may be passed a result of the given type, rather than only exceptions. */
     private boolean mayTest(MethodModel predicate, String result) {
-        return !(Types.boxed(Signatures.parameters(predicate).get(0)) instanceof TypeUse.Named tested)
-                || (!subject.types().is(tested.name(), "java/lang/Throwable")
-                        && (subject.types().is(result, tested.name())
-                                || subject.types().is(tested.name(), result)));
+        if (!(Types.boxed(Signatures.parameters(predicate).get(0)) instanceof TypeUse.Named tested)) {
+            return true;
+        }
+        Types types = subject.types();
+        return !types.is(tested.name(), "java/lang/Throwable")
+                && (types.is(result, tested.name()) || types.is(tested.name(), result));
     }
 
     /** Returns whether a classifier overrides {@code classifyResult} in a way that may apply to the result type. */
@@ -159,10 +170,11 @@ final class StateGaps {
                 .map(each -> new Hierarchy(each, subject.index()).methods("classifyResult"))
                 .orElse(List.of());
         String owner = found.isEmpty() ? "dev/reknit/Classifier" : found.get(0).owner();
-        return owner.equals("dev/reknit/runtime/classify/HttpFailures")
-                ? HttpMessages.typesWithStatus().stream()
-                        .anyMatch(each -> subject.types().is(result, each.replace('.', '/')))
-                : !owner.equals("dev/reknit/Classifier");
+        if (owner.equals("dev/reknit/runtime/classify/HttpFailures")) {
+            return HttpMessages.typesWithStatus().stream()
+                    .anyMatch(each -> subject.types().is(result, each.replace('.', '/')));
+        }
+        return !owner.equals("dev/reknit/Classifier");
     }
 
     /** A fallback is not journaled like an alternate, because it must still answer when the store has failed. */
@@ -204,9 +216,10 @@ final class StateGaps {
      * result. No scope encloses an atomic alternate, or an annotated alternate of an atomic method.
      */
     private boolean commitsByItself(MethodModel alternate) {
-        return (methodPlan.isAtomic()
-                        ? StateWrites.isAnnotated(alternate)
-                        : alternate.annotation(AtomicCheck.ANNOTATION).isPresent())
+        boolean hasNoEnclosingScope = methodPlan.isAtomic()
+                ? StateWrites.isAnnotated(alternate)
+                : alternate.annotation(AtomicCheck.ANNOTATION).isPresent();
+        return hasNoEnclosingScope
                 && alternate.annotations().stream()
                         .noneMatch(each -> each.values().containsKey(ROLL_BACK_FAILED_RESULT));
     }
