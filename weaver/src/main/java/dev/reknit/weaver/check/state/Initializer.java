@@ -19,6 +19,14 @@ public record Initializer(List<Instruction> code) {
         return 2 * code.size();
     }
 
+    /** Returns the names of the instance fields that the expression reads. */
+    List<String> fieldsRead() {
+        return code.stream()
+                .filter(each -> each.opcode() == Opcodes.GETFIELD)
+                .map(each -> ((Member) each.operand()).name())
+                .toList();
+    }
+
     /** Returns whether the expression derives a clock from another, which only the name of its field can save. */
     boolean derivesClock() {
         return code.size() > 1

@@ -1,25 +1,21 @@
 package dev.reknit.weaver.check.state;
 
-import dev.reknit.runtime.encoding.StateCodec;
 import dev.reknit.runtime.encoding.types.Remedies;
 import dev.reknit.runtime.event.WeaveCode;
 import dev.reknit.runtime.state.CapturableTypes;
 import dev.reknit.runtime.state.CapturableTypes.Kind;
 import dev.reknit.runtime.state.CapturableTypes.Verdict;
 import dev.reknit.weaver.check.Display;
-import dev.reknit.weaver.check.Hierarchy;
 import dev.reknit.weaver.check.Lambdas;
 import dev.reknit.weaver.check.Problems;
 import dev.reknit.weaver.check.Signatures;
 import dev.reknit.weaver.check.Subject;
 import dev.reknit.weaver.check.TypeUse;
 import dev.reknit.weaver.check.Types;
-import dev.reknit.weaver.model.AnnotationModel;
 import dev.reknit.weaver.model.Application;
 import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.FieldModel;
 import dev.reknit.weaver.model.MethodModel;
-import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.model.SerialForms;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,29 +24,28 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
-import java.util.stream.Stream;
 import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches the declared types of fields for state that cannot be captured. The search is breadth-first, so that the
- * shortest path to a class is reported. Each use of a class is inspected once, so cycles end, and the number of uses is
- * bounded. An actual value may be less capturable than its field's type; that is detected at run time.
+ * Searches the declared types of fields for state that cannot be captured or saved, and collects the types that it
+ * meets. State is <i>captured</i> when it is copied for a rollback, <i>saved</i> when it is written to a store, and
+ * <i>recorded</i> when a workflow stores it as a value. {@link TypeVerdicts} judges each single class.
+ *
+ * <p>The search is breadth-first, so that the shortest path to a class is reported. Each <i>use</i>, a class with its
+ * type arguments, is inspected once, so cycles end, and the number of uses is bounded. An actual value may be less
+ * capturable than its field's type; that is detected at run time.
+ *
+ * <p>{@link #captured} or {@link #saved} creates a search, {@link #object} and {@link #arguments} add its roots, and
+ * {@link #obstacles} runs it. Only then are the other results valid.
  */
 public final class StateWalk {
-    // State is "captured" when it is copied for a rollback, "saved" when it is written to a store, and "recorded" when
-    // a workflow stores it as a value. A "use" is a class with its type arguments. A "hidden" step is inside a
-    // library's internals, and is never reported.
-    //
-    // Order of calls: captured or saved creates a search; object and arguments add roots; obstacles runs it; then the
-    // getters return the types that it has met. The static method recorded does all of this for one value.
-
     private static final int MAX_USES = 10_000;
 
     private final Types types;
+    private final TypeVerdicts verdicts;
     /** Whether the state must also be written to a store, and not only be rolled back. */
     private final boolean saved;
     /** Whether the roots are values that a workflow records. Implies {@link #saved}. */
@@ -58,7 +53,7 @@ public final class StateWalk {
 
     private final Queue<Step> pending = new ArrayDeque<>();
     private final Set<TypeUse> seen = new HashSet<>();
-    /** The uses that were inspected in hidden steps. They are inspected again if another step reaches them. */
+    /** The uses that were inspected in {@linkplain Step#hidden hidden} steps. They are inspected again if another step reaches them. */
     private final Set<TypeUse> seenHidden = new HashSet<>();
 
     /** The declared type and remedy of each obstacle, so that each such pair is reported once. */
@@ -100,11 +95,12 @@ public final class StateWalk {
      * @param type the declared type, or one of its supertypes
      * @param declared the type as declared
      * @param remedy the fix to suggest if the type cannot be captured; begins with "; "
-     * @param above whether {@code type} is a supertype of the declared type
+     * @param isSupertype whether {@code type} is a supertype of the declared type
      * @param hidden whether the type is internal to a library, and so might not be part of the state; such a type is
      *     never reported as an obstacle
      */
-    private record Step(String path, TypeUse type, String declared, String remedy, boolean above, boolean hidden) {
+    private record Step(
+            String path, TypeUse type, String declared, String remedy, boolean isSupertype, boolean hidden) {
         Step(String path, TypeUse type, String declared, String remedy) {
             this(path, type, declared, remedy, false, false);
         }
@@ -114,12 +110,13 @@ public final class StateWalk {
             return new Step(path, type, type.display(), remedy, false, hidden);
         }
 
+        /** Returns the step for a supertype of this type. */
         Step as(TypeUse supertype) {
             return new Step(path, supertype, declared, remedy, true, hidden);
         }
 
         Step hiddenIf(boolean more) {
-            return new Step(path, type, declared, remedy, above, hidden || more);
+            return new Step(path, type, declared, remedy, isSupertype, hidden || more);
         }
     }
 
@@ -143,6 +140,7 @@ public final class StateWalk {
 
     private StateWalk(Types types, boolean saved, boolean recorded) {
         this.types = types;
+        this.verdicts = new TypeVerdicts(types);
         this.saved = saved;
         this.recorded = recorded;
     }
@@ -153,7 +151,7 @@ public final class StateWalk {
         String name = simpleName(type);
         TypeUse.Named use = new TypeUse.Named(type.name(), List.of());
         String remedy = "; move the state into a class of its own";
-        enqueueSupertypesAndFields(new Step(name, use, type.binaryName(), remedy), use, type);
+        inspectClass(new Step(name, use, type.binaryName(), remedy), use, type);
     }
 
     /**
@@ -176,21 +174,19 @@ public final class StateWalk {
     // ---- results
 
     /**
-     * Returns the application's classes and interfaces that are declared types of fields, elements and arguments. Valid
-     * only after the search has run.
+     * Returns the application's classes and interfaces that are declared types of fields, elements and arguments.
      */
     Set<String> declared() {
         return declared;
     }
 
-    /** Returns the superclasses of the declared types. Valid only after the search has run. */
+    /** Returns the superclasses of the declared types. */
     Set<String> inherited() {
         return inherited;
     }
 
     /**
-     * Returns the application's enums that are declared types of fields, elements and arguments. Valid only after the
-     * search has run.
+     * Returns the application's enums that are declared types of fields, elements and arguments.
      */
     Set<String> enums() {
         return enums;
@@ -208,7 +204,7 @@ public final class StateWalk {
 
     /**
      * Describes a problem with a field of a class. The user cannot change a library's class, so its problem is reported
-     * for the application's field that leads to it. Valid only after the search has run.
+     * for the application's field that leads to it.
      */
     String inField(ClassModel type, String field, String problem, String remedy) {
         Step step = libraries.get(type.name());
@@ -216,17 +212,6 @@ public final class StateWalk {
                 ? type.simpleName() + "." + field + " " + problem + "; " + remedy
                 : step.path() + " is a " + step.declared() + ", whose field " + field + " " + problem
                         + remediesKeepingData(step, Remedies.UNCAPTURABLE);
-    }
-
-    /** Returns a remedy that keeps the data, followed by the step's own, which would drop it. */
-    private static String remediesKeepingData(Step step, String remedy) {
-        return "; " + remedy + ", " + step.remedy().substring("; ".length());
-    }
-
-    private void expose(Step step, ClassModel type) {
-        if (!step.hidden()) {
-            exposed.add(type.name());
-        }
     }
 
     // ---- the search
@@ -243,142 +228,143 @@ public final class StateWalk {
         if (step.type() instanceof TypeUse.Array array) {
             pending.add(step.inside(step.path() + "[]", array.element()));
         } else if (step.type() instanceof TypeUse.Named use) {
-            // First the rules for stored state: a codec, a type that is not data, and a type that may be a lambda.
-            if (recorded && hasCodec(use.name())) {
-                return;
-            }
-            String whyNotSaved = recorded ? whyNotRecorded(step, use.name()) : saved ? whyNotSaved(use.name()) : null;
-            if (whyNotSaved != null) {
-                refuse(step, whyNotSaved);
-                return;
-            }
-            if (saved && Lambdas.mayBe(use.name())) {
-                if (!step.above()) {
-                    warnOfLambda(step);
-                }
-                return;
-            }
-            // Then the rules for capture. A JDK type that passes them may still lack a serializer, which is noted
-            // separately.
-            Verdict verdict = verdict(use.name());
-            if (saved
-                    && !recorded
-                    && !step.hidden()
-                    && !step.above()
-                    && verdict.kind() != Kind.REFUSED
-                    && isPlatform(use.name())
-                    && JdkTypes.isUnsupported(use.name())) {
-                unsupported.put(
-                        step.path(),
-                        step.path() + " is a " + step.declared() + ", which has no serializer, so it cannot be saved"
-                                + remediesKeepingData(step, remedyForUnsupported(use.name())));
-            }
-            switch (verdict.kind()) {
-                case SHARED -> {} // Kept by reference, so its contents do not matter.
-                case REFUSED -> refuse(step, verdict.reason());
-                case CAPTURED -> enqueueTypeArguments(step, use);
-                case UNKNOWN -> inspectClassWithoutRule(step, use);
-            }
+            visitClass(step, use);
         }
     }
 
-    /** A codec saves a value, but does not roll it back, so it is no remedy for a class that cannot be captured. */
-    private static String remedyForUnsupported(String name) {
-        return JdkTypes.isUncapturable(name) ? Remedies.UNCAPTURABLE : Remedies.UNSUPPORTED;
+    /** Applies the rules for stored state, if the state is stored, and then those for capture. */
+    private void visitClass(Step step, TypeUse.Named use) {
+        String name = use.name();
+        if (recorded && verdicts.hasCodec(name)) {
+            return;
+        }
+        String whyNotStored = whyNotStored(step, name);
+        if (whyNotStored != null) {
+            refuse(step, whyNotStored);
+            return;
+        }
+        if (saved && Lambdas.mayBe(name)) {
+            if (!step.isSupertype()) {
+                warnOfLambda(step);
+            }
+            return;
+        }
+        Verdict verdict = verdicts.ofCapture(name);
+        if (saved && !recorded && verdict.kind() != Kind.REFUSED) {
+            noteIfWithoutSerializer(step, name);
+        }
+        switch (verdict.kind()) {
+            case SHARED -> {} // Kept by reference, so its contents do not matter.
+            case REFUSED -> refuse(step, verdict.reason());
+            case CAPTURED -> enqueueTypeArguments(step, use);
+            case UNKNOWN -> inspectClassWithoutRule(step, use);
+        }
     }
 
-    /** Returns whether a registered codec's class file mentions the class, which is taken to mean that it saves it. */
-    private boolean hasCodec(String name) {
-        return types.index().services(StateCodec.class.getName()).stream().anyMatch(codec -> {
-            byte[] classFile = types.index().read(codec.name());
-            return classFile != null && new RawClassFile(classFile).hasTextBeginning(name);
-        });
-    }
-
-    /** Returns why a workflow cannot record values of a class, as a relative clause; null if no reason is known. */
-    private @Nullable String whyNotRecorded(Step step, String name) {
+    /** Returns why a class cannot be recorded or saved, whichever this search asks; null if no reason is known. */
+    private @Nullable String whyNotStored(Step step, String name) {
+        if (!recorded) {
+            return saved ? verdicts.whyNotSaved(name) : null;
+        }
         // While no class has been inspected, the step is the recorded value itself or an element of it.
-        if (!step.above() && Lambdas.isTask(name) && seen.isEmpty()) {
+        if (!step.isSupertype() && Lambdas.isTask(name) && seen.isEmpty()) {
             return "which is code";
         }
-        if (isPlatform(name)) {
-            return !step.above()
-                            && JdkTypes.isUnsupported(name)
-                            && verdict(name).kind() != Kind.REFUSED
-                            && whyNotSaved(name) == null
-                    ? "which has no StateCodec"
-                    : whyNotSaved(name);
-        }
-        for (AnnotationModel each :
-                types.index().find(name).map(ClassModel::annotations).orElse(List.of())) {
-            if (each.descriptor().endsWith("/persistence/Entity;")) {
-                return "which is a JPA entity";
-            }
-            if (each.descriptor().equals("Ldev/reknit/Checkpointed;")) {
-                return "which is a durable object";
-            }
-        }
-        return whyNotSaved(name);
-    }
-
-    /** Returns why objects of a class cannot be saved, as a relative clause; null if no reason is known. */
-    private @Nullable String whyNotSaved(String name) {
-        if (name.startsWith("com/google/common/cache/") || name.startsWith("com/github/benmanes/caffeine/cache/")) {
-            return name.endsWith("Cache") ? "which is a cache" : null;
-        }
-        String own = NoData.why(name);
-        if (own != null || !isPlatform(name)) {
-            return own;
-        }
-        return supertypes(name)
-                .map(NoData::whyOfSubtypes)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(null);
-    }
-
-    /**
-     * Returns whether a class can be captured. A JDK class without a rule of its own is rejected if it has a supertype
-     * whose subtypes are all rejected.
-     */
-    private Verdict verdict(String name) {
-        Verdict own = CapturableTypes.verdict(Display.dotted(name));
-        if (own.kind() != Kind.UNKNOWN || !isPlatform(name)) {
-            return own;
-        }
-        return supertypes(name)
-                .map(each -> CapturableTypes.verdict(Display.dotted(each)))
-                .filter(each -> each.kind() == Kind.REFUSED)
-                .findFirst()
-                .orElse(own);
-    }
-
-    private Stream<String> supertypes(String name) {
-        return types.index().find(name).stream().flatMap(each -> new Hierarchy(each, types.index()).names());
+        return verdicts.whyNotRecorded(name, step.isSupertype());
     }
 
     /** Searches a type on which {@link CapturableTypes} has no verdict, through its type arguments and fields. */
     private void inspectClassWithoutRule(Step step, TypeUse.Named use) {
-        if (isPlatform(use.name())) {
-            if (types.is(use.name(), "java/lang/Iterable") || types.is(use.name(), "java/util/Map")) {
+        if (TypeVerdicts.isPlatform(use.name())) {
+            if (verdicts.isContainer(use.name())) {
                 enqueueTypeArguments(step, use);
             }
             return;
         }
         ClassModel type = types.index().find(use.name()).orElse(null);
-        if (type != null && !step.above() && isNotWovenWithApplication(type)) {
+        if (type == null) {
+            return;
+        }
+        if (!step.isSupertype() && isNotWovenWithApplication(type)) {
             // The fields of a library's container class may not reveal the type of its elements.
-            boolean isContainer = types.is(use.name(), "java/lang/Iterable") || types.is(use.name(), "java/util/Map");
-            enqueueTypeArguments(step.hiddenIf(!isContainer), use);
+            enqueueTypeArguments(step.hiddenIf(!verdicts.isContainer(use.name())), use);
         }
-        if (type != null && (type.access() & (Opcodes.ACC_INTERFACE | Opcodes.ACC_ENUM)) == 0) {
-            enqueueSupertypesAndFields(step, use, type);
-        } else if (type != null && type.isInterface() && !step.above()) {
-            declared.add(use.name());
-            expose(step, type);
-        } else if (type != null && !type.isInterface()) {
+        if (type.isInterface()) {
+            if (!step.isSupertype()) {
+                declared.add(use.name());
+                expose(step, type);
+            }
+        } else if ((type.access() & Opcodes.ACC_ENUM) != 0) {
             enums.add(use.name());
+        } else {
+            inspectClass(step, use, type);
         }
+    }
+
+    private void enqueueTypeArguments(Step step, TypeUse.Named use) {
+        boolean keyed = types.is(use.name(), "java/util/Map") && use.arguments().size() == 2;
+        for (int i = 0; i < use.arguments().size(); i++) {
+            String path = step.path() + (keyed && i == 0 ? ".key()" : "[]");
+            pending.add(step.inside(path, use.arguments().get(i)));
+        }
+    }
+
+    /** Adds a class to the results, and its supertypes and state fields to the search, once for each use. */
+    private void inspectClass(Step step, TypeUse.Named use, ClassModel type) {
+        if (!markSeen(step, use)) {
+            return;
+        }
+        Signatures.Declaration declaration = Signatures.of(type);
+        Map<String, TypeUse> variables = declaration.arguments(use);
+        for (TypeUse.Named supertype : declaration.supertypes()) {
+            if (CapturableTypes.verdict(Display.dotted(supertype.name())).kind() == Kind.SHARED) {
+                return; // If a supertype is kept by reference, so is this class, and its fields do not matter.
+            }
+            pending.add(step.as(supertype.bind(variables)).hiddenIf(isCoveredByForm(supertype.name(), type)));
+        }
+        if (saved && TypeVerdicts.extendsPlatformState(type)) {
+            refuseSubclassOfPlatform(step, type);
+        }
+        (step.isSupertype() ? inherited : declared).add(use.name());
+        expose(step, type);
+        boolean areFieldsHidden = isSavedByForm(type) || step.hidden();
+        boolean isLibrary = application != null && !application.has(type.name());
+        if (isLibrary) {
+            libraries.putIfAbsent(use.name(), step);
+        }
+        for (FieldModel field : type.fields()) {
+            if (State.has(field) && !isFinalComparator(field)) {
+                TypeUse of = Signatures.of(field).bind(variables);
+                // The fields of a library's class keep the remedy for the application's field that leads to them.
+                String remedy = recorded || isLibrary ? step.remedy() : remedyForField(type, field);
+                Step next = new Step(step.path() + "." + field.name(), of, of.display(), remedy);
+                pending.add(next.hiddenIf(areFieldsHidden));
+            }
+        }
+    }
+
+    /** Records that a use is inspected. Returns false if it was inspected before, or the search has reached its limit. */
+    private boolean markSeen(Step step, TypeUse.Named use) {
+        if (seen.size() + seenHidden.size() >= MAX_USES || seen.contains(use)) {
+            return false;
+        }
+        return step.hidden() ? seenHidden.add(use) : seen.add(use);
+    }
+
+    /** Such a field is no obstacle, because a lambda that the constructor sets is saved by the name of the field. */
+    private static boolean isFinalComparator(FieldModel field) {
+        return field.isFinal() && field.descriptor().equals("Ljava/util/Comparator;");
+    }
+
+    private void expose(Step step, ClassModel type) {
+        if (!step.hidden()) {
+            exposed.add(type.name());
+        }
+    }
+
+    /** Whether the state that a class inherits from a supertype is saved by a library's serialized form. */
+    private boolean isCoveredByForm(String supertype, ClassModel type) {
+        return !TypeVerdicts.isPlatform(supertype) && isSavedByForm(type) && !verdicts.inheritsPlatformState(supertype);
     }
 
     private boolean isNotWovenWithApplication(ClassModel type) {
@@ -394,111 +380,70 @@ public final class StateWalk {
                                 && isNotWovenWithApplication(each));
     }
 
+    // ---- obstacles and their remedies
+
     /** Records an obstacle, unless the same field was already reported on a shorter path. */
     private void refuse(Step step, String reason) {
         refuse(step, reason, step.remedy());
     }
 
     private void refuse(Step step, String reason, String remedy) {
-        if (!step.hidden() && reported.add(step.declared() + step.remedy())) {
+        if (markReported(step)) {
             obstacles.add(new Obstacle(
                     step.path() + " is a " + step.declared() + ", " + reason + ", so it cannot be "
                             + (saved ? "saved" : "captured") + remedy,
-                    true));
+                    /* certain= */ true));
         }
     }
 
     private void warnOfLambda(Step step) {
-        if (!step.hidden() && reported.add(step.declared() + step.remedy())) {
+        if (markReported(step)) {
             obstacles.add(new Obstacle(
                     step.path() + " is a " + step.declared()
                             + ", and a lambda, which is code, cannot be saved; have a class of your own implement it, or "
                             + step.remedy().substring("; ".length()),
-                    false));
+                    /* certain= */ false));
         }
     }
 
-    private void enqueueTypeArguments(Step step, TypeUse.Named use) {
-        boolean keyed = types.is(use.name(), "java/util/Map") && use.arguments().size() == 2;
-        for (int i = 0; i < use.arguments().size(); i++) {
-            String path = step.path() + (keyed && i == 0 ? ".key()" : "[]");
-            pending.add(step.inside(path, use.arguments().get(i)));
+    /** Records that a step is reported. Returns false if it is hidden, or the same field was reported before. */
+    private boolean markReported(Step step) {
+        return !step.hidden() && reported.add(step.declared() + step.remedy());
+    }
+
+    private void refuseSubclassOfPlatform(Step step, ClassModel type) {
+        String base = Display.dotted(String.valueOf(type.superName()));
+        String remedy = recorded
+                ? step.remedy()
+                : remediesKeepingData(step, Remedies.forSubclassOf(base) + "; if it holds no data");
+        refuse(step, "which extends " + base + " and inherits its state", remedy);
+    }
+
+    /** Adds a JDK type to {@link #unsupported} if it cannot be saved. */
+    private void noteIfWithoutSerializer(Step step, String name) {
+        if (!step.hidden() && !step.isSupertype() && TypeVerdicts.isPlatform(name) && JdkTypes.isUnsupported(name)) {
+            unsupported.put(
+                    step.path(),
+                    step.path() + " is a " + step.declared() + ", which has no serializer, so it cannot be saved"
+                            + remediesKeepingData(step, remedyForUnsupported(name)));
         }
     }
 
-    /** Adds the supertypes and the state fields of a class to the search, unless this use was already inspected. */
-    private void enqueueSupertypesAndFields(Step step, TypeUse.Named use, ClassModel type) {
-        if (seen.size() + seenHidden.size() >= MAX_USES
-                || seen.contains(use)
-                || !(step.hidden() ? seenHidden : seen).add(use)) {
-            return;
-        }
-        // The supertypes. If one of them is kept by reference, so is this class, and its fields do not matter.
-        Signatures.Declaration declaration = Signatures.of(type);
-        Map<String, TypeUse> variables = declaration.arguments(use);
-        for (TypeUse.Named supertype : declaration.supertypes()) {
-            Verdict verdict = CapturableTypes.verdict(Display.dotted(supertype.name()));
-            if (verdict.kind() == Kind.SHARED) {
-                return;
-            }
-            pending.add(step.as(supertype.bind(variables))
-                    .hiddenIf(!isPlatform(supertype.name())
-                            && isSavedByForm(type)
-                            && !inheritsPlatformState(supertype.name())));
-        }
-        if (saved && extendsPlatformState(type)) {
-            String base = Display.dotted(String.valueOf(type.superName()));
-            refuse(
-                    step,
-                    "which extends " + base + " and inherits its state",
-                    recorded
-                            ? step.remedy()
-                            : remediesKeepingData(step, Remedies.forSubclassOf(base) + "; if it holds no data"));
-        }
-        // Add the class to the results.
-        (step.above() ? inherited : declared).add(use.name());
-        expose(step, type);
-        boolean byForm = isSavedByForm(type);
-        boolean isLibrary = application != null && !application.has(type.name());
-        if (isLibrary) {
-            libraries.putIfAbsent(use.name(), step);
-        }
-        // The fields. Those of a library's class keep the remedy for the application's field that leads to them.
-        for (FieldModel field : type.fields()) {
-            if (State.has(field)) {
-                TypeUse of = Signatures.of(field).bind(variables);
-                // A record is saved with all its components, whatever their annotations are.
-                String remedy = saved && (type.access() & Opcodes.ACC_RECORD) != 0
-                        ? "; remove " + field.name() + " from the record " + simpleName(type)
-                        : "; make " + simpleName(type) + "." + field.name() + " @Ephemeral";
-                if (field.isFinal() && field.descriptor().equals("Ljava/util/Comparator;")) {
-                    continue; // A lambda that the constructor sets is saved by the name of the field.
-                }
-                Step next = new Step(
-                        step.path() + "." + field.name(),
-                        of,
-                        of.display(),
-                        recorded || isLibrary ? step.remedy() : remedy);
-                pending.add(next.hiddenIf(step.hidden() || byForm));
-            }
-        }
+    /** A codec saves a value, but does not roll it back, so it is no remedy for a class that cannot be captured. */
+    private static String remedyForUnsupported(String name) {
+        return JdkTypes.isUncapturable(name) ? Remedies.UNCAPTURABLE : Remedies.UNSUPPORTED;
     }
 
-    /** Returns whether a class or one of its superclasses extends a platform class that has state. */
-    private boolean inheritsPlatformState(String name) {
-        return types.index().find(name).stream()
-                .flatMap(each -> types.index().withSuperclasses(each).stream())
-                .anyMatch(each -> extendsPlatformState(each));
+    private String remedyForField(ClassModel type, FieldModel field) {
+        // A record is saved with all its components, whatever their annotations are.
+        return saved && (type.access() & Opcodes.ACC_RECORD) != 0
+                ? "; remove " + field.name() + " from the record " + simpleName(type)
+                : "; make " + simpleName(type) + "." + field.name() + " @Ephemeral";
     }
 
-    /** Returns whether a class extends a platform class that has state of its own. */
-    private static boolean extendsPlatformState(ClassModel type) {
-        String parent = type.superName();
-        return parent != null && isPlatform(parent) && !CapturableTypes.holdsNothing(Display.dotted(parent));
-    }
-
-    private static boolean isPlatform(String name) {
-        return name.startsWith("java/") || name.startsWith("javax/") || name.startsWith("jdk/");
+    /** Returns a remedy that keeps the data, followed by the step's own, which would drop it. */
+    private static String remediesKeepingData(Step step, String remedy) {
+        return "; " + remedy + ", " + step.remedy().substring("; ".length());
     }
 
     /** The name without package and enclosing classes. */
