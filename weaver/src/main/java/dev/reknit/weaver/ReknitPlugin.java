@@ -255,7 +255,7 @@ public final class ReknitPlugin implements Plugin.WithPreprocessor {
                 return afterPolicies;
             }
             ClassRewriter rewriter = new ClassRewriter(afterPolicies, plan, index);
-            rewriter.takeMonitorsAs(OpenedClassReader.of(classFile));
+            rewriter.findExclusiveMethods(OpenedClassReader.of(classFile));
             return nest == null
                     ? rewriter
                     : TrackingRewriter.before(rewriter, OpenedClassReader.of(classFile), plan.type(), nest, index);

@@ -12,12 +12,13 @@ import net.bytebuddy.jar.asm.Type;
 /**
  * Generates the attempts tier, which wraps a call of the next tier. {@link dev.reknit.runtime.Gate} shows the
  * equivalent Java code. Stack map frames are written explicitly, so that no other class has to be read.
+ *
+ * <p>An <i>admission</i> is the fast path of a policy that must see every call, such as a circuit breaker. It has a
+ * numbered <i>slot</i> in the policy chain ({@code Way}), and gives each call a <i>ticket</i> of type long. The
+ * generated code enters the admissions, calls the next tier ({@code inner}), and leaves them. Only a call that cannot
+ * end on this path gets a {@code Run}, which decides on further attempts.
  */
 final class AttemptsWrapper {
-    // An admission is the fast path of a policy that must see every call, such as a circuit breaker. It has a numbered
-    // slot in the policy chain (Way), and gives each call a ticket of type long. The generated code enters the
-    // admissions, calls the next tier ("inner"), and leaves them. Only a call that cannot end on this path gets a Run.
-
     private static final String SELF_AND_ARGUMENTS = "Ljava/lang/Object;[Ljava/lang/Object;";
     private static final String CHAIN_AND_TICKETS = "L" + Names.WAY + ";[J";
     private static final String FAILED = "(L" + Names.RUN + ";" + CHAIN_AND_TICKETS + "Ljava/lang/Throwable;"

@@ -28,37 +28,31 @@ import net.bytebuddy.jar.asm.ClassWriter;
 import net.bytebuddy.jar.asm.FieldVisitor;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
-import net.bytebuddy.jar.asm.Type;
 import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Rewrites a class according to its plan. Each guarded method's body moves to a private method, and is replaced by a
- * wrapper that calls that method through the runtime. The runtime's objects are static constants, created at the start
- * of the class initializer.
+ * wrapper that calls that method through the runtime ({@link MethodTiers}). The runtime object that a wrapper calls is
+ * a <i>gate</i>. Gates are static constants, created at the start of the class initializer.
+ *
+ * <p>The constructor names the constants. {@link #findExclusiveMethods}, {@link #callLoggingBodies} and
+ * {@link #makeDurable} then configure the visitor. {@link #visitMethod} splits each guarded method, and
+ * {@link #visitEnd} adds the fields.
  *
  * <p>The constants are in the class itself rather than in a holder class, because the agent would have to define a
  * holder in class loaders that it does not own, and the first call would load one more class. The new methods are
- * private, so that a subclass which guards the same method does not override them. The modifier {@code synchronized}
- * moves to the method that contains the original code, so the monitor is held during each attempt but not while waiting
- * for the next attempt.
+ * private, so that a subclass which guards the same method does not override them.
  */
 public final class ClassRewriter extends ClassVisitor {
-    // Order of calls: the constructor names the constants; takeMonitorsAs, callLoggingBodies and makeDurable configure
-    // the visitor; visitMethod splits each guarded method into tiers (see split); and visitEnd adds the fields.
-    //
-    // A gate is the runtime object that a wrapper calls. "gates" serve the attempts tier, which applies call policies
-    // such as a retry, and "stateGates" serve the state tier of a checkpointed, journaled or atomic method.
-
-    private static final int FLAGS_KEPT_BY_BODY = Opcodes.ACC_STATIC | Opcodes.ACC_STRICT;
-
     private final ClassPlan plan;
     private final ClassModel type;
     /** The {@code serialVersionUID} to add, so that weaving does not change it; null if none is needed. */
     private final @Nullable Long serialVersion;
-    // The gates by method name and descriptor. The plan is not used as the key, because hashing it would traverse the
-    // whole plan, and would link the record's {@code hashCode} at start-up.
-    private final Map<String, Constant> gates = new LinkedHashMap<>();
+
+    // The gates of the attempts tier and of the state tier, by method name and descriptor. The plan is not used as the
+    // key, because hashing it would traverse the whole plan, and would link the record's hashCode at start-up.
+    private final Map<String, Constant> attemptGates = new LinkedHashMap<>();
     private final Map<String, Constant> stateGates = new LinkedHashMap<>();
     private final Map<FieldModel, Constant> redundantFields = new LinkedHashMap<>();
     /** The methods that get a {@link ReadPrologue}, by name and descriptor. */
@@ -127,7 +121,7 @@ public final class ClassRewriter extends ClassVisitor {
             ClassReader reader = OpenedClassReader.of(classFile);
             ClassWriter writer = new ClassWriter(reader, 0);
             ClassRewriter rewriter = new ClassRewriter(writer, plan, index);
-            rewriter.takeMonitorsAs(reader);
+            rewriter.findExclusiveMethods(reader);
             reader.accept(before.apply(reader, rewriter), 0);
             return writer.toByteArray();
         } catch (RuntimeException | Error failure) {
@@ -139,7 +133,7 @@ public final class ClassRewriter extends ClassVisitor {
      * Finds the methods with a state tier that do all their work under their object's monitor. Their wrappers acquire
      * the monitor before opening a scope. {@code original} is the unwoven class.
      */
-    public void takeMonitorsAs(ClassReader original) {
+    public void findExclusiveMethods(ClassReader original) {
         if (!stateGates.isEmpty() && !type.isInterface()) {
             Set<String> candidates = new HashSet<>(stateGates.keySet());
             for (MethodPlan each : plan.methods()) {
@@ -187,19 +181,25 @@ public final class ClassRewriter extends ClassVisitor {
         MethodModel model = method.method();
         Limits.checkName(Names.locked(model.name()));
         if (method.hasAttempts()) {
-            String name = Names.gate(gates.size());
-            gates.put(key(model), new Constant(name, Names.GATE, model.name(), model.descriptor(), method.slots()));
+            String name = Names.gate(attemptGates.size());
+            attemptGates.put(
+                    key(model), new Constant(name, Names.GATE, model.name(), model.descriptor(), method.slots()));
         }
         if (method.hasState()) {
-            int number = stateGates.size();
-            String name = method.isAtomic()
-                    ? Names.atomicGate(number)
-                    : method.isJournaled() ? Names.journalGate(number) : Names.checkpointGate(number);
-            String gate = method.isAtomic()
-                    ? Names.ATOMIC_GATE
-                    : method.isJournaled() ? Names.JOURNAL_GATE : Names.CHECKPOINT_GATE;
-            stateGates.put(key(model), new Constant(name, gate, model.name(), model.descriptor(), null));
+            stateGates.put(key(model), stateGate(method, stateGates.size()));
         }
+    }
+
+    private static Constant stateGate(MethodPlan method, int number) {
+        String name = method.method().name();
+        String descriptor = method.method().descriptor();
+        if (method.isAtomic()) {
+            return new Constant(Names.atomicGate(number), Names.ATOMIC_GATE, name, descriptor, null);
+        }
+        if (method.isJournaled()) {
+            return new Constant(Names.journalGate(number), Names.JOURNAL_GATE, name, descriptor, null);
+        }
+        return new Constant(Names.checkpointGate(number), Names.CHECKPOINT_GATE, name, descriptor, null);
     }
 
     private static String key(MethodModel method) {
@@ -235,6 +235,39 @@ public final class ClassRewriter extends ClassVisitor {
         return name.equals("<init>") ? withConstructorHooks(new Limits(code)) : code;
     }
 
+    /** Declares the methods into which a guarded method is split, and returns the visitor of its original code. */
+    private MethodVisitor split(
+            MethodPlan method, int access, @Nullable String signature, String @Nullable [] exceptions) {
+        String name = method.method().name();
+        String descriptor = method.method().descriptor();
+        String key = key(method.method());
+        MethodTiers tiers = new MethodTiers(
+                plan,
+                method,
+                access,
+                attemptGates.get(key),
+                stateGates.get(key),
+                exclusive.contains(key),
+                loggingBodies);
+
+        // The code of the outermost tier and of the body follows when the original method is visited.
+        MethodVisitor outermost = RuleAnnotations.of(
+                method, super.visitMethod(tiers.outermostAccess(), name, descriptor, signature, exceptions));
+        MethodVisitor body = super.visitMethod(tiers.bodyAccess(), tiers.bodyName(), descriptor, null, exceptions);
+        body = throwingIfRefused(name, descriptor, new Limits(withPrologue(body, name, descriptor, tiers.bodyName())));
+        tiers.writeInnerTiers(cv, exceptions, body);
+        if (method.isWorkflow()) {
+            handledCalls.putIfAbsent(name, new TreeSet<>());
+            body = new HandledCalls(body, Objects.requireNonNull(handledCalls.get(name)));
+        }
+        return tiers.splitOriginal(outermost, body);
+    }
+
+    /**
+     * Adds the prologue that a method needs, if any.
+     *
+     * @param body the name of the method that holds the original code
+     */
     private MethodVisitor withPrologue(MethodVisitor code, String name, String descriptor, String body) {
         return plainReads.contains(name + descriptor)
                 ? new ReadPrologue(code, type, type.method(name, descriptor).orElseThrow(), body)
@@ -246,11 +279,14 @@ public final class ClassRewriter extends ClassVisitor {
      * because they run on the replica that created them.
      */
     private MethodVisitor withProxyPrologue(MethodVisitor code, String name, String descriptor, String body) {
-        MethodModel method =
-                plan.replicas() == null ? null : type.method(name, descriptor).orElse(null);
-        return method == null || method.isStatic() || (method.has(Opcodes.ACC_SYNTHETIC) && !method.isInitializer())
-                ? code
-                : new FrontPrologue(code, type, method, body);
+        if (plan.replicas() == null) {
+            return code;
+        }
+        MethodModel method = type.method(name, descriptor).orElse(null);
+        if (method == null || method.isStatic() || (method.has(Opcodes.ACC_SYNTHETIC) && !method.isInitializer())) {
+            return code;
+        }
+        return new FrontPrologue(code, type, method, body);
     }
 
     /** Makes a method throw if the plan refuses it, because it is invalid and must not run unguarded. */
@@ -275,137 +311,36 @@ public final class ClassRewriter extends ClassVisitor {
         return false;
     }
 
-    // ---- guarded methods
-
-    /**
-     * Splits a guarded method into wrappers, called tiers, and a body. From the outside in, these are the attempts
-     * tier, which applies the call policies; the state tier, which opens a scope; for an {@link #exclusive}
-     * method, a synchronized method that opens the scope in place of the state tier; and the body. A method gets only
-     * the tiers that it needs, and the outermost keeps the original name.
-     */
-    private MethodVisitor split(
-            MethodPlan method, int access, @Nullable String signature, String @Nullable [] exceptions) {
-        MethodModel model = method.method();
-        boolean twoTiers = method.hasAttempts() && method.hasState();
-        // The monitor is held during an attempt and its commit or rollback, but not between attempts.
-        int monitor = access & Opcodes.ACC_SYNCHRONIZED;
-        int outerAccess = method.hasAttempts() ? access & ~Opcodes.ACC_SYNCHRONIZED : access;
-        // The body method is not marked synthetic, because debuggers would then not stop in it, and its lines would not
-        // count for coverage.
-        int privateAccess = Opcodes.ACC_PRIVATE | access & FLAGS_KEPT_BY_BODY;
-        String inner = Names.inner(model.name());
-        String bodyName = twoTiers ? Names.innermost(model.name()) : inner;
-        int bodyAccess = method.hasState() ? privateAccess : privateAccess | monitor;
-        String lockedName = exclusive.contains(key(model)) ? Names.locked(model.name()) : null;
-        if (lockedName != null) {
-            outerAccess &= ~Opcodes.ACC_SYNCHRONIZED;
-            monitor = 0;
-        }
-
-        // Declare the outermost tier and the body. Their code follows when the original method is visited.
-        MethodVisitor outermost = RuleAnnotations.of(
-                method, super.visitMethod(outerAccess, model.name(), model.descriptor(), signature, exceptions));
-        MethodVisitor body = throwingIfRefused(
-                model.name(),
-                model.descriptor(),
-                new Limits(withPrologue(
-                        super.visitMethod(bodyAccess, bodyName, model.descriptor(), null, exceptions),
-                        model.name(),
-                        model.descriptor(),
-                        bodyName)));
-        // Write the tiers between them, which do not depend on the original code.
-        if (lockedName != null) {
-            MethodVisitor tier = super.visitMethod(
-                    privateAccess | Opcodes.ACC_SYNCHRONIZED, lockedName, model.descriptor(), null, exceptions);
-            tier.visitCode();
-            writeScope(method, tier, bodyName, /* hasMonitor= */ true).visitMaxs();
-            tier.visitEnd();
-        }
-        if (twoTiers) {
-            MethodVisitor middle = super.visitMethod(
-                    privateAccess | monitor | Opcodes.ACC_SYNTHETIC, inner, model.descriptor(), null, exceptions);
-            WrittenGuards.write(method, middle);
-            middle.visitCode();
-            writeState(method, middle, bodyName, lockedName).visitMaxs();
-            middle.visitEnd();
-        } else {
-            WrittenGuards.write(method, body);
-        }
-        if (method.isWorkflow()) {
-            handledCalls.putIfAbsent(model.name(), new TreeSet<>());
-            body = new HandledCalls(body, Objects.requireNonNull(handledCalls.get(model.name())));
-        }
-        // SplitMethod sends the original code to the body, and writes the outermost tier in its place.
-        Resumption resumption = model.isSuspend() ? new Resumption(body) : null;
-        return new SplitMethod(
-                outermost, resumption == null ? body : resumption, model.isStatic(), model.parameters()) {
-            @Override
-            Emitter writeReplacement(MethodVisitor code) {
-                if (resumption != null) {
-                    resumption.write(emitter(method, code), model, inner);
-                }
-                return method.hasAttempts()
-                        ? writeAttempts(method, code, inner)
-                        : writeState(method, code, bodyName, lockedName);
-            }
-        };
-    }
-
-    private Emitter writeAttempts(MethodPlan method, MethodVisitor code, String inner) {
-        Emitter emit = emitter(method, code);
-        Constant gate = Objects.requireNonNull(gates.get(key(method.method())));
-        if (method.method().isAsynchronous()) {
-            AttemptsWrapper.stages(emit, type.name(), gate, method, inner);
-        } else {
-            AttemptsWrapper.attempts(emit, type.name(), gate, method, inner);
-        }
-        return emit;
-    }
-
-    /** Generates the state tier. {@code lockedName} names the method that acquires the monitor first, or is null. */
-    private Emitter writeState(MethodPlan method, MethodVisitor code, String inner, @Nullable String lockedName) {
-        if (lockedName == null) {
-            return writeScope(method, code, inner, /* hasMonitor= */ false);
-        }
-        Emitter emit = emitter(method, code);
-        MonitorTier.write(emit, type.name(), stateGate(method), method.isJournaled(), lockedName);
-        return emit;
-    }
-
-    private Constant stateGate(MethodPlan method) {
-        return Objects.requireNonNull(stateGates.get(key(method.method())));
-    }
-
-    private Emitter writeScope(MethodPlan method, MethodVisitor code, String inner, boolean hasMonitor) {
-        Emitter emit = emitter(method, code);
-        LoggingBody loggingBody = plan.replicas() == null ? loggingBodies.apply(method.method()) : null;
-        stateWrapper(method, emit, hasMonitor).write(type.name(), stateGate(method), inner, loggingBody);
-        return emit;
-    }
-
-    private StateWrapper stateWrapper(MethodPlan method, Emitter emit, boolean hasMonitor) {
-        if (method.isAtomic()) {
-            return new AtomicWrapper(emit);
-        }
-        // The sorts from ARRAY upward are the reference types.
-        boolean mayReturnState = plan.durable() != null
-                && plan.replicas() == null
-                && method.method().result().getSort() >= Type.ARRAY;
-        return method.isJournaled()
-                ? new JournalWrapper(emit, hasMonitor)
-                : new CheckpointWrapper(emit, method.capturesArguments(), method.testsResult(), mayReturnState);
-    }
-
-    private Emitter emitter(MethodPlan method, MethodVisitor code) {
-        return new Emitter(code, type, method.method());
-    }
-
     // ---- added members
 
     @Override
     public void visitEnd() {
         checkMemberLimits();
         RuleMarks.annotation(plan).accept(super.visitAnnotation(Marks.WOVEN, false));
+        addConstantFields();
+        if (plan.replicas() != null) {
+            int flags = Opcodes.ACC_PRIVATE | Opcodes.ACC_FINAL | Opcodes.ACC_TRANSIENT | Opcodes.ACC_SYNTHETIC;
+            addField(flags, FrontPrologue.FIELD, FrontPrologue.FIELD_DESCRIPTOR, null);
+        }
+        if (serialVersion != null && !hasSerialVersion) {
+            int flags = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_FINAL;
+            addField(flags, "serialVersionUID", "J", serialVersion);
+        }
+        if (!hasClassInitializer) {
+            addClassInitializer();
+        }
+        super.visitEnd();
+    }
+
+    private void checkMemberLimits() {
+        int initializerAndVersion = 2;
+        int methods = type.methods().size() + attemptGates.size() + stateGates.size() + exclusive.size();
+        Limits.check("fields", type.fields().size() + allConstants().size() + initializerAndVersion + 1);
+        Limits.check("methods", methods + initializerAndVersion);
+    }
+
+    /** Adds the fields of the gates, and the strings that the runtime reads from the woven class. */
+    private void addConstantFields() {
         int visibility = type.isInterface() ? Opcodes.ACC_PUBLIC : Opcodes.ACC_PRIVATE;
         int access = visibility | Opcodes.ACC_STATIC | Opcodes.ACC_FINAL | Opcodes.ACC_SYNTHETIC;
         for (Constant each : allConstants()) {
@@ -425,30 +360,15 @@ public final class ClassRewriter extends ClassVisitor {
                 addField(access, Marks.EFFECTS, "Ljava/lang/String;", HazardText.of(journal.hazards()));
             }
         }
-        if (plan.replicas() != null) {
-            int flags = Opcodes.ACC_PRIVATE | Opcodes.ACC_FINAL | Opcodes.ACC_TRANSIENT | Opcodes.ACC_SYNTHETIC;
-            addField(flags, FrontPrologue.FIELD, FrontPrologue.FIELD_DESCRIPTOR, null);
-        }
-        if (serialVersion != null && !hasSerialVersion) {
-            int flags = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_FINAL;
-            addField(flags, "serialVersionUID", "J", serialVersion);
-        }
-        if (!hasClassInitializer) {
-            int generated = Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
-            MethodVisitor code = new Initializer(super.visitMethod(generated, "<clinit>", "()V", null, null));
-            code.visitCode();
-            code.visitInsn(Opcodes.RETURN);
-            code.visitMaxs(0, 0);
-            code.visitEnd();
-        }
-        super.visitEnd();
     }
 
-    private void checkMemberLimits() {
-        int initializerAndVersion = 2;
-        int methods = type.methods().size() + gates.size() + stateGates.size() + exclusive.size();
-        Limits.check("fields", type.fields().size() + allConstants().size() + initializerAndVersion + 1);
-        Limits.check("methods", methods + initializerAndVersion);
+    private void addClassInitializer() {
+        int generated = Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
+        MethodVisitor code = new Initializer(super.visitMethod(generated, "<clinit>", "()V", null, null));
+        code.visitCode();
+        code.visitInsn(Opcodes.RETURN);
+        code.visitMaxs(0, 0);
+        code.visitEnd();
     }
 
     private void addField(int access, String name, String descriptor, @Nullable Object value) {
@@ -459,7 +379,7 @@ public final class ClassRewriter extends ClassVisitor {
     }
 
     private List<Constant> allConstants() {
-        List<Constant> all = new ArrayList<>(gates.values());
+        List<Constant> all = new ArrayList<>(attemptGates.values());
         all.addAll(stateGates.values());
         all.addAll(redundantFields.values());
         if (durable != null) {

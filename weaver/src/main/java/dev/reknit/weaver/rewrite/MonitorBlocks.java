@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * Finds the {@code synchronized (this)} blocks of a method. Compilers cover each block with a handler that releases the
  * monitor. Any code covered by the handler whose range starts right after {@code monitorenter} is therefore inside the
  * block, wherever the compiler placed it.
+ *
+ * <p>The visitor also notes what the code outside the blocks does: whether it may wait for another thread, and which
+ * methods of its own class it calls.
  */
 final class MonitorBlocks extends MethodVisitor {
     private static final int THIS = 0;
@@ -29,20 +32,21 @@ final class MonitorBlocks extends MethodVisitor {
     private final Set<Label> visitedLabels = new HashSet<>();
 
     /** The local variables that hold {@code this}. */
-    private final Set<Integer> copies = new HashSet<>();
+    private final Set<Integer> localsWithThis = new HashSet<>();
 
     private final Set<String> calledOutside = new LinkedHashSet<>();
 
     /** How many values on top of the stack are known to be {@code this}. */
-    private int selves;
+    private int thisOnStack;
 
     private boolean hasJustLockedThis;
     /** The number of {@code synchronized (this)} blocks that enclose the current instruction. */
     private int depth;
 
-    private boolean found;
+    private boolean hasBlock;
     private boolean mayWaitOutside;
 
+    /** The code that a catch-all handler covers. */
     private record Range(Label start, Label end, Label handler) {}
 
     MonitorBlocks(String owner, boolean isStatic, boolean isOverridable) {
@@ -50,7 +54,7 @@ final class MonitorBlocks extends MethodVisitor {
         this.owner = owner;
         this.isOverridable = isOverridable;
         if (!isStatic) {
-            copies.add(THIS);
+            localsWithThis.add(THIS);
         }
     }
 
@@ -61,7 +65,7 @@ final class MonitorBlocks extends MethodVisitor {
 
     /** Returns whether the method has any {@code synchronized (this)} block. */
     boolean any() {
-        return found;
+        return hasBlock;
     }
 
     /** Whether code outside the blocks may wait for another thread, not counting calls to methods of the same class. */
@@ -84,13 +88,23 @@ final class MonitorBlocks extends MethodVisitor {
     @Override
     public void visitLabel(Label label) {
         visitedLabels.add(label);
-        for (Range each : ranges) {
-            if (hasJustLockedThis && each.start == label) {
-                handlers.add(each.handler);
-                found = true;
-            }
+        if (hasJustLockedThis) {
+            registerBlockStartingAt(label);
         }
         hasJustLockedThis = false;
+        updateDepth(label);
+    }
+
+    private void registerBlockStartingAt(Label label) {
+        for (Range each : ranges) {
+            if (each.start == label) {
+                handlers.add(each.handler);
+                hasBlock = true;
+            }
+        }
+    }
+
+    private void updateDepth(Label label) {
         for (Range each : ranges) {
             if (handlers.contains(each.handler)) {
                 depth += each.start == label ? 1 : 0;
@@ -102,60 +116,63 @@ final class MonitorBlocks extends MethodVisitor {
     @Override
     public void visitVarInsn(int opcode, int local) {
         if (opcode == Opcodes.ALOAD) {
-            selves = copies.contains(local) ? selves + 1 : 0;
-        } else if (opcode == Opcodes.ASTORE && selves > 0) {
-            copies.add(local);
-            selves--;
+            thisOnStack = localsWithThis.contains(local) ? thisOnStack + 1 : 0;
+        } else if (opcode == Opcodes.ASTORE && thisOnStack > 0) {
+            localsWithThis.add(local);
+            thisOnStack--;
         } else {
-            copies.remove(local);
-            selves = 0;
+            localsWithThis.remove(local);
+            thisOnStack = 0;
         }
     }
 
     @Override
     public void visitInsn(int opcode) {
         if (opcode == Opcodes.MONITORENTER) {
-            hasJustLockedThis = selves > 0;
+            hasJustLockedThis = thisOnStack > 0;
             mayWaitOutside |= !hasJustLockedThis && depth == 0;
         }
-        selves = opcode == Opcodes.DUP && selves > 0 ? selves + 1 : 0;
+        thisOnStack = opcode == Opcodes.DUP && thisOnStack > 0 ? thisOnStack + 1 : 0;
     }
 
     @Override
     public void visitJumpInsn(int opcode, Label target) {
-        selves = 0;
+        thisOnStack = 0;
         // A backward jump may be a loop that waits for something.
         mayWaitOutside |= depth == 0 && visitedLabels.contains(target);
     }
 
     @Override
     public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-        selves = 0;
-        if (depth == 0 && owner.equals(this.owner) && !name.equals("<init>")) {
+        thisOnStack = 0;
+        if (depth != 0) {
+            return;
+        }
+        if (owner.equals(this.owner) && !name.equals("<init>")) {
             calledOutside.add(name + descriptor);
-        } else {
-            mayWaitOutside |= depth == 0 && !Harmless.is(owner, name);
+        } else if (!Harmless.is(owner, name)) {
+            mayWaitOutside = true;
         }
     }
 
     @Override
     public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
-        selves = 0;
+        thisOnStack = 0;
     }
 
     @Override
     public void visitLdcInsn(Object value) {
-        selves = 0;
+        thisOnStack = 0;
     }
 
     @Override
     public void visitTypeInsn(int opcode, String type) {
-        selves = 0;
+        thisOnStack = 0;
     }
 
     @Override
     public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-        selves = 0;
+        thisOnStack = 0;
     }
 
     /** Methods assumed not to block or call application code, as used in argument checks, messages and logging. */
