@@ -62,7 +62,7 @@ final class Creations extends MethodVisitor {
     private final Deque<Boolean> staysOnStack = new ArrayDeque<>();
 
     /** Whether the last instruction was a {@code new}. */
-    private boolean created;
+    private boolean isAfterNew;
 
     /**
      * Creates the visitor.
@@ -94,7 +94,7 @@ final class Creations extends MethodVisitor {
     }
 
     /** Returns whether a twin must be replaced at run time if the code runs on a newer Java version. */
-    private boolean mayNotFit(String name) {
+    private boolean dependsOnRuntimeVersion(String name) {
         return java < JAVA_WITH_SEQUENCED && SEQUENCED.contains(name);
     }
 
@@ -106,54 +106,56 @@ final class Creations extends MethodVisitor {
             staysOnStack.push(false);
         }
         super.visitTypeInsn(opcode, creates ? twin(name) : name);
-        created = creates;
+        isAfterNew = creates;
     }
 
     @Override
     public void visitInsn(int opcode) {
-        if (created && opcode == Opcodes.DUP) {
+        if (isAfterNew && opcode == Opcodes.DUP) {
             staysOnStack.pop();
             staysOnStack.push(true);
         }
-        created = false;
+        isAfterNew = false;
         super.visitInsn(opcode);
     }
 
     @Override
     public void visitVarInsn(int opcode, int local) {
-        created = false;
+        isAfterNew = false;
         super.visitVarInsn(opcode, local);
     }
 
     @Override
     public void visitLdcInsn(Object value) {
-        created = false;
+        isAfterNew = false;
         super.visitLdcInsn(value);
     }
 
     @Override
     public void visitIntInsn(int opcode, int operand) {
-        created = false;
+        isAfterNew = false;
         super.visitIntInsn(opcode, operand);
     }
 
     @Override
     public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-        created = false;
+        isAfterNew = false;
         super.visitFieldInsn(opcode, owner, name, descriptor);
     }
 
     @Override
     public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-        created = false;
+        isAfterNew = false;
         if (opcode == Opcodes.INVOKESTATIC && FACTORIES.contains(owner + "." + name)) {
             super.visitMethodInsn(opcode, NEW_COLLECTIONS, name, descriptor, false);
             return;
         }
+        // A constructor call for a created object, as opposed to super(...) or this(...).
         boolean ofCreated = name.equals("<init>") && !construction.recordConstructorCall();
         super.visitMethodInsn(opcode, ofCreated ? twin(owner) : owner, name, descriptor, isInterface);
         boolean isOnStack = ofCreated && !staysOnStack.isEmpty() && staysOnStack.pop();
-        if (isOnStack && mayNotFit(owner)) {
+        if (isOnStack && dependsOnRuntimeVersion(owner)) {
+            // Let the runtime exchange the new collection for the twin that fits its Java version.
             String type = "L" + twin(owner) + ";";
             super.visitMethodInsn(Opcodes.INVOKESTATIC, NEW_COLLECTIONS, "fitting", "(" + type + ")" + type, false);
         }
@@ -161,7 +163,7 @@ final class Creations extends MethodVisitor {
 
     @Override
     public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
-        created = false;
+        isAfterNew = false;
         Object[] replaced = arguments.clone();
         for (int i = 0; i < replaced.length; i++) {
             if (replaced[i] instanceof Handle handle) {
@@ -179,7 +181,7 @@ final class Creations extends MethodVisitor {
         if (handle.getTag() != Opcodes.H_NEWINVOKESPECIAL) {
             return handle;
         }
-        if (mayNotFit(owner) && handle.getDesc().equals("()V")) {
+        if (dependsOnRuntimeVersion(owner) && handle.getDesc().equals("()V")) {
             String factory = owner.equals("java/util/LinkedHashMap") ? "linkedHashMap" : "linkedHashSet";
             return new Handle(Opcodes.H_INVOKESTATIC, NEW_COLLECTIONS, factory, "()L" + owner + ";", false);
         }

@@ -18,10 +18,10 @@ final class Decisions {
     private final NameHashes passed = new NameHashes();
 
     /** For each class, the number of other nests for which it needs barriers. */
-    private final Map<String, Integer> bound = new HashMap<>();
+    private final Map<String, Integer> foreignNestCounts = new HashMap<>();
 
     /** For each class that is woven with barriers, its final nest description. */
-    private final Map<String, TrackedNest> given = new HashMap<>();
+    private final Map<String, TrackedNest> wovenWith = new HashMap<>();
 
     /** The classes that must read the time and random values through the journal. */
     private final Set<String> helpers = new TreeSet<>();
@@ -30,7 +30,7 @@ final class Decisions {
      * Records that a class stays unwoven. Returns false if it now belongs to a tracked nest, or must be woven for one.
      */
     synchronized boolean letPass(String name) {
-        if (nests.containsKey(name) || bound.containsKey(name)) {
+        if (nests.containsKey(name) || foreignNestCounts.containsKey(name)) {
             return false;
         }
         passed.add(name);
@@ -50,7 +50,7 @@ final class Decisions {
      * Records a tracked nest, and returns it. If another thread has decided first, returns that thread's nest instead,
      * or null if that thread has left a member unwoven.
      */
-    synchronized @Nullable TrackedNest agree(NestMembers classes, TrackedNest nest) {
+    synchronized @Nullable TrackedNest publish(NestMembers classes, TrackedNest nest) {
         for (String each : classes.members().keySet()) {
             TrackedNest other = nests.get(each);
             if (other != null || passed.contains(each)) {
@@ -68,45 +68,45 @@ final class Decisions {
      * nests.
      */
     synchronized boolean isDone(String name) {
-        return passed.contains(name) || given.containsKey(name);
+        return passed.contains(name) || wovenWith.containsKey(name);
     }
 
     /**
      * Records that classes need barriers for a nest that is about to be tracked. Returns false, without any change, if
      * one of the classes is already woven or left unwoven.
      */
-    synchronized boolean bind(Collection<String> classes) {
+    synchronized boolean requireBarriers(Collection<String> classes) {
         for (String each : classes) {
             if (isDone(each)) {
                 return false;
             }
         }
-        classes.forEach(each -> bound.merge(each, 1, Integer::sum));
+        classes.forEach(each -> foreignNestCounts.merge(each, 1, Integer::sum));
         return true;
     }
 
     /** Returns the number of other nests for which a class needs barriers. */
-    synchronized int bonds(String name) {
-        return bound.getOrDefault(name, 0);
+    synchronized int foreignNestCount(String name) {
+        return foreignNestCounts.getOrDefault(name, 0);
     }
 
     /** Returns the nest description with which a class was woven, or null. */
-    synchronized @Nullable TrackedNest given(String name) {
-        return given.get(name);
+    synchronized @Nullable TrackedNest wovenWith(String name) {
+        return wovenWith.get(name);
     }
 
     /**
      * Records the final nest description with which a class is woven.
      *
      * @param own whether the class belongs to the tracked nest, rather than only having barriers for other nests
-     * @param bonds the result of {@link #bonds} from which the description was computed
-     * @return false, without any change, if the result of {@link #bonds} has grown since the description was computed
+     * @param knownCount the result of {@link #foreignNestCount} from which the description was computed
+     * @return false, without any change, if the result of {@link #foreignNestCount} has grown since the description was computed
      */
-    synchronized boolean give(String name, TrackedNest nest, boolean own, int bonds) {
-        if (bonds(name) != bonds) {
+    synchronized boolean recordWovenWith(String name, TrackedNest nest, boolean own, int knownCount) {
+        if (foreignNestCount(name) != knownCount) {
             return false;
         }
-        given.put(name, nest);
+        wovenWith.put(name, nest);
         if (!own) {
             passed.add(name);
         }
@@ -117,11 +117,11 @@ final class Decisions {
      * Records that a class must read the time and random values through the journal. Returns false if the class was
      * already woven or left unwoven without that rewrite.
      */
-    synchronized boolean record(String name) {
+    synchronized boolean requireHelper(String name) {
         if (!isDone(name)) {
             helpers.add(name);
         }
-        TrackedNest nest = given.get(name);
+        TrackedNest nest = wovenWith.get(name);
         return helpers.contains(name) || (nest != null && !nest.saved().isEmpty());
     }
 

@@ -7,8 +7,9 @@ import net.bytebuddy.jar.asm.Type;
 
 /**
  * Inserts a test of an object's mark after each write to one of its fields, so that the object's
- * {@link dev.reknit.runtime.state.Keeper} is notified of writes that no undo log records. Which writes go unrecorded
- * depends on the kind of code:
+ * {@link dev.reknit.runtime.state.Keeper} is notified of writes that no undo log records. The <i>mark</i> is a field of
+ * each tracked object, and the <i>keeper</i> is the change tracker of the durable object that contains it. Which writes
+ * go unrecorded depends on the kind of code:
  *
  * <ul>
  *   <li>The method body that runs outside rollback scopes logs nothing.
@@ -29,7 +30,7 @@ final class DirtyChecks extends Operands {
     /** The extra stack slots needed to keep the object below a two-slot value. */
     private static final int STACK = 2;
 
-    private final OpenFields open;
+    private final OpenFields unloggedFields;
     private final TrackedNest nest;
     private final ClassModel type;
     private final Code code;
@@ -50,11 +51,16 @@ final class DirtyChecks extends Operands {
      * @param hasUnloggedArrayWrites whether the code may change arrays, or let others do so, without logging that
      * @param writesArrays whether the code may change arrays at all
      */
-    DirtyChecks(MethodVisitor next, OpenFields open, Code code, boolean hasUnloggedArrayWrites, boolean writesArrays) {
-        super(next, open.type().version(), code == Code.CONSTRUCTOR);
-        this.open = open;
-        this.nest = open.nest();
-        this.type = open.type();
+    DirtyChecks(
+            MethodVisitor next,
+            OpenFields unloggedFields,
+            Code code,
+            boolean hasUnloggedArrayWrites,
+            boolean writesArrays) {
+        super(next, unloggedFields.type().version(), code == Code.CONSTRUCTOR);
+        this.unloggedFields = unloggedFields;
+        this.nest = unloggedFields.nest();
+        this.type = unloggedFields.type();
         this.code = code;
         this.hasUnloggedArrayWrites = hasUnloggedArrayWrites;
         this.writesArrays = writesArrays;
@@ -63,8 +69,8 @@ final class DirtyChecks extends Operands {
 
     @Override
     public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-        if (code != Code.IN_SCOPES && open.isUsedOfAnother(opcode, owner, name, descriptor)) {
-            accessOpenField(opcode, owner, name, descriptor);
+        if (code != Code.IN_SCOPES && unloggedFields.isUsedOfAnother(opcode, owner, name, descriptor)) {
+            accessUnloggedField(opcode, owner, name, descriptor);
         } else if (opcode == Opcodes.PUTFIELD) {
             writeField(owner, name, descriptor);
         } else if (opcode == Opcodes.GETFIELD) {
@@ -78,7 +84,7 @@ final class DirtyChecks extends Operands {
      * Emits an access to a field that is not logged, followed by a call into the runtime, because only the runtime
      * knows whether the object has a mark.
      */
-    private void accessOpenField(int opcode, String owner, String name, String descriptor) {
+    private void accessUnloggedField(int opcode, String owner, String name, String descriptor) {
         int slots = opcode == Opcodes.PUTFIELD ? Type.getType(descriptor).getSize() : 0;
         Kind object = operand(slots);
         if (isNew(object) || !isInitialized(object)) {
@@ -96,21 +102,26 @@ final class DirtyChecks extends Operands {
     /** Emits a field write, followed by the test of the mark if the undo log may miss the write. */
     private void writeField(String owner, String name, String descriptor) {
         TrackedClass declaring = nest.writing(owner, name, descriptor);
-        int slots = Type.getType(descriptor).getSize();
-        Kind object = operand(slots);
-        // No test is needed without a mark, before other code can have seen the object, or if the write is logged.
-        if (declaring == null
-                || !declaring.marked()
-                || !isInitialized(object)
-                || (object == Kind.SELF && isSelfHidden())
-                || (code == Code.IN_SCOPES && !isNew(object))) {
+        Kind object = operand(Type.getType(descriptor).getSize());
+        if (declaring == null || !declaring.marked() || !mayBeVisible(object) || isLoggedInScope(object)) {
             super.visitFieldInsn(Opcodes.PUTFIELD, owner, name, descriptor);
             return;
         }
         putAndKeep(owner, name, descriptor);
-        boolean inScopes = code == Code.CONSTRUCTOR || declaring.field(name, descriptor) == null;
-        mv.visitInsn(inScopes && !isNew(object) ? Opcodes.ICONST_1 : Opcodes.ICONST_0);
+        // A constructor, and a write to a copied field, may run within a scope. The flag tells the runtime that an open
+        // scope then knows of the write, which it does not for an object that this method has created.
+        boolean mayRunInScope = code == Code.CONSTRUCTOR || declaring.field(name, descriptor) == null;
+        mv.visitInsn(mayRunInScope && !isNew(object) ? Opcodes.ICONST_1 : Opcodes.ICONST_0);
         callGenerated(declaring, owner, Names.WROTE, "Z");
+    }
+
+    /** Returns whether other code may have seen an object. */
+    private boolean mayBeVisible(Kind object) {
+        return isInitialized(object) && !(object == Kind.SELF && isSelfHidden());
+    }
+
+    private boolean isLoggedInScope(Kind object) {
+        return code == Code.IN_SCOPES && !isNew(object);
     }
 
     /** Emits a field write that leaves the object on the stack. */
@@ -142,8 +153,7 @@ final class DirtyChecks extends Operands {
         boolean notifiesAlways = isArray ? hasUnloggedArrayWrites : code == Code.OUTSIDE_OF_SCOPES;
         boolean notifiesIfNoOwnScope = code == Code.IN_SCOPES && (!isArray || writesArrays);
         TrackedClass declaring = notifiesAlways || notifiesIfNoOwnScope ? nest.holding(owner, name, descriptor) : null;
-        // met(): the class has the generated method (Names.MET) that notifies the holder.
-        if (declaring == null || !declaring.met() || !declaring.parts().contains(name) || !isInitialized(operand(0))) {
+        if (declaring == null || !reportsPart(declaring, name) || !isInitialized(operand(0))) {
             super.visitFieldInsn(Opcodes.GETFIELD, owner, name, descriptor);
             return;
         }
@@ -154,6 +164,11 @@ final class DirtyChecks extends Operands {
             String reading = "(" + Names.MARKED_DESCRIPTOR + "Ljava/lang/Object;)V";
             mv.visitMethodInsn(Opcodes.INVOKESTATIC, Names.KEEPER, "reading", reading, false);
         }
+    }
+
+    /** Whether a field may lead to an untracked object, and its class has the method that notifies the holder. */
+    private static boolean reportsPart(TrackedClass declaring, String field) {
+        return declaring.met() && declaring.parts().contains(field);
     }
 
     /**

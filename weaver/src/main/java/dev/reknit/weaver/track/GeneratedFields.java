@@ -175,26 +175,27 @@ final class GeneratedFields {
         @Override
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
             isNullCheck = name.equals("requireNonNull") || name.equals("getClass");
-            // Three cases: this(...) or super(...); a call that yields a value; and a void call, which ends a
-            // statement.
-            if (name.equals("<init>") && unconstructed == 0) {
+            boolean isConstructor = name.equals("<init>");
+            if (isConstructor && unconstructed == 0) { // this(...) or super(...)
                 if (resetStatement() && owner.equals(type.name())) {
-                    addParameters(descriptor);
+                    addGeneratedParameters(descriptor);
                 }
-            } else if (name.equals("<init>") || !descriptor.endsWith(")V")) {
-                unconstructed -= name.equals("<init>") ? 1 : 0;
+            } else if (isConstructor || !descriptor.endsWith(")V")) { // a call that yields a value
+                unconstructed -= isConstructor ? 1 : 0;
                 isStatementGenerated |= isSource(new Use(false, owner, name, descriptor));
                 if (isStatementGenerated) {
-                    produced.add(name.equals("<init>") ? Type.getObjectType(owner) : Type.getReturnType(descriptor));
+                    produced.add(isConstructor ? Type.getObjectType(owner) : Type.getReturnType(descriptor));
                 }
-            } else if (!owner.startsWith("kotlin/jvm/internal/")) { // Kotlin's null checks occur within expressions.
+            } else if (!owner.startsWith("kotlin/jvm/internal/")) {
+                // A void call ends the statement, except for Kotlin's null checks, which occur within expressions.
                 isStatementGenerated |=
                         RawClassFile.isPlatform(owner) && isSource(new Use(false, owner, name, descriptor));
                 endStatement();
             }
         }
 
-        private void addParameters(String descriptor) {
+        /** Marks the parameters of the constructor that {@code this(…)} calls, if their type is in {@link #produced}. */
+        private void addGeneratedParameters(String descriptor) {
             int local = 1;
             for (Type each : Type.getArgumentTypes(descriptor)) {
                 if (produced.contains(each)) {
@@ -210,15 +211,17 @@ final class GeneratedFields {
                 returnsGenerated |= resetStatement();
             } else if (opcode == Opcodes.ATHROW) {
                 isStatementGenerated = false;
-            } else if (opcode == Opcodes.POP || opcode == Opcodes.POP2
-                    ? !isNullCheck
-                    : opcode >= Opcodes.IASTORE
-                            && opcode <= Opcodes.SASTORE
-                            && opcode != Opcodes.AASTORE
-                            && !receivers.isEmpty()) {
-                // A result is discarded, or a primitive is stored in an array that a local variable may hold.
-                endStatement();
+            } else if (opcode == Opcodes.POP || opcode == Opcodes.POP2) {
+                if (!isNullCheck) {
+                    endStatement(); // A result is discarded.
+                }
+            } else if (storesPrimitiveElement(opcode) && !receivers.isEmpty()) {
+                endStatement(); // The array may be one that a local variable holds.
             }
+        }
+
+        private static boolean storesPrimitiveElement(int opcode) {
+            return opcode >= Opcodes.IASTORE && opcode <= Opcodes.SASTORE && opcode != Opcodes.AASTORE;
         }
 
         /**

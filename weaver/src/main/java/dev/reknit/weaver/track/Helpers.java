@@ -74,8 +74,7 @@ final class Helpers {
                     code.of(method).stream().filter(RecordedCalls::replaces).toList();
             String why = inputs.isEmpty() ? null : schedule(method.owner(), durable);
             for (Use each : inputs) {
-                // isOfRegion: the call reads only the default locale or time zone, which gets no warning.
-                if (why != null && !RecordedCalls.isOfRegion(each)) {
+                if (why != null && !RecordedCalls.readsOnlyLocaleOrZone(each)) {
                     problems.putIfAbsent(method.owner(), warning(durable, method, each, why));
                 }
             }
@@ -88,14 +87,15 @@ final class Helpers {
      * scheduled. Returns quickly if no method is journaled.
      */
     boolean offer(byte[] classFile) {
-        String name = origins.isEmpty() || !readsInputs(classFile)
-                ? null
-                : RawClassFile.of(classFile).map(RawClassFile::name).orElse(null);
+        if (origins.isEmpty() || !readsInputs(classFile)) {
+            return false;
+        }
+        String name = RawClassFile.of(classFile).map(RawClassFile::name).orElse(null);
         return name != null
                 && scope.covers(name)
                 && isCovered(name)
                 && !isRewritten(classFile)
-                && decisions.record(name);
+                && decisions.requireHelper(name);
     }
 
     /** Covers the classes of a module that is woven as state, since journaled methods of other modules call them. */
@@ -108,7 +108,7 @@ final class Helpers {
         for (MemberReference each :
                 RawClassFile.of(classFile).map(RawClassFile::methods).orElse(List.of())) {
             Use call = new Use(false, each.owner(), each.name(), each.descriptor());
-            if (RecordedCalls.replaces(call) && !RecordedCalls.isOfRegion(call)) {
+            if (RecordedCalls.replaces(call) && !RecordedCalls.readsOnlyLocaleOrZone(call)) {
                 return true;
             }
         }
@@ -177,7 +177,7 @@ final class Helpers {
                 || index.find(helper).filter(ClassModel::isWoven).isPresent()) {
             return "is not woven together with this class; " + UnwovenClasses.WEAVE_MODULE + ", move it here";
         }
-        return decisions.record(helper) ? null : "was loaded before this class; have this one loaded first";
+        return decisions.requireHelper(helper) ? null : "was loaded before this class; have this one loaded first";
     }
 
     private static Problem warning(ClassModel durable, Use method, Use source, String why) {

@@ -17,10 +17,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which classes of a state belong to a library or to another module. They are not woven, so the runtime
  * treats them alike under the agent and after a build. Safe for use by several threads.
+ *
+ * <p>A class is <i>foreign</i> if it stays unwoven because of the jar or folder that it comes from. There are two
+ * exceptions for classes that the agent can reach: those that would be saved or replayed wrongly without weaving, and
+ * those that the deprecated <i>package rule</i> selects because they share a package prefix with a checkpointed class.
  */
 final class LibraryClasses {
     private final ClassIndex index;
     private final TrackingDecisions.Scope scope;
+
+    /** The jars and folders that have classes with state or steps. */
     private final Set<Application> applications = ConcurrentHashMap.newKeySet();
 
     /** The applications with the prefixes of the package rule. */
@@ -99,7 +105,10 @@ final class LibraryClasses {
             return false;
         }
         Application home = new Application(index, origin, null);
-        return applications.contains(home) ? !home.weaves(type) : origin.isOutOfReach() || !needsWeaving(type);
+        if (applications.contains(home)) {
+            return !home.weaves(type);
+        }
+        return origin.isOutOfReach() || !needsWeaving(type);
     }
 
     private boolean needsWeaving(ClassModel type) {
@@ -117,8 +126,10 @@ final class LibraryClasses {
      */
     private boolean needsRecording(ClassModel type) {
         byte[] classFile = Application.isKnownLibrary(type.name()) ? null : index.read(type.name());
-        NestMembers nest =
-                classFile != null && Helpers.readsInputs(classFile) ? NestMembers.of(type, classFile, index) : null;
+        if (classFile == null || !Helpers.readsInputs(classFile)) {
+            return false;
+        }
+        NestMembers nest = NestMembers.of(type, classFile, index);
         return nest != null
                 && nest.members().values().stream()
                         .flatMap(each -> index.withSuperclasses(each.type()).stream())
@@ -141,7 +152,9 @@ final class LibraryClasses {
         }
         Set<String> kept = new HashSet<>();
         for (String each : types.inherited()) {
-            if (types.declared().isEmpty() ? !hasForm(each) : needed.contains(each)) {
+            // Without declared types, no subclass tells which superclasses are needed.
+            boolean isKept = types.declared().isEmpty() ? !hasForm(each) : needed.contains(each);
+            if (isKept) {
                 kept.add(each);
             }
         }

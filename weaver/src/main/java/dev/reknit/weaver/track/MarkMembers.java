@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Generates the members that implement {@link dev.reknit.runtime.state.Marked}. The topmost marked class of a hierarchy
  * declares the field, and its subclasses inherit it.
+ *
+ * <p>The <i>mark</i> is a {@code long} field whose flags say when to notify the object's <i>keeper</i>, the change
+ * tracker of the durable object that contains it. The sign bit, <i>watched</i>, asks for writes to be reported, and
+ * {@link #ASKED_BIT} for reads of untracked parts. {@link DirtyChecks} calls the generated methods.
  */
 final class MarkMembers {
     private static final int VISIBLE_TO_SUBCLASSES =
@@ -58,36 +62,28 @@ final class MarkMembers {
             if (field != null) {
                 field.visitEnd();
             }
-            get();
-            set();
-            born();
+            writeGetter();
+            writeSetter();
+            writeBorn();
         }
         if (tracked != null && tracked.isWritten()) {
-            wrote(tracked.calledByWriters());
+            writeWrote(tracked.calledByWriters());
         }
         if (tracked != null && tracked.hasParts()) {
-            met(tracked.calledByWriters());
+            writeMet(tracked.calledByWriters());
         }
     }
 
-    /** Begins a method, and loads its receiver or first parameter. */
-    private MethodVisitor method(int access, String name, String descriptor) {
-        MethodVisitor code = into.visitMethod(access, name, descriptor, null, null);
-        code.visitCode();
-        code.visitVarInsn(Opcodes.ALOAD, 0);
-        return code;
-    }
-
-    private void get() {
-        MethodVisitor code = method(CALLED_BY_KEEPER, Names.MARK, "()J");
+    private void writeGetter() {
+        MethodVisitor code = beginMethod(CALLED_BY_KEEPER, Names.MARK, "()J");
         code.visitFieldInsn(Opcodes.GETFIELD, owner, Names.MARK, "J");
         code.visitInsn(Opcodes.LRETURN);
         code.visitMaxs(2, 1);
         code.visitEnd();
     }
 
-    private void set() {
-        MethodVisitor code = method(CALLED_BY_KEEPER, Names.MARK, "(J)V");
+    private void writeSetter() {
+        MethodVisitor code = beginMethod(CALLED_BY_KEEPER, Names.MARK, "(J)V");
         code.visitVarInsn(Opcodes.LLOAD, 1);
         code.visitFieldInsn(Opcodes.PUTFIELD, owner, Names.MARK, "J");
         code.visitInsn(Opcodes.RETURN);
@@ -96,7 +92,7 @@ final class MarkMembers {
     }
 
     /** Generates {@code long newborn = UndoLog.newborn(); if (newborn != 0) { self.mark = newborn; }}. */
-    private void born() {
+    private void writeBorn() {
         int access = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
         MethodVisitor code = into.visitMethod(access, Names.BORN, "(L" + owner + ";)V", null, null);
         Label done = new Label();
@@ -135,6 +131,22 @@ final class MarkMembers {
         }
     }
 
+    /** Generates {@code if (self.mark < 0) Keeper.written(self, known);}. */
+    private void writeWrote(int access) {
+        MethodVisitor code = beginMethod(access, Names.WROTE, "(L" + owner + ";Z)V");
+        Label done = new Label();
+        skipUnlessWatched(code, done);
+        code.visitVarInsn(Opcodes.ALOAD, 0);
+        code.visitVarInsn(Opcodes.ILOAD, 1);
+        code.visitMethodInsn(
+                Opcodes.INVOKESTATIC, Names.KEEPER, "written", "(" + Names.MARKED_DESCRIPTOR + "Z)V", false);
+        code.visitLabel(done);
+        code.visitFrame(Opcodes.F_SAME, 0, null, 0, null);
+        code.visitInsn(Opcodes.RETURN);
+        code.visitMaxs(4, 2);
+        code.visitEnd();
+    }
+
     /**
      * Jumps unless the mark's watched bit is set. The test uses an int: for a comparison of longs, HotSpot's compiler
      * reserves a register for the branch that is never taken, and the enclosing loop then keeps its counter in memory.
@@ -146,21 +158,9 @@ final class MarkMembers {
         code.visitJumpInsn(Opcodes.IFNE, to);
     }
 
-    /**
-     * Emits a jump that is taken unless the mark's {@code ASKED_BIT} is set. The test shifts that bit into the sign of
-     * an int.
-     */
-    private void skipUnlessAsked(MethodVisitor code, Label to) {
-        code.visitFieldInsn(Opcodes.GETFIELD, owner, Names.MARK, "J");
-        code.visitIntInsn(Opcodes.BIPUSH, ASKED_BIT - (Integer.SIZE - 1));
-        code.visitInsn(Opcodes.LSHR);
-        code.visitInsn(Opcodes.L2I);
-        code.visitJumpInsn(Opcodes.IFGE, to);
-    }
-
     /** Generates {@code if (self.mark << 1 < 0) Keeper.handingOut(self, part);}. */
-    private void met(int access) {
-        MethodVisitor code = method(access, Names.MET, "(L" + owner + ";Ljava/lang/Object;)V");
+    private void writeMet(int access) {
+        MethodVisitor code = beginMethod(access, Names.MET, "(L" + owner + ";Ljava/lang/Object;)V");
         Label done = new Label();
         skipUnlessAsked(code, done);
         code.visitVarInsn(Opcodes.ALOAD, 0);
@@ -178,19 +178,23 @@ final class MarkMembers {
         code.visitEnd();
     }
 
-    /** Generates {@code if (self.mark < 0) Keeper.written(self, known);}. */
-    private void wrote(int access) {
-        MethodVisitor code = method(access, Names.WROTE, "(L" + owner + ";Z)V");
-        Label done = new Label();
-        skipUnlessWatched(code, done);
+    /**
+     * Emits a jump that is taken unless the mark's {@code ASKED_BIT} is set. The test shifts that bit into the sign of
+     * an int.
+     */
+    private void skipUnlessAsked(MethodVisitor code, Label to) {
+        code.visitFieldInsn(Opcodes.GETFIELD, owner, Names.MARK, "J");
+        code.visitIntInsn(Opcodes.BIPUSH, ASKED_BIT - (Integer.SIZE - 1));
+        code.visitInsn(Opcodes.LSHR);
+        code.visitInsn(Opcodes.L2I);
+        code.visitJumpInsn(Opcodes.IFGE, to);
+    }
+
+    /** Begins a method, and loads its receiver or first parameter. */
+    private MethodVisitor beginMethod(int access, String name, String descriptor) {
+        MethodVisitor code = into.visitMethod(access, name, descriptor, null, null);
+        code.visitCode();
         code.visitVarInsn(Opcodes.ALOAD, 0);
-        code.visitVarInsn(Opcodes.ILOAD, 1);
-        code.visitMethodInsn(
-                Opcodes.INVOKESTATIC, Names.KEEPER, "written", "(" + Names.MARKED_DESCRIPTOR + "Z)V", false);
-        code.visitLabel(done);
-        code.visitFrame(Opcodes.F_SAME, 0, null, 0, null);
-        code.visitInsn(Opcodes.RETURN);
-        code.visitMaxs(4, 2);
-        code.visitEnd();
+        return code;
     }
 }

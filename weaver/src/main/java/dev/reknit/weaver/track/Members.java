@@ -13,15 +13,18 @@ import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
-/** Generates the members with which a tracked class saves its fields to the undo log, and restores them. */
+/**
+ * Generates the members with which a tracked class saves its fields to the undo log, and restores them.
+ *
+ * <p>An entry of the undo log has the logged non-final fields that one class declares. Its <i>level</i> is the number
+ * of that class's superclasses, and tells the classes of one object apart. The log's <i>epoch</i> identifies the current
+ * rollback scope. The object's <i>stamp</i> field has the epoch at which its fields were last logged; while the two are
+ * equal, a write needs no new entry.
+ *
+ * <p>Before a write, the barrier calls the generated {@code touch}, which calls {@code save} if the stamp differs. A
+ * rollback calls {@code undo}, which takes the values from the log in reverse order.
+ */
 final class Members {
-    // An undo log entry has the logged non-final fields that one class declares. Its "level" is the number of that
-    // class's superclasses, and tells the classes of one object apart. The "stamp" field has the log's epoch at which
-    // the fields were last logged; while the two are equal, a write needs no new entry.
-    //
-    // Before a write, the barrier calls the generated "touch", which calls "save" if the stamp differs. A rollback
-    // calls "undo", which takes the values from the log in reverse order.
-
     private static final int HIDDEN_FIELD = Opcodes.ACC_PRIVATE | Opcodes.ACC_TRANSIENT | Opcodes.ACC_SYNTHETIC;
     private static final int CALLED_BY_LOG = Opcodes.ACC_PUBLIC | Opcodes.ACC_SYNTHETIC;
     private static final int CALLED_BY_NEST = Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
@@ -67,25 +70,6 @@ final class Members {
             names.add(each.name());
         }
         return names.toString();
-    }
-
-    private void addField(int access, String name, String descriptor, @Nullable Object value) {
-        FieldVisitor field = into.visitField(access, name, descriptor, null, value);
-        if (field != null) {
-            field.visitEnd();
-        }
-    }
-
-    private MethodVisitor beginMethod(int access, String name, String descriptor) {
-        MethodVisitor code = into.visitMethod(access, name, descriptor, null, null);
-        code.visitCode();
-        return code;
-    }
-
-    private static void endMethod(MethodVisitor code, int returnOpcode, int maxStack, int maxLocals) {
-        code.visitInsn(returnOpcode);
-        code.visitMaxs(maxStack, maxLocals);
-        code.visitEnd();
     }
 
     /**
@@ -141,10 +125,6 @@ final class Members {
             }
         }
         code.visitFieldInsn(Opcodes.PUTFIELD, owner, field.name(), field.descriptor());
-    }
-
-    private static void callStatic(MethodVisitor code, String in, String name, String descriptor) {
-        code.visitMethodInsn(Opcodes.INVOKESTATIC, in, name, descriptor, false);
     }
 
     /** Generates the method that passes the value of each field that may hold an untracked object to the undo log. */
@@ -306,5 +286,30 @@ final class Members {
         code.visitLabel(done);
         code.visitFrame(Opcodes.F_APPEND, 1, new Object[] {Names.LOG}, 0, null);
         endMethod(code, Opcodes.RETURN, 2, 2);
+    }
+
+    // ---- shared by all members
+
+    private void addField(int access, String name, String descriptor, @Nullable Object value) {
+        FieldVisitor field = into.visitField(access, name, descriptor, null, value);
+        if (field != null) {
+            field.visitEnd();
+        }
+    }
+
+    private MethodVisitor beginMethod(int access, String name, String descriptor) {
+        MethodVisitor code = into.visitMethod(access, name, descriptor, null, null);
+        code.visitCode();
+        return code;
+    }
+
+    private static void endMethod(MethodVisitor code, int returnOpcode, int maxStack, int maxLocals) {
+        code.visitInsn(returnOpcode);
+        code.visitMaxs(maxStack, maxLocals);
+        code.visitEnd();
+    }
+
+    private static void callStatic(MethodVisitor code, String in, String name, String descriptor) {
+        code.visitMethodInsn(Opcodes.INVOKESTATIC, in, name, descriptor, false);
     }
 }

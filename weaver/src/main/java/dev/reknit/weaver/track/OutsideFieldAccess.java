@@ -52,6 +52,8 @@ final class OutsideFieldAccess {
         this.accesses = new Accesses(index);
     }
 
+    // ---- the survey of a build
+
     /** Adds a class of the build. */
     void add(String name, RawClassFile pool, byte[] classFile) {
         if (scope.isClosed()) {
@@ -89,6 +91,8 @@ final class OutsideFieldAccess {
         String other = member.isWoven() ? null : accesses.wovenFor(member.name());
         return other == null || nestMembers.members().containsKey(other) ? null : other;
     }
+
+    // ---- closing the fields of a nest
 
     /**
      * Returns whether all code outside a nest that accesses a package-private or protected field can get barriers for
@@ -137,7 +141,7 @@ final class OutsideFieldAccess {
                 return false;
             }
             ClassModel type = ClassModelReader.whole(classFile);
-            if (!canBe(type, classFile, scope, plans)) {
+            if (!isEligible(type, classFile, scope, plans)) {
                 return false;
             }
             plans.tryOut(type, classFile, nestWithoutMembers(maxBarriers(type, classFile)));
@@ -147,8 +151,13 @@ final class OutsideFieldAccess {
         }
     }
 
+    /** Weaves a class on trial, with a nest and every barrier that it could need. */
+    void tryOut(NestMembers.Member member, TrackedNest nest, TrackingDecisions.Plans plans) throws ClassFileException {
+        plans.tryOut(member.type(), member.classFile(), nest.near(maxBarriers(member.type(), member.classFile())));
+    }
+
     /** Returns whether a class is eligible for weaving. */
-    static boolean canBe(
+    static boolean isEligible(
             ClassModel type, byte[] classFile, TrackingDecisions.Scope scope, TrackingDecisions.Plans plans) {
         return !type.isWoven()
                 && type.version() >= OLDEST
@@ -164,22 +173,11 @@ final class OutsideFieldAccess {
 
     /** Returns the fields of other classes for which a class would need barriers if all those classes were tracked. */
     Map<MemberReference, TrackedClass> maxBarriers(ClassModel type, byte[] classFile) {
-        FieldChoice all = new FieldChoice(index, false, (owner, field) -> true);
+        FieldChoice all = new FieldChoice(index, /* handles= */ false, (owner, field) -> true);
         return foreignFields(type, classFile, other -> NestChoice.make(all, other, null, 1));
     }
 
-    private Map<MemberReference, TrackedClass> foreignFields(
-            ClassModel type, byte[] classFile, Function<ClassModel, @Nullable TrackedClass> tracked) {
-        Map<MemberReference, TrackedClass> foreignFields = new HashMap<>();
-        accesses.by(type, classFile).forEach((named, declared) -> {
-            ClassModel owner = index.find(declared.owner()).orElse(null);
-            TrackedClass other = owner == null ? null : tracked.apply(owner);
-            if (other != null && other.field(declared.name(), declared.descriptor()) != null) {
-                foreignFields.put(named, other);
-            }
-        });
-        return foreignFields;
-    }
+    // ---- the barriers of an accessing class
 
     /**
      * Adds to a class's nest description the other tracked classes whose fields it accesses.
@@ -189,7 +187,7 @@ final class OutsideFieldAccess {
      * @return null if the class has nothing to log
      */
     @Nullable
-    TrackedNest around(
+    TrackedNest withForeignFields(
             ClassModel type,
             byte[] classFile,
             @Nullable TrackedNest own,
@@ -197,9 +195,12 @@ final class OutsideFieldAccess {
             Function<ClassModel, @Nullable TrackedNest> decide) {
         Map<MemberReference, TrackedClass> foreignFields =
                 foreignFields(type, classFile, other -> trackedClassOf(other, decide));
-        foreignFields.values().removeIf(each -> own != null && own.find(each.name()) != null);
-        if (foreignFields.isEmpty() || own != null) {
-            return own == null ? null : own.near(foreignFields);
+        if (own != null) {
+            foreignFields.values().removeIf(each -> own.find(each.name()) != null);
+            return own.near(foreignFields);
+        }
+        if (foreignFields.isEmpty()) {
+            return null;
         }
         // The class's own nest is untracked, but it needs barriers for other nests.
         if (isWeavable(type.name(), plans)) {
@@ -212,6 +213,24 @@ final class OutsideFieldAccess {
                 "writes fields of " + written + ", which was woven to log such changes, and cannot be woven so itself;"
                         + " compile both again, as mvn clean does");
         return null;
+    }
+
+    /**
+     * Maps a class's references to near fields of other classes to the tracked class that logs each field.
+     *
+     * @param tracked describes a declaring class; null if it is not tracked
+     */
+    private Map<MemberReference, TrackedClass> foreignFields(
+            ClassModel type, byte[] classFile, Function<ClassModel, @Nullable TrackedClass> tracked) {
+        Map<MemberReference, TrackedClass> foreignFields = new HashMap<>();
+        accesses.by(type, classFile).forEach((named, declared) -> {
+            ClassModel owner = index.find(declared.owner()).orElse(null);
+            TrackedClass other = owner == null ? null : tracked.apply(owner);
+            if (other != null && other.field(declared.name(), declared.descriptor()) != null) {
+                foreignFields.put(named, other);
+            }
+        });
+        return foreignFields;
     }
 
     private @Nullable TrackedClass trackedClassOf(
@@ -230,15 +249,11 @@ final class OutsideFieldAccess {
             return null;
         }
         Set<String> closed = Set.of(names.split(","));
-        FieldChoice choice = new FieldChoice(index, false, (owner, field) -> closed.contains(field.name()));
+        FieldChoice choice =
+                new FieldChoice(index, /* handles= */ false, (owner, field) -> closed.contains(field.name()));
         boolean marked = type.method(Names.WROTE, "(L" + type.name() + ";Z)V").isPresent();
         boolean met = type.method(Names.MET, "(L" + type.name() + ";Ljava/lang/Object;)V")
                 .isPresent();
         return NestChoice.make(choice, type, null, 1).asWoven(marked, met);
-    }
-
-    /** Weaves a class on trial, with a nest and every barrier that it could need. */
-    void tryOut(NestMembers.Member member, TrackedNest nest, TrackingDecisions.Plans plans) throws ClassFileException {
-        plans.tryOut(member.type(), member.classFile(), nest.near(maxBarriers(member.type(), member.classFile())));
     }
 }

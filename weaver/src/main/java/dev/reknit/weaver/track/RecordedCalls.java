@@ -23,7 +23,7 @@ final class RecordedCalls extends MethodVisitor {
 
     private static final String CLOCK = "java/time/Clock";
     /** The classes whose replaced methods read the default locale or time zone. */
-    private static final Set<String> REGION =
+    private static final Set<String> LOCALE_OR_ZONE_READERS =
             Set.of("java/lang/String", "java/time/ZoneId", "java/util/TimeZone", "java/util/Locale");
     /** The static methods to replace, by owner, name and descriptor, with the names of their replacements. */
     private static final Map<String, String> STATIC = new HashMap<>();
@@ -105,8 +105,8 @@ final class RecordedCalls extends MethodVisitor {
     }
 
     /** Returns whether a rewritten call only reads the default time zone or locale, which seldom change. */
-    static boolean isOfRegion(Use call) {
-        return REGION.contains(call.owner());
+    static boolean readsOnlyLocaleOrZone(Use call) {
+        return LOCALE_OR_ZONE_READERS.contains(call.owner());
     }
 
     private static @Nullable String replacement(String owner, String name, String descriptor) {
@@ -169,35 +169,32 @@ final class RecordedCalls extends MethodVisitor {
         super.visitInvokeDynamicInsn(name, descriptor, bootstrap, replaced);
     }
 
+    /** Returns the target that a method reference must have instead of the given one. */
     private static Handle replaced(Handle handle) {
-        String replacementName = handle.getTag() == Opcodes.H_INVOKESTATIC
-                ? replacement(handle.getOwner(), handle.getName(), handle.getDesc())
-                : null;
-        String virtual = handle.getTag() == Opcodes.H_INVOKEVIRTUAL
-                ? VIRTUAL.get(handle.getOwner() + "." + handle.getName() + handle.getDesc())
-                : null;
-        if (virtual != null) {
-            return new Handle(
-                    Opcodes.H_INVOKESTATIC,
-                    Names.RECORDED,
-                    virtual,
-                    withReceiverParameter(handle.getOwner(), handle.getDesc()),
-                    false);
+        String owner = handle.getOwner();
+        String name = handle.getName();
+        String descriptor = handle.getDesc();
+        if (handle.getTag() == Opcodes.H_INVOKESTATIC) {
+            String replacementName = replacement(owner, name, descriptor);
+            if (replacementName != null) {
+                return recordedMethod(replacementName, descriptor);
+            }
+        } else if (handle.getTag() == Opcodes.H_INVOKEVIRTUAL) {
+            String replacementName = VIRTUAL.get(owner + "." + name + descriptor);
+            if (replacementName != null) {
+                return recordedMethod(replacementName, withReceiverParameter(owner, descriptor));
+            }
+        } else if (handle.getTag() == Opcodes.H_NEWINVOKESPECIAL) {
+            Creation creation = creation(owner, name, descriptor);
+            if (creation != null) {
+                return recordedMethod(creation.whole(), "()L" + owner + ";");
+            }
         }
-        Creation creation = handle.getTag() == Opcodes.H_NEWINVOKESPECIAL
-                ? creation(handle.getOwner(), handle.getName(), handle.getDesc())
-                : null;
-        if (replacementName != null) {
-            return new Handle(Opcodes.H_INVOKESTATIC, Names.RECORDED, replacementName, handle.getDesc(), false);
-        }
-        return creation == null
-                ? SecureRandoms.replaced(handle)
-                : new Handle(
-                        Opcodes.H_INVOKESTATIC,
-                        Names.RECORDED,
-                        creation.whole(),
-                        "()L" + handle.getOwner() + ";",
-                        false);
+        return SecureRandoms.replaced(handle);
+    }
+
+    private static Handle recordedMethod(String name, String descriptor) {
+        return new Handle(Opcodes.H_INVOKESTATIC, Names.RECORDED, name, descriptor, false);
     }
 
     @Override

@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives method references the {@linkplain TouchBarriers barriers} that a direct call would have, by routing them
  * through a generated static bridge method. Serializable references are left unchanged, since their serial form names
- * the target method. A bridge method also registers the source of a view that code may keep.
+ * the target method.
+ *
+ * <p>A direct call gets a bridge too if it returns a <i>view</i> of a collection, such as {@code keySet()}, that the
+ * code may keep. That bridge tells the runtime which collection the view writes to.
  */
 final class ReferenceBridges {
     private static final int STACK = 5;
@@ -83,6 +86,7 @@ final class ReferenceBridges {
         };
     }
 
+    /** Tests the flags that {@code LambdaMetafactory.altMetafactory} takes as its fourth bootstrap argument. */
     private static boolean isSerializable(Object[] arguments) {
         return arguments.length > 3
                 && arguments[3] instanceof Integer flags
@@ -96,10 +100,7 @@ final class ReferenceBridges {
     private boolean mayKeepViews(MethodModel method) {
         for (MethodModel.FieldWrite each : method.writes()) {
             FieldModel field = type.field(each.field()).orElse(null);
-            if (field != null
-                    && !field.isStatic()
-                    && !State.has(field)
-                    && field.descriptor().length() > 1) {
+            if (field != null && !field.isStatic() && !State.has(field) && !isPrimitive(field)) {
                 return true;
             }
         }
@@ -107,6 +108,11 @@ final class ReferenceBridges {
                 && method.annotation("Ldev/reknit/AfterRecovery;").isPresent();
     }
 
+    private static boolean isPrimitive(FieldModel field) {
+        return field.descriptor().length() <= 1;
+    }
+
+    /** Returns the barriers that a call of the target needs; null if it needs none, or a bridge cannot call it. */
     private TouchRules.Barrier @Nullable [] barriers(Handle target) {
         int opcode = opcode(target);
         return opcode == Opcodes.INVOKESPECIAL && !constructs(target)
@@ -127,6 +133,7 @@ final class ReferenceBridges {
         };
     }
 
+    /** Returns the handle of the bridge for a target, and schedules the bridge for {@link #write} if it is new. */
     private Handle bridge(Handle target, Type[] captured, int line, boolean registersView) {
         List<Type> parameters = new ArrayList<>(List.of(Type.getArgumentTypes(target.getDesc())));
         if (target.getTag() != Opcodes.H_INVOKESTATIC && !constructs(target)) {
@@ -169,7 +176,7 @@ final class ReferenceBridges {
             slots += each.getSize();
         }
         TouchRules.Barrier[] barriers = Objects.requireNonNull(barriers(target));
-        int locals = new TouchBarriers(code, /* log= */ -1)
+        int locals = new TouchBarriers(code, Barriers.Body.NO_LOG)
                 .before(opcode(target), target.getOwner(), target.getName(), target.getDesc(), barriers, slots);
         code.visitMethodInsn(
                 opcode(target), target.getOwner(), target.getName(), target.getDesc(), target.isInterface());

@@ -24,13 +24,16 @@ import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
 import net.bytebuddy.jar.asm.Type;
 
-/** Generates the members that implement {@link dev.reknit.runtime.encoding.Saveable}. */
+/**
+ * Generates the members that implement {@link dev.reknit.runtime.encoding.Saveable}, for a durable class or a class of
+ * its state.
+ *
+ * <p>Final and other fields are written separately, because only a constructor can assign the final ones. Recovery
+ * reads the final fields by the generated constructor, or by {@code refill} if the object exists already, and the other
+ * fields by {@code load}. If the superclass is saveable too ({@link SavedClass#chained}), each method first calls that
+ * of the superclass.
+ */
 final class SavedMembers {
-    // Final and other fields are written separately, because only a constructor can assign the final ones. Recovery
-    // reads the final fields by the generated constructor, or by "refill" if the object exists already, and the other
-    // fields by "load". If the superclass is saveable too (chained), each method first calls that of the superclass.
-    // saved.classes() is non-null only for a durable class, as opposed to a part of its state.
-
     private static final int CALLED_BY_RUNTIME = Opcodes.ACC_PUBLIC | Opcodes.ACC_SYNTHETIC;
     private static final int CALLED_BY_SUBCLASSES = Opcodes.ACC_PROTECTED | Opcodes.ACC_SYNTHETIC;
     private static final int CONSTANT =
@@ -104,13 +107,6 @@ final class SavedMembers {
         addConstant(Marks.STATE, "Ljava/lang/String;", lines.toString());
     }
 
-    private void addConstant(String name, String descriptor, Object value) {
-        FieldVisitor field = into.visitField(CONSTANT, name, descriptor, null, value);
-        if (field != null) {
-            field.visitEnd();
-        }
-    }
-
     private static void appendFormerNames(StringBuilder line, List<AnnotationModel> annotations) {
         Object names = AnnotationModel.find(annotations, Names.FORMER_NAMES)
                 .map(each -> each.values().get("value"))
@@ -118,28 +114,6 @@ final class SavedMembers {
         if (names instanceof List<?> several) {
             several.forEach(each -> line.append(' ').append(each));
         }
-    }
-
-    private MethodVisitor beginMethod(int access, String name, String descriptor) {
-        MethodVisitor code = new Limits(into.visitMethod(access, name, descriptor, null, null));
-        code.visitCode();
-        return code;
-    }
-
-    private static void endMethod(MethodVisitor code) {
-        endMethod(code, STACK);
-    }
-
-    private static void endMethod(MethodVisitor code, int stack) {
-        code.visitInsn(Opcodes.RETURN);
-        code.visitMaxs(stack, 2);
-        code.visitEnd();
-    }
-
-    private void callSuper(MethodVisitor code, String name, String descriptor) {
-        code.visitVarInsn(Opcodes.ALOAD, 0);
-        code.visitVarInsn(Opcodes.ALOAD, 1);
-        code.visitMethodInsn(Opcodes.INVOKESPECIAL, type.superName(), name, descriptor, false);
     }
 
     /** Generates the constructor for recovery, which reads the final fields and initializes the transient ones. */
@@ -170,15 +144,22 @@ final class SavedMembers {
         listInitialized(initializers);
         for (FieldModel each : saved.fields()) {
             Initializer initializer = initializers.get(each.name());
-            if (initializer != null && (named.contains(each.name()) || (each.isFinal() && saved.classes() == null))) {
+            // The runtime takes an "initial" method for the value that every constructor leaves in the field.
+            if (initializer != null && (named.contains(each.name()) || (each.isFinal() && !isDurable()))) {
                 writeInitializer("initial$", each, initializer, creations);
             }
-            // The runtime takes an "initial" method for the value that every constructor leaves in the field.
-            Initializer defaultValue = each.isFinal() || saved.classes() != null ? null : defaults.get(each.name());
-            if (defaultValue != null && (initializer == null || !UnwovenClasses.isReset(defaultValue))) {
-                writeInitializer("default$", each, defaultValue, creations);
+            if (!each.isFinal() && !isDurable()) {
+                Initializer defaultValue = defaults.get(each.name());
+                if (defaultValue != null && (initializer == null || !UnwovenClasses.isReset(defaultValue))) {
+                    writeInitializer("default$", each, defaultValue, creations);
+                }
             }
         }
+    }
+
+    /** Returns whether the class is durable itself, as opposed to a part of a durable object's state. */
+    private boolean isDurable() {
+        return saved.classes() != null;
     }
 
     private void writeInitializer(
@@ -207,7 +188,7 @@ final class SavedMembers {
                 }
             }
         }
-        if (!names.isEmpty() && saved.classes() == null) {
+        if (!names.isEmpty() && !isDurable()) {
             addConstant(Marks.PREFIX + "initialized", "Ljava/lang/String;", String.join(",", names));
         }
     }
@@ -279,5 +260,36 @@ final class SavedMembers {
     private void loadField(MethodVisitor code, FieldModel field) {
         code.visitVarInsn(Opcodes.ALOAD, 0);
         code.visitFieldInsn(Opcodes.GETFIELD, type.name(), field.name(), field.descriptor());
+    }
+
+    // ---- shared by all members
+
+    private void addConstant(String name, String descriptor, Object value) {
+        FieldVisitor field = into.visitField(CONSTANT, name, descriptor, null, value);
+        if (field != null) {
+            field.visitEnd();
+        }
+    }
+
+    private MethodVisitor beginMethod(int access, String name, String descriptor) {
+        MethodVisitor code = new Limits(into.visitMethod(access, name, descriptor, null, null));
+        code.visitCode();
+        return code;
+    }
+
+    private static void endMethod(MethodVisitor code) {
+        endMethod(code, STACK);
+    }
+
+    private static void endMethod(MethodVisitor code, int stack) {
+        code.visitInsn(Opcodes.RETURN);
+        code.visitMaxs(stack, 2);
+        code.visitEnd();
+    }
+
+    private void callSuper(MethodVisitor code, String name, String descriptor) {
+        code.visitVarInsn(Opcodes.ALOAD, 0);
+        code.visitVarInsn(Opcodes.ALOAD, 1);
+        code.visitMethodInsn(Opcodes.INVOKESPECIAL, type.superName(), name, descriptor, false);
     }
 }

@@ -17,11 +17,17 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The types known to occur in durable state, and their subtypes. Thread-safe. */
+/**
+ * The decisions that durable state needs in addition to tracking: which classes are made <i>saveable</i>, so that their
+ * objects can be written to a store, and the <i>allowlist</i> of each durable class, which names the classes that
+ * recovery may instantiate. It also holds the {@link Helpers} and the {@link WorkflowClasses}. Thread-safe.
+ */
 final class Saving {
     private final ClassIndex index;
     private final Decisions decisions;
+    /** The types known so far to occur in durable state. */
     private final OwnedTypes types;
+
     private final Helpers helpers;
     private final WorkflowClasses workflows;
     private final Subtypes subtypes = new Subtypes();
@@ -49,6 +55,10 @@ final class Saving {
         return subtypes;
     }
 
+    Helpers helpers() {
+        return helpers;
+    }
+
     /** Lets recovery find a class by its former names, if it has any, although no field may declare the class. */
     void addIfRenamed(byte[] classFile) {
         if (new RawClassFile(classFile).hasTextBeginning(Names.FORMER_NAMES)) {
@@ -67,6 +77,24 @@ final class Saving {
         }
     }
 
+    /** Makes the arguments and results of the workflows and steps of a class saveable. */
+    void addRecorded(ClassModel type, OwnedTypes tracked) {
+        RecordedMethods recorded = new RecordedMethods(type, index);
+        List<MethodModel> methods = new ArrayList<>();
+        for (MethodModel each : type.methods()) {
+            if (recorded.recordsResult(each)) {
+                methods.add(each);
+            }
+        }
+        if (!methods.isEmpty()) {
+            types.libraries().addApplication(type.name());
+            workflows.add(type, methods);
+            StateTypes values = StateTypes.ofCalls(methods, index);
+            tracked.add(values);
+            types.add(values);
+        }
+    }
+
     /**
      * Returns a copy of a nest that includes its saveable classes.
      *
@@ -81,9 +109,14 @@ final class Saving {
                 }
             }
         }
+        // Whether a superclass is saved is known once its tracking is decided.
         Superclasses.Known known = (name, subclass) -> tracked.is(name, subclass) == null ? null : isSaved(name);
         return nest.with(new SavedChoice(
-                        nestMembers, index, known, type -> allowlist(type, nestMembers, plans), types.libraries())
+                        nestMembers,
+                        index,
+                        known,
+                        type -> allowlistWithRenamed(type, nestMembers, plans),
+                        types.libraries())
                 .choose());
     }
 
@@ -98,7 +131,8 @@ final class Saving {
      * Returns the names of the classes that the state of a durable class may contain, and of the renamed classes,
      * separated by commas. Returns null unless the class is a durable member of the nest.
      */
-    private @Nullable String allowlist(ClassModel type, NestMembers nestMembers, TrackingDecisions.Plans plans) {
+    private @Nullable String allowlistWithRenamed(
+            ClassModel type, NestMembers nestMembers, TrackingDecisions.Plans plans) {
         Member member = nestMembers.members().get(type.name());
         if (member == null || !plans.isDurable(type)) {
             return null;
@@ -122,10 +156,6 @@ final class Saving {
         return helpers.record(durable, () -> allowlist(durable, classFile, plans));
     }
 
-    Helpers helpers() {
-        return helpers;
-    }
-
     /** Returns the problems with classes that were woven earlier; see {@link TrackingDecisions#outdated}. */
     List<TrackingDecisions.Failure> outdated(
             ClassModel type,
@@ -144,13 +174,16 @@ final class Saving {
         }
         boolean isWovenNow = known != null && known.classes() != null;
         Outdated outdated = new Outdated(index, type, passed, library);
-        List<TrackingDecisions.Failure> found =
-                outdated.find(isWovenNow, AllowedClasses.of(type, methods, index, subtypes));
-        if (isWovenNow && logsEffects) {
+        String stored = AllowedClasses.of(type, methods, index, subtypes);
+        if (!isWovenNow) {
+            return outdated.missingFromAllowlist(stored);
+        }
+        List<TrackingDecisions.Failure> found = outdated.unsaveableParts(stored);
+        if (logsEffects) {
             found.addAll(outdated.unwoven(AllowedClasses.exposed(type, methods, index, subtypes)));
         }
-        if (isWovenNow && found.isEmpty()) {
-            found.addAll(outdated.withoutState(AllowedClasses.exposed(type, methods, index, subtypes)));
+        if (found.isEmpty()) {
+            found.addAll(outdated.mutablePartsOfOtherModules(AllowedClasses.exposed(type, methods, index, subtypes)));
         }
         return found;
     }
@@ -162,23 +195,5 @@ final class Saving {
                         .anyMatch(each -> index.origin(each.name()).isOutOfReach()
                                 && !Names.isSaveable(each)
                                 && each.fields().stream().anyMatch(State::has));
-    }
-
-    /** Makes the arguments and results of the workflows and steps of a class saveable. */
-    void addRecorded(ClassModel type, OwnedTypes tracked) {
-        RecordedMethods recorded = new RecordedMethods(type, index);
-        List<MethodModel> methods = new ArrayList<>();
-        for (MethodModel each : type.methods()) {
-            if (recorded.recordsResult(each)) {
-                methods.add(each);
-            }
-        }
-        if (!methods.isEmpty()) {
-            types.libraries().addApplication(type.name());
-            workflows.add(type, methods);
-            StateTypes values = StateTypes.ofCalls(methods, index);
-            tracked.add(values);
-            types.add(values);
-        }
     }
 }

@@ -16,7 +16,9 @@ import java.util.function.Predicate;
 
 /**
  * A first pass over all classes of a build, which finds the checkpointed classes and the subtypes of each type. It
- * makes the result independent of the order in which classes are woven. Not thread-safe.
+ * makes the result independent of the order in which classes are woven. A type is <i>owned</i> if it occurs in the
+ * state of a checkpointed class. Call {@link #add} or one of its variants for each class, and then {@link #finish}.
+ * Not thread-safe.
  */
 public final class Survey {
     private final OwnedTypes types;
@@ -135,12 +137,7 @@ public final class Survey {
             for (String each : owned.names()) {
                 if (followed.add(each)) {
                     more = true;
-                    if (!owned.libraries().contains(each)) {
-                        followNest(each, owned);
-                    }
-                    for (String subclass : saving.subtypes().of(each)) {
-                        index.find(subclass).ifPresent(type -> owned.add(StateTypes.of(type, index)));
-                    }
+                    followOwned(each, owned);
                 }
             }
             for (String each : owned.inherited()) {
@@ -149,6 +146,15 @@ public final class Survey {
                     followNest(each, owned);
                 }
             }
+        }
+    }
+
+    private void followOwned(String name, OwnedTypes owned) {
+        if (!owned.libraries().contains(name)) {
+            followNest(name, owned);
+        }
+        for (String subclass : saving.subtypes().of(name)) {
+            index.find(subclass).ifPresent(type -> owned.add(StateTypes.of(type, index)));
         }
     }
 

@@ -7,13 +7,10 @@ import dev.reknit.weaver.check.state.StateTypes;
 import dev.reknit.weaver.model.ClassFileException;
 import dev.reknit.weaver.model.ClassIndex;
 import dev.reknit.weaver.model.ClassModel;
-import dev.reknit.weaver.model.ClassModelReader;
 import dev.reknit.weaver.model.MethodModel;
 import dev.reknit.weaver.model.RawClassFile;
 import dev.reknit.weaver.report.ClassReport;
 import dev.reknit.weaver.report.StateField;
-import dev.reknit.weaver.track.NestMembers.Member;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,34 +19,29 @@ import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which classes of one class loader, or of one build, are tracked. A nest is tracked as a whole or not at all,
- * since its classes write each other's fields. It is tracked if one of its classes has a checkpointed method, or has a
- * type that occurs in a checkpointed object's state.
+ * Decides which classes of one class loader, or of one build, are <i>tracked</i>: woven to log their changes. Objects
+ * that are not tracked are copied for a rollback. Thread-safe.
  *
- * <p>Those types are discovered class by class. A class that was left unwoven before its owner was seen stays unwoven,
- * and so does its nest, unless the class is {@linkplain NestIndependence independent} of it. Each decision is made
- * once. Objects that are not tracked are copied. Thread-safe.
+ * <p>An <i>owner</i> is a class with checkpointed state, and the types in that state are <i>owned</i>. A nest is tracked
+ * if one of its classes is an owner or is owned; {@link NestDecider} makes that decision. A class has <i>passed</i> if
+ * it was finally left untracked. A <i>helper</i> is a class that is rewritten to read the time and random values
+ * through the journal ({@link Helpers}).
  *
- * <p>All classes of a nest are woven on trial before the decision: if one turned out to be too large later, the others
- * would already be woven wrongly. Reading the nested classes of every class in advance would cost applications without
- * checkpoints 0.1 ms per class. Weaving a class again when its owner appears is impossible, since fields cannot be
- * added to a loaded class.
+ * <p>Owned types are discovered class by class, and each decision is made once. A class that has passed before its owner
+ * was seen stays unwoven, and so does its nest, unless the class is {@linkplain NestIndependence independent} of it.
+ * Reading the nested classes of every class in advance would cost applications without checkpoints 0.1 ms per class.
+ * Weaving a class again when its owner appears is impossible, since fields cannot be added to a loaded class.
+ *
+ * <p>A build starts with {@link #survey}. Then each class goes to {@link #letPass} if the weaver's quick test rejects
+ * it, to {@link #woven} if it is already woven, and otherwise to {@link #nest}. The other methods serve the later
+ * passes and the report.
  */
 public final class TrackingDecisions {
-    // Terms:
-    // - An owner is a class with checkpointed state, and the types in that state are "owned".
-    // - A class has "passed" (letPass) if it was finally left untracked.
-    // - A helper is a class that is rewritten to read the time and random values through the journal (Helpers).
-    //
-    // Usual order of calls: a build starts with survey. Then each class goes to letPass if Weaver.mayConcern rejects
-    // it, to woven if it is already woven, and otherwise to nest, which makes the decision. The other public methods
-    // serve the later passes and the report.
-
-    /** The class that all code with barriers refers to. */
-    private static final String LOG = "dev/reknit/runtime/state/UndoLog";
-
     /** The oldest supported class file version. Older versions have no class constants. */
     static final int OLDEST = Opcodes.V1_5;
+
+    /** The maximum number of superclasses to follow; damaged class files may form a cycle. */
+    private static final int MAX_SUPERCLASSES = 100;
 
     private final ClassIndex index;
     private final Scope scope;
@@ -65,6 +57,7 @@ public final class TrackingDecisions {
     private final Saving saving;
 
     private final OutsideFieldAccess outsideAccess;
+    private final NestDecider decider;
 
     /** The set of classes that the decisions cover. */
     public interface Scope {
@@ -141,6 +134,7 @@ public final class TrackingDecisions {
         this.accounts = new Accounts(index, scope, decisions);
         this.saving = new Saving(index, scope, decisions, libraries);
         this.outsideAccess = new OutsideFieldAccess(index, scope, decisions);
+        this.decider = new NestDecider(index, scope, decisions, types, saving, outsideAccess);
     }
 
     /** Creates decisions that cover all classes that an index finds. */
@@ -160,24 +154,9 @@ public final class TrackingDecisions {
                 || saving.helpers().offer(classFile);
     }
 
-    /** Returns the name and descriptor of each step that has been seen. */
-    public Set<String> steps() {
-        return saving.workflows().steps();
-    }
-
-    /** Returns whether a class may need the {@link WorkflowRewriter}. */
-    public boolean servesWorkflows(RawClassFile raw) {
-        return saving.workflows().mayConcern(raw);
-    }
-
     /** Records that a class stays unwoven. Returns false if it now belongs to a tracked nest, and must be woven. */
     public boolean letPass(String name) {
         return decisions.letPass(name);
-    }
-
-    /** Returns the reason why a class that should be tracked is not, or null. */
-    public @Nullable Failure failure(String name) {
-        return decisions.failure(name);
     }
 
     /**
@@ -192,8 +171,7 @@ public final class TrackingDecisions {
         }
         types.add(StateTypes.ofNames(Set.of(type.name()), Set.of()));
         ClassModel ancestor = type;
-        // The limit ends a cycle of damaged class files.
-        for (int steps = 0; ancestor != null && ancestor.superName() != null && steps < 100; steps++) {
+        for (int steps = 0; ancestor != null && ancestor.superName() != null && steps < MAX_SUPERCLASSES; steps++) {
             String name = ancestor.superName();
             ancestor = RawClassFile.isPlatform(name) ? null : index.find(name).orElse(null);
             if (ancestor != null && !Names.isTracked(ancestor)) {
@@ -211,8 +189,6 @@ public final class TrackingDecisions {
         return new Survey(types, saving, outsideAccess, plans, index, mayBeCheckpointed);
     }
 
-    // ---- deciding on a nest
-
     /**
      * Returns the tracked nest of a class, or null if it is not tracked. The caller must weave the class with that
      * nest, or else {@linkplain #letPass leave it unwoven}.
@@ -221,142 +197,25 @@ public final class TrackingDecisions {
         // First register the class as a possible helper, and the types that its workflows record.
         boolean unused = saving.helpers().offer(classFile);
         saving.addRecorded(type, types);
-        TrackedNest nest = decisions.given(type.name());
-        boolean isFinal = nest != null;
-        // Decide on the class's own nest, add the other nests whose fields it accesses (around), and record the result
-        // (give). Recording fails, and the loop repeats, if yet another nest has meanwhile required barriers here.
-        while (!isFinal) {
-            int foreignNestCount = decisions.bonds(type.name());
-            TrackedNest ownNest = decideNest(type, classFile, plans, new HashSet<>());
-            nest = ownNest == null && decisions.hasPassed(type.name())
-                    ? null
-                    : outsideAccess.around(
-                            type,
-                            classFile,
-                            ownNest,
-                            plans,
-                            each -> decideNestByName(each.name(), plans, new HashSet<>()));
-            isFinal = nest == null || decisions.give(type.name(), nest, ownNest != null, foreignNestCount);
-        }
-        return nest;
-    }
-
-    /**
-     * Returns the tracked nest of a class, without the other nests whose fields it accesses; null if the nest is not
-     * tracked. {@code underway} has the hosts of the nests that this request has begun to decide, which ends cycles.
-     */
-    private @Nullable TrackedNest decideNest(ClassModel type, byte[] classFile, Plans plans, Set<String> underway) {
-        TrackedNest known = decisions.nest(type.name());
-        if (known != null || decisions.hasPassed(type.name())) {
-            return known;
-        }
-        // Collect the members, and reject a nest of which only a part was compiled again.
-        NestMembers wholeNest = NestMembers.of(type, classFile, index);
-        if (wholeNest == null || !underway.add(wholeNest.host())) {
-            return null;
-        }
-        NestMembers nestMembers = wholeNest.without(each -> isDetached(each, wholeNest));
-        String recompileError = partlyRecompiled(nestMembers);
-        if (recompileError != null) {
-            decisions.fail(List.of(type.name()), Severity.ERROR, recompileError);
-            return null;
-        }
-        // Register the workflow types of every nest member here, because the agent may decide on a nest, for a nestmate
-        // or a subclass, before the class that declares the steps is loaded.
-        for (Member each : nestMembers.members().values()) {
-            saving.addRecorded(each.type(), types);
-        }
-        // The roots are the reasons to track the nest: its checkpointed or owned classes, and those of its classes
-        // that any such class extends.
-        Roots roots = Roots.of(nestMembers, plans, types, saving.types());
-        if (roots.isEmpty() || !areAllEligible(nestMembers, plans)) {
-            return null;
-        }
-        // Choose what to log, and commit (bind) the outside classes that access those fields to getting barriers.
-        // Choose again if one of them has meanwhile been woven or has passed.
-        TrackedNest nest;
-        do {
-            nest = chooseMembersAndFields(nestMembers, roots, plans, underway);
-        } while (!decisions.bind(outsideAccess.accessors(nest, nestMembers)));
-        if ((nest.members().isEmpty() && nest.saved().isEmpty()) || !passesTrial(nestMembers, nest, plans)) {
-            return null;
-        }
-        // Publish the decision. If no other thread was first, the types in this nest's state become owned in turn.
-        TrackedNest agreed = decisions.agree(nestMembers, nest);
-        if (agreed == nest) {
-            for (StateTypes each : roots.ownedBy(index)) {
-                types.add(each);
-                if (roots.durable()) {
-                    saving.types().add(each);
-                }
-            }
-        }
-        return agreed;
-    }
-
-    /** Chooses the tracked classes of a nest and their logged fields and, for durable state, its saved classes. */
-    private TrackedNest chooseMembersAndFields(
-            NestMembers nestMembers, Roots roots, Plans plans, Set<String> underway) {
-        Superclasses.Known tracked = (name, subclass) -> isTracked(name, subclass, roots.durable(), plans, underway);
-        Superclasses superclasses = new Superclasses(index, tracked);
-        boolean usesHandles =
-                nestMembers.members().values().stream().anyMatch(each -> FieldChoice.usesHandles(each.classFile()));
-        FieldChoice fields = new FieldChoice(
-                index, usesHandles, (type, field) -> outsideAccess.isClosed(type, field, nestMembers, plans));
-        TrackedNest nest = new NestChoice(nestMembers, fields, superclasses, types::isInherited, scope.java()).choose();
-        TrackedNest chosen = roots.durable() ? saving.choose(nest, nestMembers, tracked, plans) : nest;
-        return chosen.subclasses(new MarkSubclasses(chosen, nestMembers, index, tracked, decisions).find());
-    }
-
-    /** Returns the problem if a class has barriers for members of the nest that are now unwoven; otherwise null. */
-    private @Nullable String partlyRecompiled(NestMembers nestMembers) {
-        for (Member each : nestMembers.members().values()) {
-            boolean woven = each.type().isWoven() && new RawClassFile(each.classFile()).hasTextBeginning(LOG);
-            String other = woven ? each.type().name() : outsideAccess.wovenFor(each.type(), nestMembers);
-            if (other != null) {
-                return "was compiled again without " + other.replace('/', '.')
-                        + ", which is woven together with it; compile both again, as mvn clean does";
-            }
-        }
-        return null;
-    }
-
-    /**
-     * Returns whether a nest member was left unwoven and is {@linkplain NestIndependence independent} of the other
-     * members, so that they can treat it as outside the nest.
-     */
-    private boolean isDetached(Member member, NestMembers nestMembers) {
-        return decisions.hasPassed(member.type().name())
-                && !member.type().isWoven()
-                && NestIndependence.contain(member, nestMembers.members().keySet());
-    }
-
-    private boolean areAllEligible(NestMembers nestMembers, Plans plans) {
-        for (Member each : nestMembers.members().values()) {
-            if (decisions.hasPassed(each.type().name())
-                    || !OutsideFieldAccess.canBe(each.type(), each.classFile(), scope, plans)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /** Weaves each member on trial. Records a warning for the nest, and returns false, if one cannot be woven. */
-    private boolean passesTrial(NestMembers nestMembers, TrackedNest nest, Plans plans) {
-        for (Member each : nestMembers.members().values()) {
-            try {
-                outsideAccess.tryOut(each, nest, plans);
-            } catch (ClassFileException failure) {
-                String why = "does not log its changes and is copied, because adding write barriers to "
-                        + each.type().binaryName() + " failed: " + failure.getMessage();
-                decisions.fail(nestMembers.members().keySet(), Severity.WARNING, why);
-                return false;
-            }
-        }
-        return true;
+        return decider.decide(type, classFile, plans);
     }
 
     // ---- queries for the later passes and the report
+
+    /** Returns the name and descriptor of each step that has been seen. */
+    public Set<String> steps() {
+        return saving.workflows().steps();
+    }
+
+    /** Returns whether a class may need the {@link WorkflowRewriter}. */
+    public boolean servesWorkflows(RawClassFile raw) {
+        return saving.workflows().mayConcern(raw);
+    }
+
+    /** Returns the reason why a class that should be tracked is not, or null. */
+    public @Nullable Failure failure(String name) {
+        return decisions.failure(name);
+    }
 
     /**
      * Returns the problems with earlier woven classes that a durable class's state may contain.
@@ -373,10 +232,11 @@ public final class TrackingDecisions {
      * durable.
      */
     public List<Failure> unwoven(ClassModel type, byte[] classFile, Plans plans) {
-        return plans.checkpointed(type, classFile).isEmpty()
-                ? List.of()
-                : new Outdated(index, type, any -> false, types.libraries()::contains)
-                        .rolledBack(plans.checkpointed(type, classFile).stream().anyMatch(Roots::isAtomic));
+        if (plans.checkpointed(type, classFile).isEmpty()) {
+            return List.of();
+        }
+        Outdated outdated = new Outdated(index, type, /* passed= */ any -> false, types.libraries()::contains);
+        return outdated.rolledBack(plans.checkpointed(type, classFile).stream().anyMatch(Roots::isAtomic));
     }
 
     /**
@@ -409,18 +269,19 @@ public final class TrackingDecisions {
     /** Returns a warning if a class is woven as state only because of its package, once for each pattern; else null. */
     public @Nullable Problem packageRuleWarning(ClassModel type) {
         String pattern = type.isInterface() ? null : types.libraries().assumedPattern(type);
-        return pattern == null || !reportedPatterns.add(pattern)
-                ? null
-                : new Problem(
-                        Severity.WARNING,
-                        type.binaryName(),
-                        "",
-                        "Checkpointed",
-                        null,
-                        null,
-                        "is woven as state only because of its package, which is deprecated; add the agent option state="
-                                + pattern + ", and one for each other package of yours",
-                        WeaveCode.STATE_BY_PACKAGE);
+        if (pattern == null || !reportedPatterns.add(pattern)) {
+            return null;
+        }
+        return new Problem(
+                Severity.WARNING,
+                type.binaryName(),
+                "",
+                "Checkpointed",
+                null,
+                null,
+                "is woven as state only because of its package, which is deprecated; add the agent option state="
+                        + pattern + ", and one for each other package of yours",
+                WeaveCode.STATE_BY_PACKAGE);
     }
 
     /** Returns a clause that explains why a durable class was found not to be saveable. */
@@ -448,50 +309,5 @@ public final class TrackingDecisions {
     /** Describes how each field of a checkpointed class is rolled back when tracking is switched off. */
     public static List<StateField> accountWithout(ClassModel type, ClassIndex index) {
         return new StateAccount(index, name -> false, true).ofCopied(type, "tracking is switched off");
-    }
-
-    // ---- deciding on related classes
-
-    /**
-     * Returns whether a superclass is tracked, or null if that cannot be known. The decision is recorded, and is
-     * binding when the superclass is woven later.
-     */
-    private @Nullable Boolean isTracked(
-            String name, String subclass, boolean durable, Plans plans, Set<String> underway) {
-        ClassModel type = index.find(name).orElse(null);
-        if (type == null) {
-            return null;
-        }
-        if (type.isWoven()) {
-            return Names.isTracked(type);
-        }
-        TrackedNest known = decisions.nest(name);
-        if (known == null && !decisions.hasPassed(name)) {
-            if (!scope.isOwn(name, subclass)) {
-                return null;
-            }
-            // Undecided so far: register the superclass as part of the state, and decide on it now.
-            StateTypes inherited = StateTypes.ofNames(Set.of(), Set.of(name));
-            types.add(inherited);
-            if (durable) {
-                saving.types().add(inherited);
-            }
-            known = decideNestByName(name, plans, underway);
-            if (known == null && letPass(name)) {
-                return false;
-            }
-            // Read the decision again, since another thread may have made it.
-            known = decisions.nest(name);
-        }
-        return known != null && known.find(name) != null;
-    }
-
-    private @Nullable TrackedNest decideNestByName(String name, Plans plans, Set<String> underway) {
-        try {
-            byte[] classFile = index.read(name);
-            return classFile == null ? null : decideNest(ClassModelReader.whole(classFile), classFile, plans, underway);
-        } catch (RuntimeException | LinkageError unreadable) {
-            return null;
-        }
     }
 }

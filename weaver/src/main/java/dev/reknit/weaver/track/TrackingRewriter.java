@@ -6,6 +6,7 @@ import dev.reknit.weaver.model.ClassModel;
 import dev.reknit.weaver.model.InjectedFields;
 import dev.reknit.weaver.model.Marks;
 import dev.reknit.weaver.model.MethodModel;
+import dev.reknit.weaver.model.StackEffects;
 import dev.reknit.weaver.rewrite.ClassRewriter;
 import dev.reknit.weaver.rewrite.Limits;
 import dev.reknit.weaver.rewrite.LoggingBody;
@@ -20,12 +21,12 @@ import net.bytebuddy.jar.asm.ClassVisitor;
 import net.bytebuddy.jar.asm.FieldVisitor;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
-import net.bytebuddy.jar.asm.Type;
 import net.bytebuddy.utility.OpenedClassReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rewrites one class of a nest to log its changes while a scope is open, so that they can be rolled back.
+ * Rewrites one class of a nest to log its changes while a scope is open, so that they can be rolled back. A
+ * <i>scope</i> is one call of a checkpointed method.
  *
  * <p>A method that may have something to log gets two bodies: the original, which runs outside scopes at its former
  * speed, and one with {@linkplain Barriers barriers}. A {@link Prologue} selects between them. A constructor has only
@@ -52,7 +53,7 @@ public final class TrackingRewriter extends ClassVisitor {
     private final Escapes escapes;
     private final OpenFields unloggedFields;
     private final ReferenceBridges bridges;
-    /** The result of a dry run, which tells which methods need barriers. */
+    /** The result of a dry run. It has a {@link Scan.Found} for each method that needs barriers. */
     private final Scan scan;
 
     private final PlainCreations plainCreations;
@@ -151,40 +152,61 @@ public final class TrackingRewriter extends ClassVisitor {
     }
 
     @Override
+    public @Nullable FieldVisitor visitField(
+            int access, String name, String descriptor, @Nullable String signature, @Nullable Object value) {
+        FieldVisitor field = super.visitField(access, name, descriptor, signature, value);
+        InjectedFields.annotate(type, name, field);
+        return field;
+    }
+
+    /**
+     * Rewrites the original body of a method. Like all chains of visitors here, this one is built from its end, so the
+     * instructions first pass the visitor that was created last.
+     */
+    @Override
     public @Nullable MethodVisitor visitMethod(
             int access, String name, String descriptor, @Nullable String signature, String @Nullable [] exceptions) {
         boolean isConstructor = name.equals("<init>");
-        // The chain of visitors is built from its end: the instructions pass the last one created first.
-        MethodVisitor output = collectors.around(
-                new Limits(super.visitMethod(access, name, descriptor, signature, exceptions)),
-                name + descriptor,
-                false);
-        MethodVisitor next = withRecordedInputs(
-                name.equals("<clinit>") ? new InitializerApart(output, type.version()) : output, name, descriptor);
+        MethodVisitor code = new Limits(super.visitMethod(access, name, descriptor, signature, exceptions));
+        code = collectors.around(code, name + descriptor, /* inScopes= */ false);
+        if (name.equals("<clinit>")) {
+            code = new InitializerApart(code, type.version());
+        }
+        code = withRecordedInputs(code, name, descriptor);
+        code = withTrackedCreations(code, name, descriptor);
         Scan.Found found = scan.find(name, descriptor);
-        MethodVisitor code = dirtyChecks(
-                plainCreations.around(creations(next, isConstructor), next, name, descriptor),
-                isConstructor ? DirtyChecks.Code.CONSTRUCTOR : DirtyChecks.Code.OUTSIDE_OF_SCOPES,
-                found);
+        code = dirtyChecks(
+                code, isConstructor ? DirtyChecks.Code.CONSTRUCTOR : DirtyChecks.Code.OUTSIDE_OF_SCOPES, found);
         if (isConstructor) {
-            MethodVisitor withBarriers = found == null
-                    ? code
-                    : new Barriers(
-                            code,
-                            nest,
-                            escapes,
-                            unloggedFields,
-                            body(access, name, descriptor, /* log= */ -1, found.locals(), /* checkpointed= */ false));
-            return saved == null ? withBarriers : new ConstructorFields(withBarriers, saved, namedFields);
+            return asConstructor(code, access, descriptor, found);
         }
-        if (found == null) {
-            return code;
+        return found == null ? code : withPrologue(code, name, descriptor, found);
+    }
+
+    /** Puts the barriers of a constructor into its only body. {@code found} is null if it needs none. */
+    private MethodVisitor asConstructor(MethodVisitor next, int access, String descriptor, Scan.@Nullable Found found) {
+        MethodVisitor code = next;
+        if (found != null) {
+            Barriers.Body body = new Barriers.Body(
+                    type.version(),
+                    access,
+                    "<init>",
+                    descriptor,
+                    Barriers.Body.NO_LOG,
+                    found.locals(),
+                    /* checkpointed= */ false);
+            code = new Barriers(code, nest, escapes, unloggedFields, body);
         }
-        if (Type.getArgumentsAndReturnSizes(descriptor) >> 2 >= MAX_ARGUMENTS) {
+        return saved == null ? code : new ConstructorFields(code, saved, namedFields);
+    }
+
+    /** Makes a method select its body with barriers, which takes the undo log as an additional parameter. */
+    private MethodVisitor withPrologue(MethodVisitor next, String name, String descriptor, Scan.Found found) {
+        int slotsWithReceiver = StackEffects.argumentSlots(descriptor) + 1;
+        if (slotsWithReceiver >= MAX_ARGUMENTS) {
             throw ClassFileException.tooLarge(name + " has no room for another parameter");
         }
-        MethodModel method = type.method(name, descriptor).orElseThrow();
-        return new Prologue(code, type, method, found.line());
+        return new Prologue(next, type, type.method(name, descriptor).orElseThrow(), found.line());
     }
 
     /** In a nest with durable state, routes time and randomness through the journal, and reports iteration orders. */
@@ -195,18 +217,21 @@ public final class TrackingRewriter extends ClassVisitor {
                 : new RecordedCalls(SecureRandoms.around(new Iterations(bridged, type.name()), name));
     }
 
+    /** Makes a method create tracked collections, except for fields outside the state. */
+    private MethodVisitor withTrackedCreations(MethodVisitor next, String name, String descriptor) {
+        return plainCreations.around(creations(next, name.equals("<init>")), next, name, descriptor);
+    }
+
     private Creations creations(MethodVisitor next, boolean isConstructor) {
         return new Creations(new Clones(next, nest, type, index), type.version(), nest.java(), isConstructor);
     }
 
     private DirtyChecks dirtyChecks(MethodVisitor next, DirtyChecks.Code code, Scan.@Nullable Found found) {
-        boolean writes = found != null && found.writesArrays();
-        boolean unlogged = code == DirtyChecks.Code.IN_SCOPES ? found != null && found.letsArraysOut() : writes;
-        return new DirtyChecks(next, unloggedFields, code, unlogged, writes);
-    }
-
-    private Barriers.Body body(int access, String name, String descriptor, int log, int locals, boolean checkpointed) {
-        return new Barriers.Body(type.version(), access, name, descriptor, log, locals, checkpointed);
+        boolean writesArrays = found != null && found.writesArrays();
+        boolean letsArraysOut = found != null && found.letsArraysOut();
+        // Within scopes, the method's own array writes are logged, but not those of the code that it passes arrays to.
+        boolean hasUnloggedArrayWrites = code == DirtyChecks.Code.IN_SCOPES ? letsArraysOut : writesArrays;
+        return new DirtyChecks(next, unloggedFields, code, hasUnloggedArrayWrites, writesArrays);
     }
 
     @Override
@@ -225,7 +250,8 @@ public final class TrackingRewriter extends ClassVisitor {
                     .write(tracked, nest.subclasses().contains(type.name()));
         }
         if (saved != null) {
-            new SavedMembers(cv, type, saved, index).write(namedFields, code -> creations(code, false));
+            new SavedMembers(cv, type, saved, index)
+                    .write(namedFields, code -> creations(code, /* isConstructor= */ false));
         }
         if (serialVersion != null) {
             addConstant(0, "serialVersionUID", "J", serialVersion);
@@ -239,14 +265,6 @@ public final class TrackingRewriter extends ClassVisitor {
         if (field != null) {
             field.visitEnd();
         }
-    }
-
-    @Override
-    public @Nullable FieldVisitor visitField(
-            int access, String name, String descriptor, @Nullable String signature, @Nullable Object value) {
-        FieldVisitor field = super.visitField(access, name, descriptor, signature, value);
-        InjectedFields.annotate(type, name, field);
-        return field;
     }
 
     /** Drops stack map frames, because Java 5 class files have none. */
@@ -297,13 +315,13 @@ public final class TrackingRewriter extends ClassVisitor {
                     Names.scopedDescriptor(descriptor),
                     null,
                     null);
-            MethodVisitor limited =
-                    withRecordedInputs(collectors.around(new Limits(next), name + descriptor, true), name, descriptor);
-            MethodVisitor code = dirtyChecks(
-                    plainCreations.around(creations(limited, false), limited, name, descriptor),
-                    DirtyChecks.Code.IN_SCOPES,
-                    found);
-            Barriers.Body body = body(access, name, descriptor, log, found.locals() + 1, found.checkpointed());
+            MethodVisitor code = collectors.around(new Limits(next), name + descriptor, /* inScopes= */ true);
+            code = withRecordedInputs(code, name, descriptor);
+            code = withTrackedCreations(code, name, descriptor);
+            code = dirtyChecks(code, DirtyChecks.Code.IN_SCOPES, found);
+            int localsWithLog = found.locals() + 1;
+            Barriers.Body body = new Barriers.Body(
+                    type.version(), access, name, descriptor, log, localsWithLog, found.checkpointed());
             return new ScopedBody(new Barriers(code, nest, escapes, unloggedFields, body), log);
         }
     }
