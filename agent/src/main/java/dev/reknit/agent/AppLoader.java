@@ -22,7 +22,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The agent's state for one application class loader, which it holds weakly. Thread-safe. */
+/**
+ * The agent's state for one application class loader, which it holds weakly: the loader's weaver, with its rules and
+ * tracking decisions. It also answers that weaver's questions about the loader, by reading its class files
+ * ({@link ClassIndex.ClassFiles}) and telling which classes may be tracked ({@link TrackingDecisions.Scope}).
+ * Thread-safe.
+ */
 final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope {
     private static final String ANNOTATION = "dev/reknit/Checkpointed.class";
     private static final String AGENT = "dev/reknit/agent/ReknitAgent";
@@ -33,10 +38,13 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
     private final Set<String> wovenAtLoad = ConcurrentHashMap.newKeySet();
     private final RuleFiles rules;
     private final AppLoaders all;
-    private final TrackingDecisions ownership;
+    private final TrackingDecisions tracking;
+
+    // Computed on first use.
     private volatile @Nullable Boolean seesRuntime;
     private volatile @Nullable Weaver weaver;
     private volatile @Nullable Set<String> bundles;
+
     private final ClassScan scan = new ClassScan(this);
 
     /**
@@ -51,7 +59,7 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         this.loader = new WeakReference<>(loader);
         this.rules = rules;
         this.all = all;
-        this.ownership = new TrackingDecisions(index, this);
+        this.tracking = new TrackingDecisions(index, this);
     }
 
     /** Returns the weaver for this loader, with its rules. */
@@ -63,9 +71,9 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
     private Weaver makeWeaver() {
         ClassLoader from = loader.get();
         RuleBook book = from == null ? RuleBook.EMPTY : rules.of(from);
-        Weaver plain = all.everTracks() ? all.plainWeaver().with(ownership) : all.plainWeaver();
+        Weaver plain = all.everTracks() ? all.plainWeaver().with(tracking) : all.plainWeaver();
         if (book == null) {
-            return plain;
+            return plain; // This thread is still searching for the rules, so the weaver is not cached.
         }
         Weaver made = book.isEmpty() ? plain : plain.with(book.in(index));
         weaver = made;
@@ -75,6 +83,54 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
     ClassScan scan() {
         return scan;
     }
+
+    /** Returns the index of the class files that this loader sees. */
+    ClassIndex index() {
+        return index;
+    }
+
+    /** Returns whether recovery may instantiate a class that the durable class does not name. */
+    boolean mayBeMade(String name, Set<String> known) {
+        return tracking.mayBeMade(name, known);
+    }
+
+    /** Records that a class is loaded without being woven. */
+    void letPass(String name) {
+        tracking.letPass(name);
+    }
+
+    /**
+     * Records that a class got new members when it was loaded. Every retransformation of the class must keep these
+     * members.
+     */
+    void wovenAtLoad(String name) {
+        wovenAtLoad.add(name);
+    }
+
+    /** Returns whether a class got new members when it was loaded. */
+    boolean isWovenAtLoad(String name) {
+        return wovenAtLoad.contains(name);
+    }
+
+    /** Returns whether woven classes of this loader would link to the agent's own runtime and annotations. */
+    boolean seesRuntime() {
+        Boolean known = seesRuntime;
+        if (known == null) {
+            known = finds(Gate.class) && finds(Retry.class);
+            seesRuntime = known;
+        }
+        return known;
+    }
+
+    private boolean finds(Class<?> type) {
+        try {
+            return Class.forName(type.getName(), false, loader.get()) == type;
+        } catch (ClassNotFoundException | LinkageError | RuntimeException hidden) {
+            return false;
+        }
+    }
+
+    // ---- the scope of tracking
 
     @Override
     public boolean covers(String name) {
@@ -87,13 +143,51 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
      * subclass.
      */
     @Override
-    public boolean isOwn(String name, String heir) {
+    public boolean isOwn(String name, String subclass) {
         ClassLoader from = loader.get();
-        if (from == null || from == ClassLoader.getSystemClassLoader()) {
-            return from != null;
+        if (from == null) {
+            return false;
         }
-        String one = Origin.in(from, name).location();
-        return !one.isEmpty() && one.equals(Origin.in(from, heir).location());
+        if (from == ClassLoader.getSystemClassLoader()) {
+            return true;
+        }
+        String location = Origin.in(from, name).location();
+        return !location.isEmpty() && location.equals(Origin.in(from, subclass).location());
+    }
+
+    @Override
+    public int java() {
+        return Runtime.version().feature();
+    }
+
+    // ---- class files and their origins
+
+    @Override
+    public byte @Nullable [] read(String name) {
+        ClassLoader from = loader.get();
+        if (from == null) {
+            return null;
+        }
+        ClassFile last = lastRead;
+        if (last != null && last.name().equals(name)) {
+            return last.bytes();
+        }
+        try (InputStream in = from.getResourceAsStream(name + ".class")) {
+            if (in == null) {
+                return null;
+            }
+            byte[] bytes = in.readAllBytes();
+            lastRead = new ClassFile(name, bytes);
+            return bytes;
+        } catch (IOException failure) {
+            throw new UncheckedIOException("cannot read " + name + ".class", failure);
+        }
+    }
+
+    @Override
+    public List<byte[]> resources(String path) {
+        ClassLoader from = loader.get();
+        return from == null ? List.of() : ClassIndex.resources(from, path);
     }
 
     @Override
@@ -146,26 +240,6 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
         return all.options().state().isEmpty();
     }
 
-    @Override
-    public int java() {
-        return Runtime.version().feature();
-    }
-
-    /** Returns whether recovery may instantiate a class that the durable class does not name. */
-    boolean mayBeMade(String name, Set<String> known) {
-        return ownership.mayBeMade(name, known);
-    }
-
-    /** Records that a class is loaded without being woven. */
-    void letPass(String name) {
-        ownership.letPass(name);
-    }
-
-    /** Returns the index of the class files that this loader sees. */
-    ClassIndex index() {
-        return index;
-    }
-
     /**
      * Returns whether a class or one of its supertypes has a Reknit annotation that subclasses inherit.
      *
@@ -199,64 +273,5 @@ final class AppLoader implements ClassIndex.ClassFiles, TrackingDecisions.Scope 
             places.put(key, known);
         }
         return known;
-    }
-
-    @Override
-    public byte @Nullable [] read(String name) {
-        ClassLoader from = loader.get();
-        if (from == null) {
-            return null;
-        }
-        ClassFile last = lastRead;
-        if (last != null && last.name().equals(name)) {
-            return last.bytes();
-        }
-        try (InputStream in = from.getResourceAsStream(name + ".class")) {
-            if (in == null) {
-                return null;
-            }
-            byte[] bytes = in.readAllBytes();
-            lastRead = new ClassFile(name, bytes);
-            return bytes;
-        } catch (IOException failure) {
-            throw new UncheckedIOException("cannot read " + name + ".class", failure);
-        }
-    }
-
-    @Override
-    public List<byte[]> resources(String path) {
-        ClassLoader from = loader.get();
-        return from == null ? List.of() : ClassIndex.resources(from, path);
-    }
-
-    /**
-     * Records that a class got new members when it was loaded. Every retransformation of the class must keep these
-     * members.
-     */
-    void wovenAtLoad(String name) {
-        wovenAtLoad.add(name);
-    }
-
-    /** Returns whether a class got new members when it was loaded. */
-    boolean isWovenAtLoad(String name) {
-        return wovenAtLoad.contains(name);
-    }
-
-    /** Returns whether woven classes of this loader would link to the agent's own runtime and annotations. */
-    boolean seesRuntime() {
-        Boolean known = seesRuntime;
-        if (known == null) {
-            known = finds(Gate.class) && finds(Retry.class);
-            seesRuntime = known;
-        }
-        return known;
-    }
-
-    private boolean finds(Class<?> type) {
-        try {
-            return Class.forName(type.getName(), false, loader.get()) == type;
-        } catch (ClassNotFoundException | LinkageError | RuntimeException hidden) {
-            return false;
-        }
     }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the application's classes before one class loader defines them, so that a class of checkpointed state is woven
- * even if it loads before its owner.
+ * even if it loads before its <i>owner</i>, the class with the state or workflow annotation.
  *
  * <p>Reading all jars would slow down the start. So the scan reads folders, the classes that the option {@code state}
  * selects, and the jar of the main class unless that may bundle libraries. In other jars, it reads the parent package of
@@ -52,19 +52,31 @@ final class ClassScan {
             return;
         }
         if (applicationPackage == null && from == ClassLoader.getSystemClassLoader() && raw.mayHaveMain()) {
-            String root = applicationPackageOf(name);
-            scan(classPath(), root, loader.hasLibrariesApartFrom(name, from) ? name : null, options);
-            applicationPackage = root;
+            scanClassPath(name, from, options);
         }
+        scanLocationOf(name, domain, options);
+    }
+
+    /** Scans the class path when the first class with a {@code main} method loads. */
+    private void scanClassPath(String mainClass, ClassLoader from, Options options) {
+        String root = applicationPackageOf(mainClass);
+        scan(classPath(), root, loader.hasLibrariesApartFrom(mainClass, from) ? mainClass : null, options);
+        applicationPackage = root;
+    }
+
+    /** Scans the location of a class once, if that is a folder or the class is in the application's package. */
+    private void scanLocationOf(String name, @Nullable ProtectionDomain domain, Options options) {
         CodeSource source = domain == null ? null : domain.getCodeSource();
         URL location = source == null ? null : source.getLocation();
         String root = applicationPackage;
-        if (location != null
-                && location.getProtocol().equals("file")
-                && (location.getPath().endsWith("/") || (root != null && isIn(root, name)))
-                && !seen.contains(location.getPath())) {
+        if (location == null || !location.getProtocol().equals("file")) {
+            return;
+        }
+        boolean isFolder = location.getPath().endsWith("/");
+        boolean isOfApplication = root != null && isIn(root, name);
+        if ((isFolder || isOfApplication) && !seen.contains(location.getPath())) {
             try {
-                scan(List.of(new File(location.toURI())), root, null, options);
+                scan(List.of(new File(location.toURI())), root, /* main= */ null, options);
             } catch (URISyntaxException | IllegalArgumentException notAFile) {
                 // The location is not scanned, so its classes are woven in the order in which they load.
             }
@@ -72,6 +84,7 @@ final class ClassScan {
         }
     }
 
+    /** Scans the folders of the option {@code scan} once, when the first of their classes loads. */
     private void scanConfigured(String name, Options options) {
         if (!scanned.isEmpty()) {
             return;
@@ -84,7 +97,7 @@ final class ClassScan {
         }
         if (hasClass) {
             foundOwner = true; // Rules may make a class checkpointed.
-            scan(folders, null, null, options);
+            scan(folders, /* root= */ null, /* main= */ null, options);
         }
     }
 
@@ -116,6 +129,7 @@ final class ClassScan {
     /**
      * Surveys the classes of some locations, unless none of them owns state.
      *
+     * @param root the package to read in jars; null to read only folders
      * @param main a class whose jar is read whole; null for none
      */
     private void scan(List<File> locations, @Nullable String root, @Nullable String main, Options options) {
@@ -124,12 +138,7 @@ final class ClassScan {
         for (File each : locations) {
             if (!scanned.contains(each) && (root != null || each.isDirectory())) {
                 Place place = Place.at(each);
-                List<String> covered = new ArrayList<>();
-                for (String name : place.classes(root == null ? "" : root, main, options)) {
-                    if (options.covers(name) && !WeavingTransformer.isReknit(name)) {
-                        covered.add(name);
-                    }
-                }
+                List<String> covered = weavableClasses(place, root == null ? "" : root, main, options);
                 places.add(place);
                 names.add(covered);
                 foundOwner = foundOwner || hasOwner(place, covered);
@@ -142,6 +151,16 @@ final class ClassScan {
             each.close();
         }
         scanned.addAll(locations);
+    }
+
+    private static List<String> weavableClasses(Place place, String root, @Nullable String main, Options options) {
+        List<String> covered = new ArrayList<>();
+        for (String name : place.classes(root, main, options)) {
+            if (options.covers(name) && !WeavingTransformer.isReknit(name)) {
+                covered.add(name);
+            }
+        }
+        return covered;
     }
 
     /**

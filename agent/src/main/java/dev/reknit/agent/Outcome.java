@@ -22,7 +22,10 @@ final class Outcome {
     private final @Nullable WeaveReport report;
     private final Options options;
     private final RuleFiles rules;
+
+    /** The lines for the attaching command; null unless they are being collected. Guarded by {@code this}. */
     private @Nullable List<String> lines;
+
     private volatile String hint = "";
 
     /**
@@ -60,7 +63,7 @@ final class Outcome {
                 if (each.severity() == Problem.Severity.ERROR) {
                     refused(loader, each.className(), each.line().concat(hint));
                 } else {
-                    doubtful(loader, each, weaving.report());
+                    logIfImportant(loader, each, weaving.report());
                 }
             }
         }
@@ -70,31 +73,33 @@ final class Outcome {
      * Logs a weaving problem as a warning, but only if it concerns a rule, an annotation that was not applied, idempotency, or
      * state. Problems with rules are logged because a rule is not written beside the code that it affects.
      */
-    private void doubtful(ClassLoader loader, Problem problem, ClassReport of) {
+    private void logIfImportant(ClassLoader loader, Problem problem, ClassReport of) {
         for (String each : of.rules()) {
             if (problem.message().startsWith(each.concat(": contradicts"))
                     || problem.message().startsWith(each.concat(": not applied"))) {
                 log.ruleWithoutEffect(loader, each, problem.line());
-                line("doubtful   ".concat(problem.line()));
+                addLine("doubtful   ".concat(problem.line()));
                 return;
             }
         }
         WeaveCode code = problem.code();
-        if (problem.message().startsWith("not applied")
-                || code == WeaveCode.IDEMPOTENCY_UNDECLARED
-                || code == WeaveCode.HTTP_CLASSIFIER_MISSING
-                || code == WeaveCode.COMPOSED_ATTRIBUTE_IGNORED
-                || code == WeaveCode.REPEAT_MAY_BE_WITHHELD
-                || code == WeaveCode.STATE_CLASS_UNWOVEN
-                || code == WeaveCode.STATE_BY_PACKAGE
-                || isAboutSavedState(problem, of)) {
+        if (problem.message().startsWith("not applied") || isAlwaysLogged(code) || isAboutSavedState(problem, of)) {
             String reason = code == null
                     ? problem.line()
                     : code.with(problem.member(), problem.attribute(), problem.line())
                             .text();
             log.doubtful(loader, problem.className(), reason);
-            line("doubtful   ".concat(problem.line()));
+            addLine("doubtful   ".concat(problem.line()));
         }
+    }
+
+    private static boolean isAlwaysLogged(@Nullable WeaveCode code) {
+        return code == WeaveCode.IDEMPOTENCY_UNDECLARED
+                || code == WeaveCode.HTTP_CLASSIFIER_MISSING
+                || code == WeaveCode.COMPOSED_ATTRIBUTE_IGNORED
+                || code == WeaveCode.REPEAT_MAY_BE_WITHHELD
+                || code == WeaveCode.STATE_CLASS_UNWOVEN
+                || code == WeaveCode.STATE_BY_PACKAGE;
     }
 
     private static boolean isAboutSavedState(Problem problem, ClassReport of) {
@@ -110,14 +115,14 @@ final class Outcome {
         if (isCollecting()) {
             String members =
                     woven.guards().stream().map(ClassReport.Guarded::member).collect(Collectors.joining(", "));
-            line("woven      " + woven.className() + ": " + (members.isEmpty() ? "logs its changes" : members));
+            addLine("woven      " + woven.className() + ": " + (members.isEmpty() ? "logs its changes" : members));
         }
     }
 
     /** Reports that a class or member was not woven. */
     void refused(ClassLoader loader, String className, String reason) {
         log.refused(loader, className, reason);
-        line("not woven  " + (reason.startsWith(className) ? reason : className + ": " + reason));
+        addLine("not woven  " + (reason.startsWith(className) ? reason : className + ": " + reason));
     }
 
     /** Records that the application uses SLF4J. */
@@ -129,7 +134,7 @@ final class Outcome {
         return lines != null;
     }
 
-    private synchronized void line(String line) {
+    private synchronized void addLine(String line) {
         if (lines != null) {
             lines.add(line);
         }

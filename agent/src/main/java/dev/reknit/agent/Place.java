@@ -26,7 +26,7 @@ final class Place {
     private static final String SUFFIX = ".class";
     private static final int MAX_MISSES = 1_000;
 
-    /** The largest array that is allocated on the word of a jar's directory, which may be damaged. */
+    /** The largest entry size that is taken on trust from a jar's directory, which may be damaged. */
     private static final int MAX_TRUSTED_SIZE = 1 << 20;
 
     private static final Place NOWHERE = new Place(null, null);
@@ -76,19 +76,24 @@ final class Place {
         if (folder != null) {
             addClasses(folder.toFile(), "", names, MAX_MISSES);
         } else if (jar != null) {
-            boolean isWhole = main != null && jar.getEntry(main.concat(SUFFIX)) != null;
-            for (Enumeration<JarEntry> all = jar.entries(); all.hasMoreElements(); ) {
-                String path = all.nextElement().getName();
-                if (path.endsWith(SUFFIX)) {
-                    boolean isInPackage = inJar.isEmpty() ? path.indexOf('/') < 0 : path.startsWith(inJar);
-                    String name = path.substring(0, path.length() - SUFFIX.length());
-                    if (isWhole || isInPackage || options.isState(name)) {
-                        names.add(name);
-                    }
+            addJarClasses(jar, inJar, main, options, names);
+        }
+        return names;
+    }
+
+    private static void addJarClasses(
+            JarFile jar, String inJar, @Nullable String main, Options options, List<String> names) {
+        boolean isWhole = main != null && jar.getEntry(main.concat(SUFFIX)) != null;
+        for (Enumeration<JarEntry> all = jar.entries(); all.hasMoreElements(); ) {
+            String path = all.nextElement().getName();
+            if (path.endsWith(SUFFIX)) {
+                boolean isInPackage = inJar.isEmpty() ? path.indexOf('/') < 0 : path.startsWith(inJar);
+                String name = path.substring(0, path.length() - SUFFIX.length());
+                if (isWhole || isInPackage || options.isState(name)) {
+                    names.add(name);
                 }
             }
         }
-        return names;
     }
 
     /**
@@ -101,29 +106,30 @@ final class Place {
      */
     private int addClasses(File directory, String prefix, List<String> names, int allowedMisses) {
         List<String> classes = new ArrayList<>();
-        List<String> others = new ArrayList<>();
+        List<String> subdirectories = new ArrayList<>();
         String[] files = directory.list();
         for (String each : files == null ? new String[0] : files) {
             if (each.endsWith(SUFFIX)) {
                 classes.add(prefix.concat(each.substring(0, each.length() - SUFFIX.length())));
             } else if (each.indexOf('.') < 0 && each.indexOf('-') < 0) {
-                others.add(each);
+                subdirectories.add(each); // Judged by the name alone; a plain file lists nothing, and is a miss.
             }
         }
-        int left = allowedMisses - 1;
-        if (prefix.isEmpty() || anyHasItsName(classes)) {
+        if (prefix.isEmpty() || anyMatchesItsPath(classes)) {
             names.addAll(classes);
-            left = MAX_MISSES;
-        } else if (!classes.isEmpty()) {
-            return left - classes.size();
-        }
-        for (String each : others) {
-            // A directory without packages must not hide the packages beside it, if its parent is the root or has
-            // classes.
-            if (prefix.isEmpty() || !classes.isEmpty()) {
+            // Each subdirectory gets a full allowance, so that one without packages cannot hide the packages beside it.
+            for (String each : subdirectories) {
                 int unused = addClasses(
                         new File(directory, each), prefix.concat(each).concat("/"), names, MAX_MISSES);
-            } else if (left > 0) {
+            }
+            return MAX_MISSES;
+        }
+        int left = allowedMisses - 1;
+        if (!classes.isEmpty()) {
+            return left - classes.size(); // These class files belong to another root, so this is no package.
+        }
+        for (String each : subdirectories) {
+            if (left > 0) {
                 left = addClasses(new File(directory, each), prefix.concat(each).concat("/"), names, left);
             }
         }
@@ -131,7 +137,7 @@ final class Place {
     }
 
     /** Returns whether any of some class files declares the name that its path implies. */
-    private boolean anyHasItsName(List<String> names) {
+    private boolean anyMatchesItsPath(List<String> names) {
         for (String each : names) {
             byte[] classFile = read(each);
             RawClassFile pool =

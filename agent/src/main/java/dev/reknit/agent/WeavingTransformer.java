@@ -26,8 +26,8 @@ final class WeavingTransformer implements ClassFileTransformer {
     private final Options options;
     private final Modules modules;
     private final Outcome outcome;
-    private final LoaderRewriter loaders;
-    private final AppLoaders known;
+    private final LoaderRewriter loaderRewriter;
+    private final AppLoaders appLoaders;
     private final PlatformClasses platform;
 
     /** Whether the agent was attached to a running JVM. */
@@ -37,8 +37,8 @@ final class WeavingTransformer implements ClassFileTransformer {
             Options options,
             Modules modules,
             Outcome outcome,
-            LoaderRewriter loaders,
-            AppLoaders known,
+            LoaderRewriter loaderRewriter,
+            AppLoaders appLoaders,
             PlatformClasses platform,
             boolean attached) {
         this.attached = attached;
@@ -46,8 +46,8 @@ final class WeavingTransformer implements ClassFileTransformer {
         this.options = options;
         this.modules = modules;
         this.outcome = outcome;
-        this.loaders = loaders;
-        this.known = known;
+        this.loaderRewriter = loaderRewriter;
+        this.appLoaders = appLoaders;
     }
 
     /** Returns whether a loader belongs to the application rather than to the JDK. */
@@ -71,27 +71,46 @@ final class WeavingTransformer implements ClassFileTransformer {
             if (loader == null || loader == PLATFORM) {
                 return platform.mayConcern(classFile) ? weavePlatform(module, name, loaded != null, classFile) : null;
             }
-            if (name.equals("org/slf4j/LoggerFactory")) {
-                outcome.slf4jUsed();
-            }
-            byte[] woven = null;
-            AppLoader from = known.of(loader);
-            RawClassFile raw = new RawClassFile(classFile);
-            if (loaded == null && from.covers(name)) {
-                from.scan().before(name, raw, loader, domain, options);
-            }
-            if (options.covers(name) && concerns(from, name, raw, known.parents(loader, domain), domain)) {
-                woven = weave(module, loader, name, loaded != null, classFile);
-            }
-            byte[] present = woven == null ? classFile : woven;
-            byte[] asking = raw.mayHaveLoadClass() ? loaders.rewrite(present, from.index()) : null;
-            return asking == null ? woven : asking;
+            return transformApplicationClass(module, loader, name, loaded != null, domain, classFile);
         } catch (Throwable failure) {
             refuse(loader, name, failure);
             return null;
         }
     }
 
+    /**
+     * Returns the new class file, or null if the class is unchanged.
+     *
+     * @param isLoaded whether the class is already loaded, and is being retransformed
+     */
+    private byte @Nullable [] transformApplicationClass(
+            @Nullable Module module,
+            ClassLoader loader,
+            String name,
+            boolean isLoaded,
+            @Nullable ProtectionDomain domain,
+            byte[] classFile) {
+        if (name.equals("org/slf4j/LoggerFactory")) {
+            outcome.slf4jUsed();
+        }
+        AppLoader from = appLoaders.of(loader);
+        RawClassFile raw = new RawClassFile(classFile);
+        if (!isLoaded && from.covers(name)) {
+            from.scan().before(name, raw, loader, domain, options);
+        }
+        byte[] woven = null;
+        if (options.covers(name) && concerns(from, name, raw, appLoaders.parents(loader, domain), domain)) {
+            woven = weave(module, loader, name, isLoaded, classFile);
+        }
+        if (!raw.mayHaveLoadClass()) {
+            return woven;
+        }
+        // A class loader is also made to delegate Reknit's classes, so that the woven classes it defines find them.
+        byte[] delegating = loaderRewriter.rewrite(woven == null ? classFile : woven, from.index());
+        return delegating == null ? woven : delegating;
+    }
+
+    /** Returns whether a class must go to the weaver. If not, records that it stays unwoven. */
     private static boolean concerns(
             AppLoader from,
             String name,
@@ -106,6 +125,45 @@ final class WeavingTransformer implements ClassFileTransformer {
         return !weaver.letPass(name);
     }
 
+    private byte @Nullable [] weave(
+            @Nullable Module module, ClassLoader loader, String name, boolean loaded, byte[] classFile) {
+        outcome.begin();
+        AppLoader from = appLoaders.of(loader);
+        // A loaded class cannot gain members, so its policies are inlined, unless it got the members when it loaded.
+        boolean inline = loaded && !from.isWovenAtLoad(name);
+        Weaving weaving = inline ? weaveLoaded(from, classFile) : from.weaver().weave(classFile, from.index());
+        outcome.seen(loader, weaving);
+        if (weaving.alreadyWoven()) {
+            modules.connect(module);
+            return null;
+        }
+        if (weaving.classFile() == null) {
+            return null;
+        }
+        if (!from.seesRuntime()) {
+            outcome.refused(
+                    loader,
+                    weaving.report().className(),
+                    "its class loader, " + loader
+                            + ", has its own copy of Reknit's classes, or sees none; let it delegate dev.reknit to"
+                            + " its parent first, or start the agent with the program");
+            return null;
+        }
+        modules.connect(module);
+        if (!inline) {
+            from.wovenAtLoad(name);
+        }
+        outcome.woven(loader, weaving.report());
+        return weaving.classFile();
+    }
+
+    private Weaving weaveLoaded(AppLoader from, byte[] classFile) {
+        return attached
+                ? from.weaver().weaveLoaded(classFile, from.index())
+                : from.weaver().weaveLoadedEarly(classFile, from.index());
+    }
+
+    /** Weaves a class of the JDK. */
     private byte @Nullable [] weavePlatform(@Nullable Module module, String name, boolean loaded, byte[] classFile) {
         // this loader determines which log receives the event
         ClassLoader audience = ClassLoader.getSystemClassLoader();
@@ -132,7 +190,7 @@ final class WeavingTransformer implements ClassFileTransformer {
         try {
             ClassLoader audience = loader == null ? ClassLoader.getSystemClassLoader() : loader;
             if (isApplication(loader)) {
-                known.of(audience).letPass(name);
+                appLoaders.of(audience).letPass(name);
             }
             outcome.refused(
                     audience,
@@ -157,48 +215,11 @@ final class WeavingTransformer implements ClassFileTransformer {
     /** Whether a class is one of Reknit's own: of the modules in this jar, or an annotation. */
     static boolean isReknit(String name) {
         return name.startsWith("dev/reknit/")
-                && (name.indexOf('/', 11) < 0
+                && (name.indexOf('/', "dev/reknit/".length()) < 0
                         || name.startsWith("dev/reknit/preset/")
                         || name.startsWith("dev/reknit/runtime/")
                         || name.startsWith("dev/reknit/aspectj/")
                         || name.startsWith("dev/reknit/weaver/")
                         || name.startsWith("dev/reknit/agent/"));
-    }
-
-    private Weaving weaveLoaded(AppLoader from, byte[] classFile) {
-        return attached
-                ? from.weaver().weaveLoaded(classFile, from.index())
-                : from.weaver().weaveLoadedEarly(classFile, from.index());
-    }
-
-    private byte @Nullable [] weave(
-            @Nullable Module module, ClassLoader loader, String name, boolean loaded, byte[] classFile) {
-        outcome.begin();
-        AppLoader from = known.of(loader);
-        boolean inline = loaded && !from.isWovenAtLoad(name);
-        Weaving weaving = inline ? weaveLoaded(from, classFile) : from.weaver().weave(classFile, from.index());
-        outcome.seen(loader, weaving);
-        if (weaving.alreadyWoven()) {
-            modules.connect(module);
-            return null;
-        }
-        if (weaving.classFile() == null) {
-            return null;
-        }
-        if (!from.seesRuntime()) {
-            outcome.refused(
-                    loader,
-                    weaving.report().className(),
-                    "its class loader, " + loader
-                            + ", has its own copy of Reknit's classes, or sees none; let it delegate dev.reknit to"
-                            + " its parent first, or start the agent with the program");
-            return null;
-        }
-        modules.connect(module);
-        if (!inline) {
-            from.wovenAtLoad(name);
-        }
-        outcome.woven(loader, weaving.report());
-        return weaving.classFile();
     }
 }

@@ -19,10 +19,14 @@ import org.jspecify.annotations.Nullable;
  * minute, or beyond the exit of the JVM. Thread-safe.
  */
 public final class WeaveLog {
+    /** How long events are held after the application's first use of SLF4J, while it configures its log. */
     private static final long SETTLING_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long UNUSED_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final long LONGEST_NANOS = TimeUnit.SECONDS.toNanos(30);
-    private static final long GLANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** How long an event waits for the application to use SLF4J at all. */
+    private static final long WAIT_FOR_SLF4J_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long MAX_DELAY_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long SHUTDOWN_MILLIS = 2_000;
 
     /**
@@ -33,8 +37,13 @@ public final class WeaveLog {
 
     private final ApplicationLog log;
     private final BlockingQueue<Waiting> queue = new LinkedBlockingQueue<>();
-    private final Set<Event> refused = ConcurrentHashMap.newKeySet();
+
+    /** The warnings and errors queued so far, without their class loaders, so that each is queued once. */
+    private final Set<Event> reported = ConcurrentHashMap.newKeySet();
+
+    /** The thread that publishes the events; null until the first is queued. Guarded by {@code this}. */
     private @Nullable Thread publisher;
+
     private volatile boolean slf4jUsed;
     private volatile long slf4jUsedAt;
     private volatile boolean ending;
@@ -64,14 +73,14 @@ public final class WeaveLog {
 
     /** Queues an event that reports a class or member that was not woven. Each reason is reported once. */
     public void refused(ClassLoader loader, String className, String reason) {
-        if (refused.add(new Event.ClassRefused(null, className, reason))) {
+        if (reported.add(new Event.ClassRefused(null, className, reason))) {
             post(new Event.ClassRefused(loader, className, reason));
         }
     }
 
     /** Queues a warning about a class, once for each reason. */
     public void doubtful(ClassLoader loader, String className, String reason) {
-        if (refused.add(new Event.AnnotationDoubtful(null, className, reason))) {
+        if (reported.add(new Event.AnnotationDoubtful(null, className, reason))) {
             post(new Event.AnnotationDoubtful(loader, className, reason));
         }
     }
@@ -81,7 +90,7 @@ public final class WeaveLog {
      */
     public void ruleWithoutEffect(@Nullable ClassLoader loader, String rule, String reason) {
         Event event = new Event.RuleWithoutEffect(loader, rule, reason);
-        if (refused.add(new Event.RuleWithoutEffect(null, rule, reason))) {
+        if (reported.add(new Event.RuleWithoutEffect(null, rule, reason))) {
             post(event);
         }
     }
@@ -148,11 +157,12 @@ public final class WeaveLog {
             }
             taken = next;
             while (!isDue(next)) {
-                LockSupport.parkNanos(GLANCE_NANOS);
+                LockSupport.parkNanos(POLL_NANOS);
             }
             taken = null;
             // Clears the interrupt flag that end() has set, so that logging is not interrupted.
             var unused = Thread.interrupted();
+            // At the exit of an application that never used SLF4J, only warnings and errors are published.
             if (slf4jUsed || isWarning(next.event()) || !ending) {
                 Environment.system().publish(next.event());
             }
@@ -169,11 +179,11 @@ public final class WeaveLog {
 
     private boolean isDue(Waiting waiting) {
         long now = System.nanoTime();
-        if (ending || now - waiting.since() > LONGEST_NANOS || !log.reachesSlf4j(waiting.event())) {
+        if (ending || now - waiting.since() > MAX_DELAY_NANOS || !log.reachesSlf4j(waiting.event())) {
             return true;
         }
         if (!slf4jUsed) {
-            return now - waiting.since() > UNUSED_NANOS;
+            return now - waiting.since() > WAIT_FOR_SLF4J_NANOS;
         }
         return now - slf4jUsedAt > SETTLING_NANOS && (!isWarning(waiting.event()) || log.takes(waiting.event()));
     }
