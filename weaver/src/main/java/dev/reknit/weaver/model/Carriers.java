@@ -146,16 +146,23 @@ final class Carriers {
             for (Attribute each : typeOf(descriptor).attributes()) {
                 if (CarriedAttributes.needsPrefix(policy, each.name)
                         && typeOf(carried.descriptor()).has(each.name, each.descriptor)
-                        && all.stream().allMatch(any -> overridden(each, any.descriptor(), all) == null)) {
-                    found.put(
-                            nameOf(descriptor).replace('/', '.') + "." + each.name,
-                            uncapitalized(policy.substring(policy.lastIndexOf('/') + 1))
-                                    + Character.toUpperCase(each.name.charAt(0))
-                                    + each.name.substring(1));
+                        && overridesNothing(each, all)) {
+                    found.put(nameOf(descriptor).replace('/', '.') + "." + each.name, prefixed(policy, each.name));
                 }
             }
         }
         return found;
+    }
+
+    private boolean overridesNothing(Attribute attribute, List<AnnotationModel> carried) {
+        return carried.stream().allMatch(any -> overridden(attribute, any.descriptor(), carried) == null);
+    }
+
+    /** Returns a name such as {@code retryDelay} for a policy's internal name and one of its attributes. */
+    private static String prefixed(String policy, String attribute) {
+        return uncapitalized(policy.substring(policy.lastIndexOf('/') + 1))
+                + Character.toUpperCase(attribute.charAt(0))
+                + attribute.substring(1);
     }
 
     private boolean mayCarry(String descriptor) {

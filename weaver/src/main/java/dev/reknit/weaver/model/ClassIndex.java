@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * passed to the transformer.
  */
 public final class ClassIndex {
+    /** The predecessor of the type at which {@link #passesOnAnnotations(String)} begins its search. */
+    private static final String START_OF_SEARCH = "";
+
     private final ClassFiles files;
     private final Map<String, Optional<ClassModel>> known = new ConcurrentHashMap<>();
     private final Map<String, List<ClassModel>> services = new ConcurrentHashMap<>();
@@ -91,6 +94,16 @@ public final class ClassIndex {
         }
     }
 
+    /** Creates an index. */
+    public ClassIndex(ClassFiles files) {
+        this.files = files;
+    }
+
+    /** Returns an index of the classes that a class loader sees. A null loader stands for the bootstrap loader. */
+    public static ClassIndex of(@Nullable ClassLoader loader) {
+        return new ClassIndex(new Loaded(loader == null ? ClassLoader.getPlatformClassLoader() : loader));
+    }
+
     /** Reads all resources with a path from a class loader, omitting those that cannot be read. */
     public static List<byte[]> resources(ClassLoader from, String path) {
         List<byte[]> found = new ArrayList<>();
@@ -110,16 +123,6 @@ public final class ClassIndex {
         return found;
     }
 
-    /** Creates an index. */
-    public ClassIndex(ClassFiles files) {
-        this.files = files;
-    }
-
-    /** Returns an index of the classes that a class loader sees. A null loader stands for the bootstrap loader. */
-    public static ClassIndex of(@Nullable ClassLoader loader) {
-        return new ClassIndex(new Loaded(loader == null ? ClassLoader.getPlatformClassLoader() : loader));
-    }
-
     /**
      * Returns the class with an internal name; empty if it is not found or cannot be read. Method bodies are not read.
      */
@@ -130,6 +133,15 @@ public final class ClassIndex {
             known.put(name, found);
         }
         return found;
+    }
+
+    private Optional<ClassModel> outline(String name) {
+        try {
+            byte[] bytes = files.read(name);
+            return bytes == null ? Optional.empty() : Optional.of(ClassModelReader.outline(bytes));
+        } catch (RuntimeException | LinkageError unreadable) {
+            return Optional.empty();
+        }
     }
 
     /** Returns where the class with an internal name comes from. */
@@ -159,9 +171,44 @@ public final class ClassIndex {
         return List.copyOf(all.values());
     }
 
+    /** Whether {@code name} is {@code of} or a subtype of it; empty if a missing supertype leaves that unknown. */
+    public Optional<Boolean> isSubtype(String name, String of) {
+        if (name.equals(of) || of.equals("java/lang/Object")) {
+            return Optional.of(true);
+        }
+        boolean complete = true;
+        Set<String> seen = new HashSet<>();
+        Deque<String> pending = new ArrayDeque<>();
+        pending.add(name);
+        for (String next = pending.poll(); next != null; next = pending.poll()) {
+            if (next.equals(of)) {
+                return Optional.of(true);
+            }
+            ClassModel type = seen.add(next) ? find(next).orElse(null) : null;
+            if (type != null) {
+                if (type.superName() != null) {
+                    pending.add(type.superName());
+                }
+                pending.addAll(type.interfaces());
+            } else if (find(next).isEmpty()) {
+                complete = false;
+            }
+        }
+        return complete ? Optional.of(false) : Optional.empty();
+    }
+
     /** The bytes of a class file; null if it is not found. */
     public byte @Nullable [] read(String name) {
         return files.read(name);
+    }
+
+    /** As {@link #read}, but returns null on a failure, which is reported when that class is woven. */
+    public byte @Nullable [] tryRead(String name) {
+        try {
+            return read(name);
+        } catch (RuntimeException | LinkageError unreadable) {
+            return null;
+        }
     }
 
     /** Returns the providers of a service interface, from the files that {@link java.util.ServiceLoader} reads. */
@@ -183,14 +230,7 @@ public final class ClassIndex {
         return known;
     }
 
-    private Optional<ClassModel> outline(String name) {
-        try {
-            byte[] bytes = files.read(name);
-            return bytes == null ? Optional.empty() : Optional.of(ClassModelReader.outline(bytes));
-        } catch (RuntimeException | LinkageError unreadable) {
-            return Optional.empty();
-        }
-    }
+    // ---- inherited annotations
 
     /**
      * Whether a type, or any of its supertypes or annotations, has a Reknit annotation that other classes can inherit,
@@ -207,21 +247,22 @@ public final class ClassIndex {
         if (answer != null) {
             return answer;
         }
-        // Search breadth-first through the supertypes and annotations (kin). A hit also answers for each type on the
-        // path to it, and a miss for all visited types.
+        // Search breadth-first through the supertypes and annotations. A hit also answers for each type on the path to
+        // it, and a miss for all visited types.
         Map<String, String> reachedFrom = new HashMap<>();
         Deque<String> pending = new ArrayDeque<>(List.of(name));
-        reachedFrom.put(name, "");
+        reachedFrom.put(name, START_OF_SEARCH);
         for (String next = pending.poll(); next != null; next = pending.poll()) {
-            Boolean known = passOn.get(next);
-            RawClassFile raw = known == null ? raw(next, first) : null;
-            if (Boolean.TRUE.equals(known) || (raw != null && passesOn(raw))) {
-                for (String each = next; !each.isEmpty(); each = reachedFrom.getOrDefault(each, "")) {
-                    passOn.put(each, true);
-                }
+            Boolean cached = passOn.get(next);
+            RawClassFile raw = cached == null ? raw(next, first) : null;
+            if (Boolean.TRUE.equals(cached) || (raw != null && passesOn(raw))) {
+                cacheHitsOnPath(next, reachedFrom);
                 return true;
             }
-            for (String each : raw == null ? Set.<String>of() : raw.kin()) {
+            if (raw == null) {
+                continue; // The type is unreadable, or known to pass on nothing.
+            }
+            for (String each : raw.kin()) {
                 // Visit each type only once, because damaged class files may form an inheritance cycle.
                 if (!Marks.isOurs(each) && reachedFrom.putIfAbsent(each, next) == null) {
                     pending.add(each);
@@ -230,6 +271,12 @@ public final class ClassIndex {
         }
         reachedFrom.keySet().forEach(each -> passOn.put(each, false));
         return false;
+    }
+
+    private void cacheHitsOnPath(String hit, Map<String, String> reachedFrom) {
+        for (String each = hit; !each.equals(START_OF_SEARCH); each = reachedFrom.getOrDefault(each, START_OF_SEARCH)) {
+            passOn.put(each, true);
+        }
     }
 
     /** Records that a class has no annotations to pass on, so that its class file is not read for its subclasses. */
@@ -295,39 +342,4 @@ public final class ClassIndex {
      * @param owner the class that declares it
      */
     public record OnClass(ClassModel owner, AnnotationModel annotation) {}
-
-    /** Whether {@code name} is {@code of} or a subtype of it; empty if a missing supertype leaves that unknown. */
-    public Optional<Boolean> isSubtype(String name, String of) {
-        if (name.equals(of) || of.equals("java/lang/Object")) {
-            return Optional.of(true);
-        }
-        boolean complete = true;
-        Set<String> seen = new HashSet<>();
-        Deque<String> pending = new ArrayDeque<>();
-        pending.add(name);
-        for (String next = pending.poll(); next != null; next = pending.poll()) {
-            if (next.equals(of)) {
-                return Optional.of(true);
-            }
-            ClassModel type = seen.add(next) ? find(next).orElse(null) : null;
-            if (type != null) {
-                if (type.superName() != null) {
-                    pending.add(type.superName());
-                }
-                pending.addAll(type.interfaces());
-            } else if (find(next).isEmpty()) {
-                complete = false;
-            }
-        }
-        return complete ? Optional.of(false) : Optional.empty();
-    }
-
-    /** As {@link #read}, but returns null on a failure, which is reported when that class is woven. */
-    public byte @Nullable [] tryRead(String name) {
-        try {
-            return read(name);
-        } catch (RuntimeException | LinkageError unreadable) {
-            return null;
-        }
-    }
 }

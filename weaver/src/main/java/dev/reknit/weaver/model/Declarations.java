@@ -55,12 +55,14 @@ public final class Declarations {
         this.index = index;
         List<ClassModel> classChain = new ArrayList<>(List.of(type));
         Set<String> seen = new HashSet<>(Set.of(type.name()));
-        for (String next = type.superName(); next != null && seen.add(next); ) {
+        String next = type.superName();
+        while (next != null && seen.add(next)) {
             ClassModel parent = index.annotated(next).orElse(null);
-            next = parent == null ? null : parent.superName();
-            if (parent != null) {
-                classChain.add(parent);
+            if (parent == null) {
+                break;
             }
+            classChain.add(parent);
+            next = parent.superName();
         }
         supertypes.addAll(classChain.subList(1, classChain.size()));
         for (ClassModel each : classChain) {
@@ -92,10 +94,10 @@ public final class Declarations {
         }
         Found found = findOnElement(type, null, type.annotations(), descriptor);
         for (int i = 0; found == null && i < supertypes.size(); i++) {
-            boolean mayApply = !supertypes.get(i).isInterface() || !isOfObject(method);
-            found = mayApply
-                    ? findInSupertype(supertypes.get(i), each -> isImplementedBy(each, method), descriptor)
-                    : null;
+            ClassModel supertype = supertypes.get(i);
+            if (!supertype.isInterface() || !isOfObject(method)) {
+                found = findInSupertype(supertype, each -> isImplementedBy(each, method), descriptor);
+            }
         }
         return Optional.ofNullable(found);
     }

@@ -73,14 +73,14 @@ public final class InjectedFields {
      * @param configured the parameters with {@code @Value}, which receive data
      */
     static void mark(ClassModel type, ClassModel withBodies, List<Parameter> configured) {
-        Set<String> data = new HashSet<>();
+        Set<String> configuredTypes = new HashSet<>();
         for (Parameter each : configured) {
             if (each.index() < each.method().parameters().length) {
-                data.add(each.method().parameters()[each.index()].getDescriptor());
+                configuredTypes.add(each.method().parameters()[each.index()].getDescriptor());
             }
         }
         for (FieldModel each : type.fields()) {
-            if (isInjected(each, withBodies) && !data.contains(each.descriptor())) {
+            if (isInjected(each, withBodies) && !configuredTypes.contains(each.descriptor())) {
                 each.annotations().add(IMPLIED);
             }
         }
@@ -116,17 +116,23 @@ public final class InjectedFields {
         if (!method.name().equals("<init>")) {
             return hasAny(method.annotations(), injectionAnnotations(field, type));
         }
+        if (startsWithAny(field.descriptor(), SERVICES)) {
+            return true;
+        }
+        if (type.annotation("Lorg/springframework/context/annotation/Scope;").isPresent()) {
+            return false; // The application may pass data to the constructor of a prototype.
+        }
+        // The only constructor of a component needs no annotation.
+        return hasAny(method.annotations(), injectionAnnotations(field, type))
+                || (countConstructors(type) == 1 && hasAny(type.annotations(), COMPONENTS));
+    }
+
+    private static int countConstructors(ClassModel type) {
         int constructors = 0;
         for (MethodModel each : type.methods()) {
             constructors += each.name().equals("<init>") ? 1 : 0;
         }
-        // The application may pass data to the constructor of a prototype.
-        boolean singleton = type.annotation("Lorg/springframework/context/annotation/Scope;")
-                .isEmpty();
-        return startsWithAny(field.descriptor(), SERVICES)
-                || (singleton
-                        && (hasAny(method.annotations(), injectionAnnotations(field, type))
-                                || (constructors == 1 && hasAny(type.annotations(), COMPONENTS))));
+        return constructors;
     }
 
     /**
@@ -140,6 +146,7 @@ public final class InjectedFields {
                 : Set.of(AUTOWIRED, PERSISTENCE_CONTEXT);
     }
 
+    /** Returns whether a field, or the elements of its container, has a type other than the JDK's data types. */
     private static boolean mayBeBean(FieldModel field) {
         String type = field.descriptor();
         String signature = field.signature();

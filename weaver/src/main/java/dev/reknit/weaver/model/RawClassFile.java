@@ -18,20 +18,28 @@ import org.jspecify.annotations.Nullable;
  * A class file, unparsed: answers a few questions by walking through its constant pool (The Java Virtual Machine
  * Specification, sections 4.1 and 4.4). Used to scan many classes quickly for the few that are relevant.
  * Malformed input never causes an exception. Not thread-safe.
+ *
+ * <p>An <i>entry</i> is an index into the constant pool, {@code at} is an offset into the bytes, and a <i>text</i> is a
+ * UTF-8 entry. {@link #hasTextBeginning(String)} walks the pool at each call, and allocates nothing. The queries for
+ * names and references run {@link #scan} once, and then use the offsets that it has cached.
  */
 public final class RawClassFile {
-    // "entry" is an index into the constant pool, and "at" is an offset into the bytes. A text is a UTF-8 entry: a tag
-    // byte, a two-byte length, and the characters from offset 3. The pool is followed by two bytes each for the access
-    // flags (at poolEnd), the class (+2), the superclass (+4) and the number of interfaces (+6).
-    //
-    // hasTextBeginning walks the pool at each call. The queries for names and references run scan once, and then use
-    // the offsets that it has cached.
-
-    /** The offset of the first constant pool entry. */
+    /** The offset of the first constant pool entry. The number of entries is in the two bytes before it. */
     private static final int POOL = 10;
+
+    // The offsets, from the end of the pool, of the two-byte items that follow it and the access flags.
+    private static final int THIS_CLASS = 2;
+    private static final int SUPER_CLASS = 4;
+    private static final int INTERFACE_COUNT = 6;
+    private static final int INTERFACES = 8;
+
+    /** The offset of the characters in a text entry, after its tag and its two-byte length. */
+    private static final int CHARACTERS = 3;
 
     // The tags of constant pool entries.
     private static final int TEXT = 1;
+    private static final int INTEGER = 3;
+    private static final int FLOAT = 4;
     private static final int LONG = 5;
     private static final int DOUBLE = 6;
     private static final int CLASS = 7;
@@ -40,8 +48,18 @@ public final class RawClassFile {
     private static final int METHOD = 10;
     private static final int INTERFACE_METHOD = 11;
     private static final int NAME_AND_TYPE = 12;
-    private static final int DYNAMIC = 18;
+    private static final int METHOD_HANDLE = 15;
+    private static final int METHOD_TYPE = 16;
+    private static final int DYNAMIC_CONSTANT = 17;
+    private static final int INVOKE_DYNAMIC = 18;
+    private static final int MODULE = 19;
+    private static final int PACKAGE = 20;
+
+    /** A size or offset that cannot be determined. */
     private static final int UNKNOWN = -1;
+
+    /** The offset of a pool entry that does not exist. */
+    private static final int ABSENT = 0;
 
     /** Platform packages, whose classes never extend application classes. */
     private static final String[] PLATFORM = {"java/", "javax/", "jdk/", "sun/"};
@@ -117,7 +135,7 @@ public final class RawClassFile {
     /** Creates a view of the bytes. */
     public RawClassFile(byte[] bytes) {
         this.bytes = bytes;
-        this.entries = bytes.length < POOL ? 0 : unsignedShort(8);
+        this.entries = bytes.length < POOL ? 0 : unsignedShort(POOL - 2);
     }
 
     /** Scans the pool of a class file; empty if the bytes are not a class file or are truncated. */
@@ -140,7 +158,7 @@ public final class RawClassFile {
         int at = POOL;
         for (int entry = 1; entry < entries && at + 3 <= bytes.length; entry++) {
             int tag = bytes[at];
-            if (tag == TEXT && unsignedShort(at + 1) >= beginning.length() && matches(at + 3, beginning)) {
+            if (tag == TEXT && textBegins(at, beginning)) {
                 return true;
             }
             int size = size(tag, at);
@@ -149,6 +167,16 @@ public final class RawClassFile {
             }
             at += size;
             entry += extraEntries(tag);
+        }
+        return false;
+    }
+
+    /** Whether any UTF-8 entry starts with one of several prefixes. */
+    public boolean hasTextBeginning(List<String> beginnings) {
+        for (String each : beginnings) {
+            if (hasTextBeginning(each)) {
+                return true;
+            }
         }
         return false;
     }
@@ -168,16 +196,6 @@ public final class RawClassFile {
         return positions != null ? hasRecord : hasTextBeginning(RECORD);
     }
 
-    /** Whether any UTF-8 entry starts with one of several prefixes. */
-    public boolean hasTextBeginning(List<String> beginnings) {
-        for (String each : beginnings) {
-            if (hasTextBeginning(each)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /**
      * Like {@link #hasTextBeginning(String)}, but also caches the data that the other queries of this class need, so
      * that the pool is scanned only once. The scan stops at a match, and is then incomplete. Returns false for a
@@ -192,23 +210,12 @@ public final class RawClassFile {
             found[entry] = at;
             int tag = bytes[at];
             if (tag == TEXT) {
-                int length = unsignedShort(at + 1);
-                if (beginning != null && length >= beginning.length() && matches(at + 3, beginning)) {
+                if (beginning != null && textBegins(at, beginning)) {
                     return true;
                 }
-                if (length == VISIBLE.length() && matches(at + 3, VISIBLE)) {
-                    visibleEntry = entry;
-                } else if (length == INVISIBLE.length() && matches(at + 3, INVISIBLE)) {
-                    invisibleEntry = entry;
-                } else if (length == MAIN.length()) {
-                    hasMain |= matches(at + 3, MAIN);
-                } else if (length == LOAD_CLASS.length()) {
-                    hasLoadClass |= matches(at + 3, LOAD_CLASS);
-                } else if (length == RECORD.length()) {
-                    hasRecord |= matches(at + 3, RECORD);
-                }
+                noteWellKnownText(entry, at);
             }
-            hasDynamic |= tag == DYNAMIC;
+            hasDynamic |= tag == INVOKE_DYNAMIC;
             int size = size(tag, at);
             if (size < 0) {
                 return false;
@@ -221,14 +228,35 @@ public final class RawClassFile {
         return false;
     }
 
+    private boolean textBegins(int at, String beginning) {
+        return unsignedShort(at + 1) >= beginning.length() && matches(at + CHARACTERS, beginning);
+    }
+
+    /** Records a text that later queries ask for. These texts all differ in length. */
+    private void noteWellKnownText(int entry, int at) {
+        int length = unsignedShort(at + 1);
+        int characters = at + CHARACTERS;
+        if (length == VISIBLE.length() && matches(characters, VISIBLE)) {
+            visibleEntry = entry;
+        } else if (length == INVISIBLE.length() && matches(characters, INVISIBLE)) {
+            invisibleEntry = entry;
+        } else if (length == MAIN.length()) {
+            hasMain |= matches(characters, MAIN);
+        } else if (length == LOAD_CLASS.length()) {
+            hasLoadClass |= matches(characters, LOAD_CLASS);
+        } else if (length == RECORD.length()) {
+            hasRecord |= matches(characters, RECORD);
+        }
+    }
+
     /** Returns the size of a pool entry in bytes, including its tag; {@code UNKNOWN} for an invalid tag. */
     private int size(int tag, int at) {
         return switch (tag) {
-            case TEXT -> 3 + unsignedShort(at + 1);
+            case TEXT -> CHARACTERS + unsignedShort(at + 1);
             case LONG, DOUBLE -> 9;
-            case 3, 4, 9, 10, 11, 12, 17, 18 -> 5; // int, float, member references, name and type, dynamic
-            case 15 -> 4; // method handle
-            case CLASS, 8, 16, 19, 20 -> 3; // also string, method type, module, package
+            case INTEGER, FLOAT, FIELD, METHOD, INTERFACE_METHOD, NAME_AND_TYPE, DYNAMIC_CONSTANT, INVOKE_DYNAMIC -> 5;
+            case METHOD_HANDLE -> 4;
+            case CLASS, STRING, METHOD_TYPE, MODULE, PACKAGE -> 3;
             default -> UNKNOWN;
         };
     }
@@ -245,25 +273,25 @@ public final class RawClassFile {
         if (positions == null) {
             scan(null);
         }
-        return poolEnd != UNKNOWN && poolEnd + 8 <= bytes.length;
+        return poolEnd != UNKNOWN && poolEnd + INTERFACES <= bytes.length;
     }
 
     /** The internal name of the class; null if it cannot be read. */
     public @Nullable String name() {
-        return hasHeader() ? className(unsignedShort(poolEnd + 2)) : null;
+        return hasHeader() ? className(unsignedShort(poolEnd + THIS_CLASS)) : null;
     }
 
     /** The internal name of the superclass; null if there is none or it cannot be read. */
     public @Nullable String superName() {
-        return hasHeader() ? className(unsignedShort(poolEnd + 4)) : null;
+        return hasHeader() ? className(unsignedShort(poolEnd + SUPER_CLASS)) : null;
     }
 
     /** Returns the internal names of the direct interfaces of the class, omitting names that cannot be read. */
     public List<String> interfaces() {
         List<String> names = new ArrayList<>();
-        int count = hasHeader() ? unsignedShort(poolEnd + 6) : 0;
-        for (int i = 0; i < count && poolEnd + 10 + 2 * i <= bytes.length; i++) {
-            String name = className(unsignedShort(poolEnd + 8 + 2 * i));
+        int count = hasHeader() ? unsignedShort(poolEnd + INTERFACE_COUNT) : 0;
+        for (int i = 0; i < count && poolEnd + INTERFACES + 2 * (i + 1) <= bytes.length; i++) {
+            String name = className(unsignedShort(poolEnd + INTERFACES + 2 * i));
             if (name != null) {
                 names.add(name);
             }
@@ -293,10 +321,17 @@ public final class RawClassFile {
         List<MemberReference> members = new ArrayList<>();
         for (int i = 1; i < entries; i++) {
             int at = offsetOf(i, tag);
-            String owner = at == 0 ? null : className(unsignedShort(at + 1));
-            int nameAndType = at == 0 ? 0 : offsetOf(unsignedShort(at + 3), NAME_AND_TYPE);
-            String name = nameAndType == 0 ? null : textEntry(unsignedShort(nameAndType + 1));
-            String descriptor = nameAndType == 0 ? null : textEntry(unsignedShort(nameAndType + 3));
+            if (at == ABSENT) {
+                continue;
+            }
+            // A reference has the entries of its class and of its name and type; the latter has those of two texts.
+            String owner = className(unsignedShort(at + 1));
+            int nameAndType = offsetOf(unsignedShort(at + 3), NAME_AND_TYPE);
+            if (nameAndType == ABSENT) {
+                continue;
+            }
+            String name = textEntry(unsignedShort(nameAndType + 1));
+            String descriptor = textEntry(unsignedShort(nameAndType + 3));
             if (owner != null && !owner.startsWith("[") && name != null && descriptor != null) {
                 members.add(new MemberReference(owner, name, descriptor));
             }
@@ -309,7 +344,7 @@ public final class RawClassFile {
         List<String> strings = new ArrayList<>();
         for (int i = 1; i < entries; i++) {
             int at = offsetOf(i, STRING);
-            String text = at == 0 ? null : textEntry(unsignedShort(at + 1));
+            String text = at == ABSENT ? null : textEntry(unsignedShort(at + 1));
             if (text != null) {
                 strings.add(text);
             }
@@ -325,8 +360,8 @@ public final class RawClassFile {
     public boolean hasTextEnding(byte[] wanted) {
         for (int i = 1; i < entries; i++) {
             int at = offsetOf(i, TEXT);
-            if (at != 0 && unsignedShort(at + 1) >= wanted.length) {
-                int to = at + 3 + unsignedShort(at + 1);
+            if (at != ABSENT && unsignedShort(at + 1) >= wanted.length) {
+                int to = at + CHARACTERS + unsignedShort(at + 1);
                 if (Arrays.equals(bytes, to - wanted.length, to, wanted, 0, wanted.length)) {
                     return true;
                 }
@@ -337,18 +372,18 @@ public final class RawClassFile {
 
     private @Nullable String className(int entry) {
         int at = offsetOf(entry, CLASS);
-        return at == 0 ? null : textEntry(unsignedShort(at + 1));
+        return at == ABSENT ? null : textEntry(unsignedShort(at + 1));
     }
 
     private @Nullable String textEntry(int entry) {
         int at = offsetOf(entry, TEXT);
-        return at == 0 ? null : new String(bytes, at + 3, unsignedShort(at + 1), UTF_8);
+        return at == ABSENT ? null : new String(bytes, at + CHARACTERS, unsignedShort(at + 1), UTF_8);
     }
 
-    /** Returns the offset of an entry; 0 if it does not exist or has another tag. */
+    /** Returns the offset of an entry; {@code ABSENT} if it does not exist or has another tag. */
     private int offsetOf(int entry, int tag) {
-        int at = entry < entries && hasHeader() ? Objects.requireNonNull(positions)[entry] : 0;
-        return at != 0 && bytes[at] == tag ? at : 0;
+        int at = entry < entries && hasHeader() ? Objects.requireNonNull(positions)[entry] : ABSENT;
+        return at != ABSENT && bytes[at] == tag ? at : ABSENT;
     }
 
     // ---- sources of inherited annotations
@@ -369,16 +404,17 @@ public final class RawClassFile {
             if (pool == null) {
                 return names;
             }
-            addIfPresent(nonForeignClassName(unsignedShort(poolEnd + 4), pool), names);
-            int interfaces = unsignedShort(poolEnd + 6);
-            int at = poolEnd + 8;
+            addIfPresent(nonForeignClassName(unsignedShort(poolEnd + SUPER_CLASS), pool), names);
+            int interfaces = unsignedShort(poolEnd + INTERFACE_COUNT);
+            int at = poolEnd + INTERFACES;
             for (int i = 0; i < interfaces; i++, at += 2) {
                 addIfPresent(nonForeignClassName(unsignedShort(at), pool), names);
             }
             if (hasDynamic) {
                 addLambdas(pool, names);
             }
-            if (visibleEntry + invisibleEntry > 0) {
+            boolean hasAnnotations = visibleEntry != 0 || invisibleEntry != 0;
+            if (hasAnnotations) {
                 // The fields, the methods, and the attributes of the class follow in this order.
                 at = skipMembers(at, null, pool);
                 at = skipMembers(at, names, pool);
@@ -393,18 +429,23 @@ public final class RawClassFile {
     /** Adds the result types of {@code invokedynamic} instructions, which are mostly the interfaces of lambdas. */
     private void addLambdas(int[] pool, Set<String> names) {
         for (int position : pool) {
-            if (position != 0 && bytes[position] == DYNAMIC) {
-                // Follow the entry to its name and type, and that to its descriptor. The result type comes after ")".
-                int descriptor = pool[unsignedShort(pool[unsignedShort(position + 3)] + 3)];
-                int last = descriptor + 2 + unsignedShort(descriptor + 1);
-                int from = last;
-                while (bytes[from] != ')') {
-                    from--;
-                }
-                if (bytes[last] == ';' && bytes[from + 1] == 'L' && !isForeign(from + 2)) {
-                    addIfPresent(textBetween(from + 2, last), names);
-                }
+            if (position != ABSENT && bytes[position] == INVOKE_DYNAMIC) {
+                int nameAndType = pool[unsignedShort(position + 3)];
+                addResultType(pool[unsignedShort(nameAndType + 3)], names);
             }
+        }
+    }
+
+    /** Adds the result type of the method descriptor in the text at an offset, if it is a class that is not foreign. */
+    private void addResultType(int descriptor, Set<String> names) {
+        int last = descriptor + CHARACTERS + unsignedShort(descriptor + 1) - 1;
+        int parenthesis = last;
+        while (bytes[parenthesis] != ')') {
+            parenthesis--;
+        }
+        int className = parenthesis + ")L".length();
+        if (bytes[last] == ';' && bytes[parenthesis + 1] == 'L' && !isForeign(className)) {
+            addIfPresent(textBetween(className, last), names);
         }
     }
 
@@ -415,8 +456,11 @@ public final class RawClassFile {
 
     private @Nullable String nonForeignClassName(int entry, int[] pool) {
         int at = pool[entry];
-        int name = at == 0 || bytes[at] != CLASS ? 0 : pool[unsignedShort(at + 1)];
-        return name == 0 || bytes[name] != TEXT || isForeign(name + 3) ? null : textWithLength(name + 1);
+        if (at == ABSENT || bytes[at] != CLASS) {
+            return null;
+        }
+        int name = pool[unsignedShort(at + 1)];
+        return name == ABSENT || bytes[name] != TEXT || isForeign(name + CHARACTERS) ? null : textWithLength(name + 1);
     }
 
     private static void addIfPresent(@Nullable String name, Set<String> to) {
@@ -440,6 +484,7 @@ public final class RawClassFile {
         int at = from + 2;
         for (int left = unsignedShort(from); left > 0; left--) {
             int name = unsignedShort(at);
+            // An attribute has a two-byte name and a four-byte length, and then its contents.
             int length = unsignedShort(at + 2) << 16 | unsignedShort(at + 4);
             if (length < 0) {
                 throw new ArrayIndexOutOfBoundsException(at);
@@ -456,8 +501,8 @@ public final class RawClassFile {
         int at = from + 2;
         for (int left = unsignedShort(from); left > 0; left--) {
             int type = pool[unsignedShort(at)];
-            // The class name begins after the tag, the length and the "L" of the descriptor.
-            String descriptor = isForeign(type + 4) ? null : textWithLength(type + 1);
+            // The class name begins after the "L" of the descriptor.
+            String descriptor = isForeign(type + CHARACTERS + 1) ? null : textWithLength(type + 1);
             if (descriptor != null && descriptor.length() > 2) {
                 names.add(descriptor.substring(1, descriptor.length() - 1));
             }

@@ -108,6 +108,7 @@ public final class ProjectWeaver {
                 survey.addExcluded(each.getValue());
             }
         }
+        // The option "state" makes all main classes of the module saveable, for the durable classes of other modules.
         boolean isState = inputs.options().state() && inputs.main();
         if (isState) {
             classes.keySet().stream()
@@ -168,10 +169,16 @@ public final class ProjectWeaver {
             }
         }
         problems.addAll(OtherModules.unwoven(inputs.otherModules(), index));
+        addToReport(problems);
+    }
+
+    /**
+     * Adds problems that have a place, such as {@code file:line}, instead of a class name. Each file gets one entry.
+     */
+    private void addToReport(List<Problem> problems) {
         Map<String, ClassReport> known =
                 report.classes().stream().collect(Collectors.toMap(ClassReport::className, each -> each));
         problems.stream()
-                // These problems have a place, such as "file:line", instead of a class name.
                 .collect(Collectors.groupingBy(each -> each.className().replaceFirst(":\\d+$", "")))
                 .forEach((place, found) -> {
                     ClassReport before = known.getOrDefault(place, new ClassReport(place, List.of(), List.of()));
@@ -186,9 +193,10 @@ public final class ProjectWeaver {
      */
     private @Nullable ModuleDeclaration declareRuntime(RuntimePart needed) throws IOException {
         byte[] classFile = classes.get(ModuleDeclaration.FILE);
-        ModuleDeclaration declared = classFile == null || !RuntimePart.isAnyNeededBy(wovenClasses.values())
-                ? null
-                : ModuleDeclaration.of(classFile).orElse(null);
+        if (classFile == null || !RuntimePart.isAnyNeededBy(wovenClasses.values())) {
+            return null;
+        }
+        ModuleDeclaration declared = ModuleDeclaration.of(classFile).orElse(null);
         if (declared == null || declared.isSealed() || declared.reads(declared.toRequire(needed)) || isSigned()) {
             return declared;
         }

@@ -138,7 +138,8 @@ final class TextReport {
     }
 
     private static String count(int number, String of) {
-        return number + " " + of + (number == 1 ? "" : of.endsWith("s") ? "es" : "s");
+        String plural = of + (of.endsWith("s") ? "es" : "s");
+        return number + " " + (number == 1 ? of : plural);
     }
 
     private void line(String line) {

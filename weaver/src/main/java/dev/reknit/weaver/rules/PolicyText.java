@@ -49,7 +49,7 @@ final class PolicyText {
         PolicyText reader = new PolicyText(text);
         List<AnnotationModel> policies = new ArrayList<>();
         do {
-            AnnotationModel policy = reader.policy();
+            AnnotationModel policy = reader.parsePolicy();
             if (AnnotationModel.find(policies, policy.descriptor()).isPresent()) {
                 throw new RuleException("names a policy twice: " + text + "; give its attributes together");
             }
@@ -60,18 +60,56 @@ final class PolicyText {
         return policies;
     }
 
-    private AnnotationModel policy() {
+    private AnnotationModel parsePolicy() {
         tokens.takeIf("@");
-        PolicyAnnotation guard = guard(tokens.take("the name of a policy"));
+        PolicyAnnotation guard = findPolicy(tokens.take("the name of a policy"));
         Map<String, Object> values = new LinkedHashMap<>();
         if (tokens.takeIf("(") && !tokens.takeIf(")")) {
             do {
-                attribute(guard, values);
+                parseAttribute(guard, values);
             } while (tokens.takeIf(","));
             tokens.expect(")");
         }
         values.replaceAll((name, value) -> value instanceof DurationText duration ? duration.inUnits(values) : value);
         return new AnnotationModel(guard.descriptor(), values);
+    }
+
+    /** Parses {@code name = value}, or a value alone for the attribute {@code value}. */
+    private void parseAttribute(PolicyAnnotation guard, Map<String, Object> values) {
+        String name = tokens.isBefore("=") ? tokens.take("an attribute") : "value";
+        if (!name.equals("value") || tokens.isNext("=")) {
+            tokens.expect("=");
+        }
+        Method attribute = findAttribute(guard.annotation(), name);
+        if (values.containsKey(name)) {
+            throw new RuleException(guard.annotation().getSimpleName() + " has " + name + " twice");
+        }
+        String display = guard.annotation().getSimpleName() + "." + name;
+        if (attribute.isAnnotationPresent(InUnit.class) && !tokens.isNext(NUMBER)) {
+            values.put(name, new DurationText(display, attribute, unquoted(tokens.take("a value"))));
+        } else {
+            values.put(name, parseValue(display, attribute.getReturnType()));
+        }
+    }
+
+    private static String unquoted(String word) {
+        return word.length() > 1 && word.startsWith("\"") ? word.substring(1, word.length() - 1) : word;
+    }
+
+    private Object parseValue(String attribute, Class<?> type) {
+        if (!type.isArray()) {
+            return RuleValue.of(attribute, type, tokens.take("a value"));
+        }
+        List<Object> elements = new ArrayList<>();
+        if (!tokens.takeIf("{")) {
+            elements.add(RuleValue.of(attribute, type.getComponentType(), tokens.take("a value")));
+        } else if (!tokens.takeIf("}")) {
+            do {
+                elements.add(RuleValue.of(attribute, type.getComponentType(), tokens.take("a value")));
+            } while (tokens.takeIf(","));
+            tokens.expect("}");
+        }
+        return elements;
     }
 
     /** A duration such as {@code 800ms}, kept as text until the annotation's unit is known. */
@@ -83,7 +121,7 @@ final class PolicyText {
             try {
                 ChronoUnit written = unit instanceof EnumValue constant
                         ? ChronoUnit.valueOf(constant.name())
-                        : (ChronoUnit) PolicyText.attribute(attribute.getDeclaringClass(), unitName)
+                        : (ChronoUnit) findAttribute(attribute.getDeclaringClass(), unitName)
                                 .getDefaultValue();
                 return Durations.parse(word, written, display.substring(0, display.indexOf('.') + 1) + unitName);
             } catch (IllegalArgumentException refused) {
@@ -92,7 +130,7 @@ final class PolicyText {
         }
     }
 
-    private static PolicyAnnotation guard(String name) {
+    private static PolicyAnnotation findPolicy(String name) {
         String simple = name.startsWith("dev.reknit.") ? name.substring("dev.reknit.".length()) : name;
         for (PolicyAnnotation each : PolicyAnnotation.values()) {
             if (each.isConfigurable() && each.annotation().getSimpleName().equals(simple)) {
@@ -108,41 +146,7 @@ final class PolicyText {
                 + "; allowed: " + names());
     }
 
-    private static String names() {
-        return Stream.of(PolicyAnnotation.values())
-                .filter(PolicyAnnotation::isConfigurable)
-                .map(each -> each.annotation().getSimpleName())
-                .collect(Collectors.joining(", "));
-    }
-
-    private static String suggestion(String name, Stream<String> known) {
-        return Spelling.nearest(name, known)
-                .map(each -> ", was " + each + " meant?")
-                .orElse("");
-    }
-
-    private void attribute(PolicyAnnotation guard, Map<String, Object> values) {
-        String name = tokens.isBefore("=") ? tokens.take("an attribute") : "value";
-        if (!name.equals("value") || tokens.isNext("=")) {
-            tokens.expect("=");
-        }
-        Method attribute = attribute(guard.annotation(), name);
-        if (values.containsKey(name)) {
-            throw new RuleException(guard.annotation().getSimpleName() + " has " + name + " twice");
-        }
-        String display = guard.annotation().getSimpleName() + "." + name;
-        if (attribute.isAnnotationPresent(InUnit.class) && !tokens.isNext(NUMBER)) {
-            values.put(name, new DurationText(display, attribute, unquoted(tokens.take("a value"))));
-        } else {
-            values.put(name, value(display, attribute.getReturnType()));
-        }
-    }
-
-    private static String unquoted(String word) {
-        return word.length() > 1 && word.startsWith("\"") ? word.substring(1, word.length() - 1) : word;
-    }
-
-    private static Method attribute(Class<?> annotation, String name) {
+    private static Method findAttribute(Class<?> annotation, String name) {
         for (Method each : annotation.getDeclaredMethods()) {
             if (each.getName().equals(name)) {
                 return each;
@@ -156,19 +160,16 @@ final class PolicyText {
                 + suggestion(name, known.stream()) + "; allowed: " + String.join(", ", known));
     }
 
-    private Object value(String attribute, Class<?> type) {
-        if (!type.isArray()) {
-            return RuleValue.of(attribute, type, tokens.take("a value"));
-        }
-        List<Object> elements = new ArrayList<>();
-        if (!tokens.takeIf("{")) {
-            elements.add(RuleValue.of(attribute, type.getComponentType(), tokens.take("a value")));
-        } else if (!tokens.takeIf("}")) {
-            do {
-                elements.add(RuleValue.of(attribute, type.getComponentType(), tokens.take("a value")));
-            } while (tokens.takeIf(","));
-            tokens.expect("}");
-        }
-        return elements;
+    private static String names() {
+        return Stream.of(PolicyAnnotation.values())
+                .filter(PolicyAnnotation::isConfigurable)
+                .map(each -> each.annotation().getSimpleName())
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String suggestion(String name, Stream<String> known) {
+        return Spelling.nearest(name, known)
+                .map(each -> ", was " + each + " meant?")
+                .orElse("");
     }
 }
