@@ -34,10 +34,10 @@ import org.jspecify.annotations.Nullable;
  * Weaves class files: the one engine behind the build plugin, the agent and Byte Buddy's plugins. Immutable, and safe
  * for use by several threads.
  *
- * <p>A class's <i>plan</i> lists the members to guard, their policies, and the problems found. A class is <i>tracked</i>
- * if it records its changes in an undo log. That is decided for its whole <i>nest</i>, the classes that share private
- * members with it. A <i>durable</i> class also saves its objects to a store. A <i>helper</i> is a class without saved
- * state that has workflow methods, or whose code journaled methods may call.
+ * <p>A class's <i>plan</i> lists the members to guard, their policies, and the problems found. A class is
+ * <i>tracked</i> if it records its changes in an undo log. That is decided for its whole <i>nest</i>, the classes that
+ * share private members with it. A <i>durable</i> class also saves its objects to a store. A <i>helper</i> is a class
+ * without saved state that has workflow methods, or whose code journaled methods may call.
  *
  * <p>A caller first asks {@code mayConcern}, which rejects most classes from their raw bytes. It passes a rejected
  * class to {@link #letPass}, and any other to {@link #weave}, which takes these steps:

@@ -56,16 +56,14 @@ public final class DeferredWork {
             return index.find("dev/reknit/kotlin/KotlinCoroutines").isPresent();
         }
         Type result = method.result();
-        return result.getSort() == Type.OBJECT
-                && !method.isAsynchronous()
+        return mayReturnDeferred(method)
                 && (hasService(result.getInternalName(), index) || isFutureInterface(result.getInternalName(), index));
     }
 
     /** Whether the method returns a publisher or task other than a stage of the JDK, whether or not it is guarded. */
     public static boolean isReturnedBy(MethodModel method, ClassIndex index) {
         Type result = method.result();
-        return result.getSort() == Type.OBJECT
-                && !method.isAsynchronous()
+        return mayReturnDeferred(method)
                 && !isNeverDeferred(result.getInternalName())
                 && (isGuarded(method, index) || new Types(index).isAny(result.getInternalName(), LaterWork.TASKS));
     }
@@ -74,7 +72,7 @@ public final class DeferredWork {
     public static void warn(Subject at, Problems problems) {
         MethodModel method = at.guarded();
         Type result = method.result();
-        if (result.getSort() != Type.OBJECT || method.isAsynchronous()) {
+        if (!mayReturnDeferred(method)) {
             return;
         }
         String remedy = remedy(result.getInternalName(), at.types());
@@ -88,41 +86,50 @@ public final class DeferredWork {
     }
 
     /**
-     * Warns of methods in a pool's interface that return deferred work, because a failure of that work causes no
-     * failover.
+     * Warns of methods in the interface of a pool, a {@code @Redundant} field, that return deferred work, because a
+     * failure of that work causes no failover.
      */
     public static void warnOfPool(Subject at, Problems problems, Type declared) {
-        ClassModel type = declared.getSort() == Type.OBJECT
-                ? at.index().find(declared.getInternalName()).orElse(null)
-                : null;
+        if (declared.getSort() != Type.OBJECT) {
+            return;
+        }
+        ClassModel type = at.index().find(declared.getInternalName()).orElse(null);
         if (type == null || !type.isInterface() || RawClassFile.isPlatform(type.name())) {
             return;
         }
         for (MethodModel each : type.methods()) {
-            Type result = each.result();
-            String remedy = each.isStatic()
-                            || !each.has(Opcodes.ACC_PUBLIC)
-                            || result.getSort() != Type.OBJECT
-                            || each.isAsynchronous()
-                    ? ""
-                    : remedy(result.getInternalName(), at.types());
-            if (each.isSuspend() && !each.isStatic() && !isGuarded(each, at.index())) {
-                problems.warning(
-                        WeaveCode.METHOD_DEFERS_WORK,
-                        at,
-                        "does not fail over once " + each.name()
-                                + " has suspended; add the dependency dev.reknit:reknit-kotlin");
-            } else if (!remedy.isEmpty() && !isGuarded(each, at.index())) {
-                problems.warning(
-                        WeaveCode.METHOD_DEFERS_WORK,
-                        at,
-                        "does not fail over once " + each.display() + " has returned its " + result.getClassName()
-                                + "; " + remedy);
+            if (!each.isStatic()) {
+                warnOfPoolMethod(at, problems, each);
             }
         }
         for (String each : type.interfaces()) {
             warnOfPool(at, problems, Type.getObjectType(each));
         }
+    }
+
+    private static void warnOfPoolMethod(Subject at, Problems problems, MethodModel method) {
+        Type result = method.result();
+        String remedy = method.has(Opcodes.ACC_PUBLIC) && mayReturnDeferred(method)
+                ? remedy(result.getInternalName(), at.types())
+                : "";
+        if (method.isSuspend() && !isGuarded(method, at.index())) {
+            problems.warning(
+                    WeaveCode.METHOD_DEFERS_WORK,
+                    at,
+                    "does not fail over once " + method.name()
+                            + " has suspended; add the dependency dev.reknit:reknit-kotlin");
+        } else if (!remedy.isEmpty() && !isGuarded(method, at.index())) {
+            problems.warning(
+                    WeaveCode.METHOD_DEFERS_WORK,
+                    at,
+                    "does not fail over once " + method.display() + " has returned its " + result.getClassName() + "; "
+                            + remedy);
+        }
+    }
+
+    /** Whether a method returns an object other than the JDK's stages and futures, which policies guard anyway. */
+    private static boolean mayReturnDeferred(MethodModel method) {
+        return method.result().getSort() == Type.OBJECT && !method.isAsynchronous();
     }
 
     /** Returns the fix to suggest for a deferred type; empty if the type is not deferred. */
@@ -161,6 +168,7 @@ public final class DeferredWork {
      * shortcut, since they are never deferred.
      */
     private static boolean isNeverDeferred(String name) {
+        // The class is directly in a package such as java.lang or java.util, not in a subpackage.
         return RawClassFile.isPlatform(name) && name.indexOf('/', "java/util/".length()) < 0;
     }
 

@@ -129,34 +129,33 @@ public final class MemberAccesses extends MethodVisitor {
     @Override
     public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
         int size = Type.getType(descriptor).getSize();
-        int read = opcode == Opcodes.GETFIELD || opcode == Opcodes.GETSTATIC ? size : 0;
-        // A write pops the value. GETFIELD and PUTFIELD, the two higher opcodes, also pop the receiver.
-        add(
-                opcode,
-                new Use(/* isField= */ true, owner, name, descriptor),
-                size - read + (opcode >= Opcodes.GETFIELD ? 1 : 0),
-                read);
+        boolean isRead = opcode == Opcodes.GETFIELD || opcode == Opcodes.GETSTATIC;
+        int receiverSlots = opcode == Opcodes.GETFIELD || opcode == Opcodes.PUTFIELD ? 1 : 0;
+        Use field = new Use(/* isField= */ true, owner, name, descriptor);
+        if (isRead) {
+            add(opcode, field, receiverSlots, size);
+        } else {
+            add(opcode, field, receiverSlots + size, 0);
+        }
     }
 
     @Override
     public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-        // The sizes are packed: the argument slots plus 1 for a receiver, then two bits for the result.
-        int sizes = Type.getArgumentsAndReturnSizes(descriptor);
-        int popped = (sizes >> 2) - (opcode == Opcodes.INVOKESTATIC ? 1 : 0);
-        add(opcode, new Use(false, owner, name, descriptor), popped, sizes & 3);
+        int popped = StackEffects.argumentSlots(descriptor) + (opcode == Opcodes.INVOKESTATIC ? 0 : 1);
+        add(
+                opcode,
+                new Use(/* isField= */ false, owner, name, descriptor),
+                popped,
+                StackEffects.resultSlots(descriptor));
     }
 
     @Override
     public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
-        int sizes = Type.getArgumentsAndReturnSizes(descriptor);
+        int captured = StackEffects.argumentSlots(descriptor);
         if (bootstrap.getOwner().endsWith("/LambdaMetafactory") && arguments[1] instanceof Handle body) {
-            add(
-                    Opcodes.INVOKEDYNAMIC,
-                    new Use(false, body.getOwner(), body.getName(), body.getDesc()),
-                    (sizes >> 2) - 1,
-                    1);
+            add(Opcodes.INVOKEDYNAMIC, new Use(false, body.getOwner(), body.getName(), body.getDesc()), captured, 1);
         } else {
-            adjustStack((sizes >> 2) - 1, sizes & 3);
+            adjustStack(captured, StackEffects.resultSlots(descriptor));
         }
     }
 
@@ -179,7 +178,10 @@ public final class MemberAccesses extends MethodVisitor {
     @Override
     public void visitVarInsn(int opcode, int variable) {
         switch (opcode) {
-            case Opcodes.ALOAD -> origins.put(height++, variable);
+            case Opcodes.ALOAD -> {
+                origins.put(height, variable);
+                height++;
+            }
             case Opcodes.ILOAD, Opcodes.FLOAD -> adjustStack(0, 1);
             case Opcodes.LLOAD, Opcodes.DLOAD -> adjustStack(0, 2);
             case Opcodes.LSTORE, Opcodes.DSTORE -> adjustStack(2, 0);
@@ -212,9 +214,16 @@ public final class MemberAccesses extends MethodVisitor {
 
     @Override
     public void visitJumpInsn(int opcode, Label target) {
-        // A comparison of two values pops both; any other conditional jump pops one.
-        adjustStack(opcode == Opcodes.GOTO ? 0 : opcode >= Opcodes.IF_ICMPEQ && opcode <= Opcodes.IF_ACMPNE ? 2 : 1, 0);
+        adjustStack(poppedByJump(opcode), 0);
         heightsAtTargets.put(target, height);
+    }
+
+    private static int poppedByJump(int opcode) {
+        if (opcode == Opcodes.GOTO) {
+            return 0;
+        }
+        boolean comparesTwoValues = opcode >= Opcodes.IF_ICMPEQ && opcode <= Opcodes.IF_ACMPNE;
+        return comparesTwoValues ? 2 : 1;
     }
 
     @Override

@@ -31,14 +31,14 @@ public final class Surroundings {
     private final Set<Use> seen = new HashSet<>();
     private final Map<String, WeaveCode> warnings = new LinkedHashMap<>();
 
+    private final PlatformCalls platform;
+    private final Consumer<FieldModel> fields;
+
     /** Receives calls of JDK methods. */
     @FunctionalInterface
     public interface PlatformCalls {
         void called(String owner, String name, String descriptor);
     }
-
-    private final PlatformCalls platform;
-    private final Consumer<FieldModel> fields;
 
     private Surroundings(Subject subject, PlatformCalls platform, Consumer<FieldModel> fields) {
         this.subject = subject;
@@ -106,7 +106,7 @@ public final class Surroundings {
             pending.add(use);
         }
         if (!use.owner().equals(from)) {
-            visitOwner(use);
+            warnIfOfAnotherDurable(use);
         }
     }
 
@@ -120,7 +120,7 @@ public final class Surroundings {
         }
     }
 
-    private void visitOwner(Use use) {
+    private void warnIfOfAnotherDurable(Use use) {
         ClassModel owner = subject.index().find(use.owner()).orElse(null);
         if (owner == null || !isOfAnotherDurable(use)) {
             return;
@@ -132,10 +132,7 @@ public final class Surroundings {
                             + ", another durable object, which may already exist, or be deleted, when the call is"
                             + " replayed; let the caller construct it, or use an @Atomic method",
                     WeaveCode.REPLAY_USES_OTHER_OBJECT);
-        } else if (!use.isField()
-                || owner.field(use.name())
-                        .filter(each -> !each.isStatic() && each.annotation(KEY).isEmpty())
-                        .isPresent()) {
+        } else if (!use.isField() || isInstanceFieldOtherThanKey(owner, use.name())) {
             warnings.put(
                     (use.isField() ? "uses " : "calls ") + name + "." + use.name() + (use.isField() ? "" : "(…)")
                             + ", of another durable object, which may return a different value, or change twice,"
@@ -143,6 +140,12 @@ public final class Surroundings {
                             + " argument, or change both in an @Atomic method",
                     WeaveCode.REPLAY_USES_OTHER_OBJECT);
         }
+    }
+
+    private static boolean isInstanceFieldOtherThanKey(ClassModel owner, String field) {
+        return owner.field(field)
+                .filter(each -> !each.isStatic() && each.annotation(KEY).isEmpty())
+                .isPresent();
     }
 
     private boolean isOfAnotherDurable(Use use) {
@@ -159,6 +162,7 @@ public final class Surroundings {
                 || subject.types().is(owner.name(), subject.type().name());
     }
 
+    /** Returns the internal name of the top-level class that encloses a class, judging by the name alone. */
     static String outermost(String name) {
         int nested = name.indexOf('$', name.lastIndexOf('/') + 2);
         return nested < 0 ? name : name.substring(0, nested);

@@ -63,26 +63,39 @@ public record Types(ClassIndex index) {
         return mayBeAssignable(result, value);
     }
 
+    /** A type variable or an unknown type, as the target or as the value, fits anything but {@code void}. */
     private boolean mayBeAssignable(TypeUse target, TypeUse value) {
         if (target instanceof TypeUse.Named to) {
-            if (value instanceof TypeUse.Named from) {
-                return mayBe(from.name(), to.name());
-            }
-            if (value instanceof TypeUse.Primitive from) {
-                return from.type() != Type.VOID_TYPE && mayBe(boxedName(from), to.name());
-            }
-            return !(value instanceof TypeUse.Array)
-                    || Set.of("java/lang/Object", "java/lang/Cloneable", "java/io/Serializable")
-                            .contains(to.name());
+            return mayBeAssignableToClass(to.name(), value);
         }
         if (target instanceof TypeUse.Array to) {
-            return value instanceof TypeUse.Array from
-                    ? from.element() instanceof TypeUse.Primitive || to.element() instanceof TypeUse.Primitive
-                            ? from.element().equals(to.element())
-                            : mayBeAssignable(to.element(), from.element())
-                    : !(value instanceof TypeUse.Named || value instanceof TypeUse.Primitive);
+            return mayBeAssignableToArray(to.element(), value);
         }
         return !(value instanceof TypeUse.Primitive from && from.type() == Type.VOID_TYPE);
+    }
+
+    private boolean mayBeAssignableToClass(String target, TypeUse value) {
+        if (value instanceof TypeUse.Named from) {
+            return mayBe(from.name(), target);
+        }
+        if (value instanceof TypeUse.Primitive from) {
+            return from.type() != Type.VOID_TYPE && mayBe(boxedName(from), target);
+        }
+        if (value instanceof TypeUse.Array) {
+            return Set.of("java/lang/Object", "java/lang/Cloneable", "java/io/Serializable")
+                    .contains(target);
+        }
+        return true;
+    }
+
+    private boolean mayBeAssignableToArray(TypeUse targetElement, TypeUse value) {
+        if (!(value instanceof TypeUse.Array from)) {
+            return !(value instanceof TypeUse.Named || value instanceof TypeUse.Primitive);
+        }
+        if (from.element() instanceof TypeUse.Primitive || targetElement instanceof TypeUse.Primitive) {
+            return from.element().equals(targetElement);
+        }
+        return mayBeAssignable(targetElement, from.element());
     }
 
     /** Returns the ASM sort of a primitive type or its wrapper class; -1 for any other type. */
@@ -114,15 +127,19 @@ public record Types(ClassIndex index) {
 
     /** Whether a class is known to be one of several others, or a subtype of one. */
     public boolean isAny(String name, List<String> others) {
-        Class<?> platform = RawClassFile.isPlatform(name) ? platform(name) : null;
+        Class<?> platformClass = platform(name);
         for (String each : others) {
-            Class<?> other = platform == null ? null : platform(each);
             if (name.equals(each)
-                    || (platform == null ? is(name, each) : other != null && other.isAssignableFrom(platform))) {
+                    || (platformClass == null ? is(name, each) : isPlatformSubtype(platformClass, each))) {
                 return true;
             }
         }
         return false;
+    }
+
+    private static boolean isPlatformSubtype(Class<?> platformClass, String of) {
+        Class<?> supertype = platform(of);
+        return supertype != null && supertype.isAssignableFrom(platformClass);
     }
 
     /** Loads a JDK class, which is cheaper than parsing its large class file; null if there is no such class. */

@@ -42,7 +42,9 @@ record ConfiguredPolicy(
         Map<String, Setting> settings, ClassModel type, MethodModel method, Applied applied, ClassIndex index) {
     private static final String CONFIGURED_ANNOTATION = "Ldev/reknit/Configured;";
 
-    /** Returns the configured values by attribute. Invalid settings are ignored, because {@link #check} reports them. */
+    /**
+     * Returns the configured values by attribute. Invalid settings are ignored, because {@link #check} reports them.
+     */
     Map<String, Value> validValues() {
         Map<String, Setting> overrides = overrides();
         Map<String, Value> values = new LinkedHashMap<>();

@@ -100,7 +100,7 @@ final class Decisions {
      *
      * @param own whether the class belongs to the tracked nest, rather than only having barriers for other nests
      * @param knownCount the result of {@link #foreignNestCount} from which the description was computed
-     * @return false, without any change, if the result of {@link #foreignNestCount} has grown since the description was computed
+     * @return false, without any change, if that result has grown since the description was computed
      */
     synchronized boolean recordWovenWith(String name, TrackedNest nest, boolean own, int knownCount) {
         if (foreignNestCount(name) != knownCount) {

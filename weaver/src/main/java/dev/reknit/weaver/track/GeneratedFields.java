@@ -194,7 +194,9 @@ final class GeneratedFields {
             }
         }
 
-        /** Marks the parameters of the constructor that {@code this(…)} calls, if their type is in {@link #produced}. */
+        /**
+         * Marks the parameters of the constructor that {@code this(…)} calls, if their type is in {@link #produced}.
+         */
         private void addGeneratedParameters(String descriptor) {
             int local = 1;
             for (Type each : Type.getArgumentTypes(descriptor)) {

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * Generates the members with which a tracked class saves its fields to the undo log, and restores them.
  *
  * <p>An entry of the undo log has the logged non-final fields that one class declares. Its <i>level</i> is the number
- * of that class's superclasses, and tells the classes of one object apart. The log's <i>epoch</i> identifies the current
- * rollback scope. The object's <i>stamp</i> field has the epoch at which its fields were last logged; while the two are
- * equal, a write needs no new entry.
+ * of that class's superclasses, and tells the classes of one object apart. The log's <i>epoch</i> identifies the
+ * current rollback scope. The object's <i>stamp</i> field has the epoch at which its fields were last logged; while the
+ * two are equal, a write needs no new entry.
  *
  * <p>Before a write, the barrier calls the generated {@code touch}, which calls {@code save} if the stamp differs. A
  * rollback calls {@code undo}, which takes the values from the log in reverse order.

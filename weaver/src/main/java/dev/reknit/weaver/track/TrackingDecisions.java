@@ -22,15 +22,15 @@ import org.jspecify.annotations.Nullable;
  * Decides which classes of one class loader, or of one build, are <i>tracked</i>: woven to log their changes. Objects
  * that are not tracked are copied for a rollback. Thread-safe.
  *
- * <p>An <i>owner</i> is a class with checkpointed state, and the types in that state are <i>owned</i>. A nest is tracked
- * if one of its classes is an owner or is owned; {@link NestDecider} makes that decision. A class has <i>passed</i> if
- * it was finally left untracked. A <i>helper</i> is a class that is rewritten to read the time and random values
- * through the journal ({@link Helpers}).
+ * <p>An <i>owner</i> is a class with checkpointed state, and the types in that state are <i>owned</i>. A nest is
+ * tracked if one of its classes is an owner or is owned; {@link NestDecider} makes that decision. A class has
+ * <i>passed</i> if it was finally left untracked. A <i>helper</i> is a class that is rewritten to read the time and
+ * random values through the journal ({@link Helpers}).
  *
- * <p>Owned types are discovered class by class, and each decision is made once. A class that has passed before its owner
- * was seen stays unwoven, and so does its nest, unless the class is {@linkplain NestIndependence independent} of it.
- * Reading the nested classes of every class in advance would cost applications without checkpoints 0.1 ms per class.
- * Weaving a class again when its owner appears is impossible, since fields cannot be added to a loaded class.
+ * <p>Owned types are discovered class by class, and each decision is made once. A class that has passed before its
+ * owner was seen stays unwoven, and so does its nest, unless the class is {@linkplain NestIndependence independent} of
+ * it. Reading the nested classes of every class in advance would cost applications without checkpoints 0.1 ms per
+ * class. Weaving a class again when its owner appears is impossible, since fields cannot be added to a loaded class.
  *
  * <p>A build starts with {@link #survey}. Then each class goes to {@link #letPass} if the weaver's quick test rejects
  * it, to {@link #woven} if it is already woven, and otherwise to {@link #nest}. The other methods serve the later

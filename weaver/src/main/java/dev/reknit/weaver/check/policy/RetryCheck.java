@@ -36,6 +36,7 @@ public final class RetryCheck implements Check {
                 RetryNumbers.callTimeoutViolations(retry.number("callTimeout"), retry.flag("awaitRecovery"))) {
             problems.error(subject.declaration(), each);
         }
+        // A retry has presets if it stands for a part of @Resilient.
         if (retry.written().presets() == null) {
             checkReplacedPart(subject, problems);
         }
@@ -47,9 +48,13 @@ public final class RetryCheck implements Check {
         failures.checkTimeouts();
         failures.checkOccurrence(List.of(subject.guarded()));
         ResultTest.check(subject, problems, "on");
-        if (!problems.wantsHints()) {
-            return;
+        if (problems.wantsHints()) {
+            addHints(subject, problems);
         }
+    }
+
+    private static void addHints(Subject subject, Problems problems) {
+        AnnotationValues retry = subject.annotation();
         if (retry.number("maxRetries") == 0
                 && ResilientParts.OF_WHOLE_CALL.stream().noneMatch(retry::isWritten)) {
             PolicyValues.warnOfUnused(
@@ -142,11 +147,17 @@ public final class RetryCheck implements Check {
                     subject,
                     "writes " + String.join(", ", written)
                             + ", and a retry sees the writes of the failed attempt; "
-                            + (method.isSuspend()
-                                    ? "write after the last step that can fail, or mark the field @Ephemeral"
-                                    : method.isAsynchronous()
-                                            ? "write when the stage has succeeded, or mark what is not state @Ephemeral"
-                                            : "add @Checkpointed, or mark what is not state @Ephemeral"));
+                            + remedyForWrites(method));
         }
+    }
+
+    private static String remedyForWrites(MethodModel method) {
+        if (method.isSuspend()) {
+            return "write after the last step that can fail, or mark the field @Ephemeral";
+        }
+        if (method.isAsynchronous()) {
+            return "write when the stage has succeeded, or mark what is not state @Ephemeral";
+        }
+        return "add @Checkpointed, or mark what is not state @Ephemeral";
     }
 }

@@ -19,9 +19,9 @@ import net.bytebuddy.jar.asm.Opcodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the annotation that makes a container begin a transaction around a method. The annotation may be on the method,
- * on an overridden method, or on a class or interface, either directly or through a composed annotation. Such a
- * transaction surrounds all attempts and belongs to the caller's thread.
+ * Warns of policies that conflict with a transaction which a container begins around the method. Such a transaction
+ * surrounds all attempts and belongs to the caller's thread. Its annotation may be on the method, on an overridden
+ * method, or on a class or interface, either directly or through a composed annotation.
  */
 final class Transactions {
     private static final Set<String> TRANSACTIONAL = Set.of(
@@ -42,15 +42,111 @@ final class Transactions {
     private static final Set<String> NONE = Set.of("NOT_SUPPORTED", "NEVER");
 
     private final ClassIndex index;
+
+    /** The annotation types that one search has visited, since annotations may annotate each other. */
     private final Set<String> seen = new HashSet<>();
 
     private Transactions(ClassIndex index) {
         this.index = index;
     }
 
+    /** Warns of a policy that repeats a call within the transaction of the failed attempt. */
+    static void warnOfOneForAll(Subject subject, Problems problems) {
+        if (!problems.wantsHints()) {
+            return;
+        }
+        aroundAllAttempts(subject)
+                .ifPresent(transactional -> problems.warning(
+                        subject,
+                        "makes all attempts in one transaction, that of " + transactional
+                                + ", which a failure may have marked for rollback, so that no later attempt can"
+                                + " commit; give each its own: remove " + transactional
+                                + " and call a transactional method of another bean, or begin the transaction"
+                                + " inside the method"));
+    }
+
+    /** Warns of a retried method without a transaction of its own that a transactional method of its class calls. */
+    static void warnOfCallersTransaction(Subject subject, Problems problems) {
+        MethodModel retried = subject.guarded();
+        if (!hasStarter(subject) || around(subject).isPresent()) {
+            return;
+        }
+        CodeUses code = new CodeUses(subject.index());
+        for (MethodModel each : subject.type().methods()) {
+            if (runsInWritingTransaction(subject, each)
+                    && calls(code, subject.type(), each, retried, new HashSet<>())) {
+                problems.warning(
+                        subject,
+                        "is retried inside the transaction of " + each.display()
+                                + ", so the rows of its failed attempts are committed; if it writes, "
+                                + (retried.isStatic() ? "make it an instance method and " : "")
+                                + "add @Transactional, and otherwise move it to another bean");
+                return;
+            }
+        }
+    }
+
+    private static boolean runsInWritingTransaction(Subject subject, MethodModel method) {
+        if (method.isInitializer() || method.isStatic() || method.has(Opcodes.ACC_SYNTHETIC)) {
+            return false;
+        }
+        return declaration(subject, method)
+                .filter(found -> !Boolean.TRUE.equals(found.values().get("readOnly")))
+                .flatMap(Transactions::nameIfTransactional)
+                .isPresent();
+    }
+
+    /** Returns whether a method calls another of its class, directly or through further methods and lambdas. */
+    private static boolean calls(CodeUses code, ClassModel type, MethodModel from, MethodModel to, Set<Use> seen) {
+        for (Use each : code.of(new Use(false, type.name(), from.name(), from.descriptor()))) {
+            if (each.isField() || !each.owner().equals(type.name()) || !seen.add(each)) {
+                continue;
+            }
+            MethodModel next = type.method(each.name(), each.descriptor()).orElse(null);
+            if (next != null
+                    && (each.member().equals(to.name() + to.descriptor()) || calls(code, type, next, to, seen))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Warns of a fallback that needs the database only because its class is transactional. */
+    static void warnOfClassTransaction(Subject subject, Problems problems, MethodModel fallback) {
+        if (fallback.isStatic() || fallback.has(Opcodes.ACC_FINAL) || !problems.wantsHints()) {
+            return;
+        }
+        if (new Transactions(subject.index()).find(fallback.annotations()).isEmpty()
+                && declaration(subject, fallback)
+                        .flatMap(Transactions::nameIfTransactional)
+                        .isPresent()
+                && hasStarter(subject)) {
+            problems.warning(
+                    subject,
+                    FallbackMethods.ATTRIBUTE,
+                    fallback.name(),
+                    fallback.display() + " inherits a transaction, so it fails too while the database is down; make it"
+                            + " private if it needs none, or else give it its own @Transactional");
+        }
+    }
+
+    // ---- finding the annotation
+
+    /**
+     * Like {@link #around}, but returns empty if the Spring Boot starter is present, because the starter gives each
+     * attempt its own transaction.
+     */
+    static Optional<String> aroundAllAttempts(Subject subject) {
+        return around(subject).filter(any -> !hasStarter(subject));
+    }
+
+    static boolean hasStarter(Subject subject) {
+        return subject.index().find(STARTER).isPresent();
+    }
+
     /** The simple name of the annotation, with its {@code @}; empty if there is no transaction around the method. */
     private static Optional<String> around(Subject subject) {
-        return declaration(subject, subject.guarded()).flatMap(Transactions::name);
+        return declaration(subject, subject.guarded()).flatMap(Transactions::nameIfTransactional);
     }
 
     /** Returns the annotation that applies to a method of the subject's class, whatever its propagation is. */
@@ -76,91 +172,7 @@ final class Transactions {
         return Optional.empty();
     }
 
-    /**
-     * Like {@link #around}, but returns empty if the Spring Boot starter is present, because the starter gives each
-     * attempt its own transaction.
-     */
-    static Optional<String> aroundAllAttempts(Subject subject) {
-        return around(subject).filter(any -> !hasStarter(subject));
-    }
-
-    static boolean hasStarter(Subject subject) {
-        return subject.index().find(STARTER).isPresent();
-    }
-
-    /** Warns of a retried method without a transaction of its own that a transactional method of its class calls. */
-    static void warnOfCallersTransaction(Subject subject, Problems problems) {
-        MethodModel retried = subject.guarded();
-        if (!hasStarter(subject) || around(subject).isPresent()) {
-            return;
-        }
-        CodeUses code = new CodeUses(subject.index());
-        for (MethodModel each : subject.type().methods()) {
-            boolean writes = !each.isInitializer()
-                    && !each.isStatic()
-                    && !each.has(Opcodes.ACC_SYNTHETIC)
-                    && declaration(subject, each)
-                            .filter(found -> !Boolean.TRUE.equals(found.values().get("readOnly")))
-                            .flatMap(Transactions::name)
-                            .isPresent();
-            if (writes && calls(code, subject.type(), each, retried, new HashSet<>())) {
-                problems.warning(
-                        subject,
-                        "is retried inside the transaction of " + each.display()
-                                + ", so the rows of its failed attempts are committed; if it writes, "
-                                + (retried.isStatic() ? "make it an instance method and " : "")
-                                + "add @Transactional, and otherwise move it to another bean");
-                return;
-            }
-        }
-    }
-
-    /** Warns of a fallback that needs the database only because its class is transactional. */
-    static void warnOfClassTransaction(Subject subject, Problems problems, MethodModel fallback) {
-        if (fallback.isStatic() || fallback.has(Opcodes.ACC_FINAL) || !problems.wantsHints()) {
-            return;
-        }
-        if (new Transactions(subject.index()).find(fallback.annotations()).isEmpty()
-                && declaration(subject, fallback).flatMap(Transactions::name).isPresent()
-                && hasStarter(subject)) {
-            problems.warning(
-                    subject,
-                    FallbackMethods.ATTRIBUTE,
-                    fallback.name(),
-                    fallback.display() + " inherits a transaction, so it fails too while the database is down; make it"
-                            + " private if it needs none, or else give it its own @Transactional");
-        }
-    }
-
-    /** Returns whether a method calls another of its class, directly or through further methods and lambdas. */
-    private static boolean calls(CodeUses code, ClassModel type, MethodModel from, MethodModel to, Set<Use> seen) {
-        for (Use each : code.of(new Use(false, type.name(), from.name(), from.descriptor()))) {
-            MethodModel next = !each.isField() && each.owner().equals(type.name()) && seen.add(each)
-                    ? type.method(each.name(), each.descriptor()).orElse(null)
-                    : null;
-            if (next != null
-                    && (each.member().equals(to.name() + to.descriptor()) || calls(code, type, next, to, seen))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Warns of a policy that repeats a call within the transaction of the failed attempt. */
-    static void warnOfOneForAll(Subject subject, Problems problems) {
-        if (!problems.wantsHints()) {
-            return;
-        }
-        aroundAllAttempts(subject)
-                .ifPresent(transactional -> problems.warning(
-                        subject,
-                        "makes all attempts in one transaction, that of " + transactional
-                                + ", which a failure may have marked for rollback, so that no later attempt can"
-                                + " commit; give each its own: remove " + transactional
-                                + " and call a transactional method of another bean, or begin the transaction"
-                                + " inside the method"));
-    }
-
+    /** Finds a transaction annotation among the given annotations, or among those that they are composed of. */
     private Optional<AnnotationModel> find(List<AnnotationModel> annotations) {
         for (AnnotationModel each : annotations) {
             AnnotationModel found = find(each);
@@ -186,7 +198,7 @@ final class Transactions {
     /**
      * Returns the simple name of an annotation, with its {@code @}; empty if its propagation excludes a transaction.
      */
-    private static Optional<String> name(AnnotationModel annotation) {
+    private static Optional<String> nameIfTransactional(AnnotationModel annotation) {
         boolean none = annotation.values().values().stream()
                 .anyMatch(each -> each instanceof EnumValue constant && NONE.contains(constant.name()));
         String descriptor = annotation.descriptor();

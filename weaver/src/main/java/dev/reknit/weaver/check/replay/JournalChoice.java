@@ -119,7 +119,7 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
             if (lacksBarriers(each)) {
                 return new JournalChoice(
                         each.binaryName() + " was woven by an earlier version; compile and weave it again",
-                        !type.isWoven());
+                        /* inferred= */ !type.isWoven());
             }
         }
         String replayReason =
@@ -127,7 +127,7 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
         if (replayReason != null) {
             return new JournalChoice(replayReason, /* inferred= */ true, /* fallback= */ !type.isWoven(), List.of());
         }
-        return type.isWoven() ? new JournalChoice("it was woven to log calls", false) : EFFECTS;
+        return type.isWoven() ? new JournalChoice("it was woven to log calls", /* inferred= */ false) : EFFECTS;
     }
 
     /** Returns the reason for logging calls that an annotation states, or null if none does. */
@@ -148,14 +148,17 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
                 : null;
     }
 
+    /** Returns the choice to log calls if a durable superclass logs them; otherwise effects. */
     private static JournalChoice inheritedChoice(Subject durable) {
         ClassIndex index = durable.index();
         List<ClassModel> classes = index.withSuperclasses(durable.type());
-        // Damaged class files can extend each other in a cycle.
-        if (classes.size() == 1 || index.withSuperclasses(classes.get(1)).size() >= classes.size()) {
+        if (classes.size() == 1) {
             return EFFECTS;
         }
         ClassModel parent = classes.get(1);
+        if (index.withSuperclasses(parent).size() >= classes.size()) {
+            return EFFECTS; // Damaged class files extend each other in a cycle.
+        }
         ClassIndex.OnClass annotation = index.annotation(parent, CHECKPOINTED).orElse(null);
         if (annotation == null) {
             return EFFECTS;
@@ -163,13 +166,14 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
         AnnotationValues values = new AnnotationValues(Checkpointed.class, annotation.annotation());
         Subject superclass = new Subject(parent, null, null, values, index);
         JournalChoice choice = Shape.fits(superclass, new Problems()) ? choose(superclass, List.of()) : EFFECTS;
-        return choice.logsEffects()
-                ? EFFECTS
-                : new JournalChoice(
-                        "its superclass " + parent.binaryName() + " logs calls, as " + choice.reason(),
-                        choice.inferred() || lacksBarriers(parent),
-                        choice.fallback(),
-                        List.of());
+        if (choice.logsEffects()) {
+            return EFFECTS;
+        }
+        return new JournalChoice(
+                "its superclass " + parent.binaryName() + " logs calls, as " + choice.reason(),
+                choice.inferred() || lacksBarriers(parent),
+                choice.fallback(),
+                List.of());
     }
 
     /** Describes the state that only replay could restore, or returns null if there is none. */
@@ -197,6 +201,7 @@ public record JournalChoice(@Nullable String reason, boolean inferred, boolean f
         return UnsupportedState.of(durable, state).needsReplay();
     }
 
+    /** Returns the classes whose fields are saved with the durable class, sorted by name. */
     private static List<ClassModel> stateClasses(Subject durable) {
         StateTypes state = StateTypes.of(durable.type(), durable.index());
         Set<String> names = new TreeSet<>(state.exposed());

@@ -48,96 +48,78 @@ final class StaticInputs {
             "java/lang/Integer.getInteger",
             "java/lang/Long.getLong");
 
-    private StaticInputs() {}
+    private final Subject at;
+    private final Problems problems;
+    private final CodeUses code;
+    private final Predicate<String> isLibrary;
+    private final Use journaledMethod;
+
+    /** The calls by which the journaled method hands work to other threads. */
+    private final Set<String> threads;
+
+    private final boolean isReplicated;
+
+    private StaticInputs(Subject at, Problems problems) {
+        this.at = at;
+        this.problems = problems;
+        this.code = new CodeUses(at.index());
+        this.isLibrary = CallGraph.ofLibraries(at.index(), at.type());
+        this.journaledMethod = new Use(
+                /* isField= */ false,
+                at.type().name(),
+                at.guarded().name(),
+                at.guarded().descriptor());
+        this.threads = OtherThreads.calls(at);
+        this.isReplicated = !at.type().isWoven()
+                && at.index().annotation(at.type(), ReplicatedCheck.ANNOTATION).isPresent();
+    }
 
     static void check(Subject at, Problems problems) {
-        CodeUses code = new CodeUses(at.index());
-        Predicate<String> isLibrary = CallGraph.ofLibraries(at.index(), at.type());
-        Use root = new Use(
-                false, at.type().name(), at.guarded().name(), at.guarded().descriptor());
-        Set<String> threads = OtherThreads.calls(at);
-        boolean replicated = !at.type().isWoven()
-                && at.index().annotation(at.type(), ReplicatedCheck.ANNOTATION).isPresent();
-        for (Use method : CallGraph.reach(at.index(), code, at.type(), List.of(root), List.of())) {
-            String owner = method.owner();
+        new StaticInputs(at, problems).checkReachableMethods();
+    }
+
+    private void checkReachableMethods() {
+        for (Use method : CallGraph.reach(at.index(), code, at.type(), List.of(journaledMethod), List.of())) {
             for (Use each : code.of(method)) {
-                if (!threads.isEmpty()) {
-                    LibraryInputs.ofPlatform(each).ifPresent(input -> warnOfThreads(at, threads, input, problems));
-                }
-                String generator = replicated ? unrecordedGenerator(at, each) : null;
-                if (generator != null) {
-                    // Skip ThreadLocalRandom in the journaled method itself, because ReplayCheck already reports that
-                    // use.
-                    if (!method.equals(root) || !generator.startsWith("ThreadLocalRandom")) {
-                        problems.error(
-                                at,
-                                "draws from " + generator + ", which gives each member of the cluster other numbers;"
-                                        + " use new Random(), or a SecureRandom that is declared as one");
-                    }
-                } else if (each.isField() && isChangingStatic(at, each)) {
-                    problems.warning(
-                            WeaveCode.REPLAY_INPUT_UNRECORDED,
-                            at,
-                            "uses the static field " + Surroundings.simpleName(each.owner()) + "." + each.name()
-                                    + ", which is not part of the object and may hold something else when the call"
-                                    + " is replayed; make it a field of the object, or pass the value as an"
-                                    + " argument");
-                } else if (PROPERTY_READERS.contains(each.owner() + "." + each.name())) {
-                    warnOfProperty(at, owner, problems);
-                } else if (isLibrary.test(each.owner())) {
-                    LibraryInputs.of(at.index(), code, each)
-                            .ifPresent(input -> warnOfLibrary(at, each, input, problems));
-                } else if (!each.isField() && !owner.equals(at.type().name())) {
-                    Unrecorded.source(each.owner(), each.name(), each.descriptor())
-                            .map(source -> source + " in " + Surroundings.simpleName(owner))
-                            .ifPresent(source -> ReplayCheck.warnOfSource(at, source, problems));
-                }
+                checkUse(each, method);
             }
         }
     }
 
+    /** Checks one field access or call in the code of a reachable method. */
+    private void checkUse(Use use, Use method) {
+        if (!threads.isEmpty()) {
+            LibraryInputs.ofPlatform(use).ifPresent(this::warnOfThreads);
+        }
+        String generator = isReplicated ? unrecordedGenerator(use) : null;
+        if (generator != null) {
+            rejectGenerator(generator, method);
+        } else if (use.isField() && isChangingStatic(use)) {
+            warnOfStaticField(use);
+        } else if (PROPERTY_READERS.contains(use.owner() + "." + use.name())) {
+            warnOfProperty(method.owner());
+        } else if (isLibrary.test(use.owner())) {
+            LibraryInputs.of(at.index(), code, use).ifPresent(input -> warnOfLibrary(use, input));
+        } else if (!use.isField() && !method.owner().equals(at.type().name())) {
+            Unrecorded.source(use.owner(), use.name(), use.descriptor())
+                    .map(source -> source + " in " + Surroundings.simpleName(method.owner()))
+                    .ifPresent(source -> ReplayCheck.warnOfSource(at, source, problems));
+        }
+    }
+
     /** Names the random generator that a use obtains, if replay cannot reproduce its numbers; otherwise null. */
-    private static @Nullable String unrecordedGenerator(Subject at, Use use) {
+    private @Nullable String unrecordedGenerator(Use use) {
         if (!use.isField()) {
             return Unrecorded.source(use.owner(), use.name(), use.descriptor())
                     .filter(any -> use.owner().contains("Random"))
                     .orElse(null);
         }
-        return GENERATORS.contains(use.descriptor()) && isChangingStatic(at, use)
+        return GENERATORS.contains(use.descriptor()) && isChangingStatic(use)
                 ? "the static field " + Surroundings.simpleName(use.owner()) + "." + use.name()
                 : null;
     }
 
-    private static void warnOfProperty(Subject at, String reader, Problems problems) {
-        problems.warning(
-                WeaveCode.REPLAY_INPUT_UNRECORDED,
-                at,
-                "reads a system property in " + Surroundings.simpleName(reader)
-                        + ", which may differ when the call is replayed; let the caller read it, and pass the"
-                        + " result");
-    }
-
-    private static void warnOfThreads(Subject at, Set<String> threads, String input, Problems problems) {
-        problems.warning(
-                WeaveCode.REPLAY_INPUT_UNRECORDED,
-                at,
-                "reads " + input + ", and hands work to other threads by " + String.join(", ", threads)
-                        + ". Their inputs are not recorded, and differ when the call is replayed; read the value"
-                        + " in this thread");
-    }
-
-    private static void warnOfLibrary(Subject at, Use use, String input, Problems problems) {
-        String type = Surroundings.simpleName(use.owner());
-        String used = use.name().equals("<init>") ? "new " + type : type + "." + use.name();
-        problems.warning(
-                WeaveCode.REPLAY_INPUT_UNRECORDED,
-                at,
-                "uses " + used + (use.isField() ? "" : "(…)") + ", which may read " + input
-                        + ". Libraries are not recorded, so it may return a different value when the call is"
-                        + " replayed; read the value in the caller, and pass it as an argument");
-    }
-
-    private static boolean isChangingStatic(Subject at, Use use) {
+    private boolean isChangingStatic(Use use) {
         return !RawClassFile.isPlatform(use.owner())
                 && at.index()
                         .find(use.owner())
@@ -152,5 +134,56 @@ final class StaticInputs {
                 && !PER_THREAD_HELPERS
                         .matcher(String.valueOf(field.signature()))
                         .matches();
+    }
+
+    // ---- messages
+
+    private void rejectGenerator(String generator, Use method) {
+        if (method.equals(journaledMethod) && generator.startsWith("ThreadLocalRandom")) {
+            return; // ReplayCheck already reports that use.
+        }
+        problems.error(
+                at,
+                "draws from " + generator + ", which gives each member of the cluster other numbers;"
+                        + " use new Random(), or a SecureRandom that is declared as one");
+    }
+
+    private void warnOfStaticField(Use field) {
+        problems.warning(
+                WeaveCode.REPLAY_INPUT_UNRECORDED,
+                at,
+                "uses the static field " + Surroundings.simpleName(field.owner()) + "." + field.name()
+                        + ", which is not part of the object and may hold something else when the call"
+                        + " is replayed; make it a field of the object, or pass the value as an"
+                        + " argument");
+    }
+
+    private void warnOfProperty(String reader) {
+        problems.warning(
+                WeaveCode.REPLAY_INPUT_UNRECORDED,
+                at,
+                "reads a system property in " + Surroundings.simpleName(reader)
+                        + ", which may differ when the call is replayed; let the caller read it, and pass the"
+                        + " result");
+    }
+
+    private void warnOfThreads(String input) {
+        problems.warning(
+                WeaveCode.REPLAY_INPUT_UNRECORDED,
+                at,
+                "reads " + input + ", and hands work to other threads by " + String.join(", ", threads)
+                        + ". Their inputs are not recorded, and differ when the call is replayed; read the value"
+                        + " in this thread");
+    }
+
+    private void warnOfLibrary(Use use, String input) {
+        String type = Surroundings.simpleName(use.owner());
+        String used = use.name().equals("<init>") ? "new " + type : type + "." + use.name();
+        problems.warning(
+                WeaveCode.REPLAY_INPUT_UNRECORDED,
+                at,
+                "uses " + used + (use.isField() ? "" : "(…)") + ", which may read " + input
+                        + ". Libraries are not recorded, so it may return a different value when the call is"
+                        + " replayed; read the value in the caller, and pass it as an argument");
     }
 }

@@ -50,7 +50,11 @@ final class TransientFills {
     private final Set<String> owners = new HashSet<>();
 
     private final Set<String> transientFields = new HashSet<>();
+
+    /** The transient fields to whose collections a journaled method adds, directly or through its callees. */
     private final Set<String> filled = new TreeSet<>();
+
+    /** The transient fields that one method both tests and writes. */
     private final Set<String> caches = new HashSet<>();
 
     private TransientFills() {}
@@ -97,10 +101,17 @@ final class TransientFills {
      * type.
      */
     private final class Body extends MethodVisitor {
+        /** Whether a journaled method reaches this method. */
         private final boolean journaled;
+
+        /** The fields that were read and not yet taken as the receiver of a call, latest first. */
         private final Deque<Use> loaded = new ArrayDeque<>();
+
+        /** The fields that this method assigns, or to whose collections it adds. */
         private final Set<String> written = new HashSet<>();
+        /** The fields to whose collections this method adds. */
         private final Set<String> added = new HashSet<>();
+        /** The fields that this method tests for null, zero or emptiness. */
         private final Set<String> tested = new HashSet<>();
 
         /** The field whose value, or the result of whose emptiness test, is on top of the stack. */
@@ -122,50 +133,61 @@ final class TransientFills {
             } else if (own && opcode == Opcodes.GETFIELD) {
                 loaded.push(new Use(true, owner, name, descriptor));
             }
-            produced(own && opcode == Opcodes.GETFIELD ? name : null);
+            setTop(own && opcode == Opcodes.GETFIELD ? name : null);
         }
 
         @Override
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-            produced(null);
+            setTop(null);
             if (opcode == Opcodes.INVOKESTATIC || !owner.startsWith("java/util/") || owner.contains("/atomic/")) {
                 return;
             }
+            Use receiver = takeLatestLoaded("L" + owner + ";");
+            if (receiver == null) {
+                return;
+            }
+            if (ADDING.contains(name)) {
+                written.add(receiver.name());
+                added.add(receiver.name());
+            }
+            setTop(name.equals("isEmpty") ? receiver.name() : null);
+        }
+
+        private @Nullable Use takeLatestLoaded(String descriptor) {
             for (Use each : loaded) {
-                if (each.descriptor().equals("L" + owner + ";")) {
-                    if (ADDING.contains(name)) {
-                        written.add(each.name());
-                        added.add(each.name());
-                    }
-                    produced(name.equals("isEmpty") ? each.name() : null);
+                if (each.descriptor().equals(descriptor)) {
                     loaded.remove(each);
-                    return;
+                    return each;
                 }
             }
+            return null;
         }
 
         @Override
         public void visitInsn(int opcode) {
-            produced(null);
+            setTop(null);
             isDefault = opcode == Opcodes.ACONST_NULL || opcode == Opcodes.ICONST_0 || opcode == Opcodes.LCONST_0;
         }
 
         @Override
         public void visitVarInsn(int opcode, int local) {
             // A cache is often read into a local variable before it is tested.
-            produced(opcode == Opcodes.ASTORE || opcode == Opcodes.ALOAD ? top : null);
+            setTop(opcode == Opcodes.ASTORE || opcode == Opcodes.ALOAD ? top : null);
         }
 
         @Override
         public void visitJumpInsn(int opcode, Label label) {
-            // IFEQ, IFNE, IFNULL or IFNONNULL.
-            if (top != null && (opcode <= Opcodes.IFNE || opcode >= Opcodes.IFNULL)) {
+            boolean testsForZeroOrNull = opcode == Opcodes.IFEQ
+                    || opcode == Opcodes.IFNE
+                    || opcode == Opcodes.IFNULL
+                    || opcode == Opcodes.IFNONNULL;
+            if (top != null && testsForZeroOrNull) {
                 tested.add(top);
             }
-            produced(null);
+            setTop(null);
         }
 
-        private void produced(@Nullable String field) {
+        private void setTop(@Nullable String field) {
             top = field;
             isDefault = false;
         }

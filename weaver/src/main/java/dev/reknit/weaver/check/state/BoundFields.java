@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Warns of a constructor that retains the initial value of a non-final state field, as in a listener
  * {@code history::add} or a view in a transient field. Recovery replaces that value with the saved object, so the
  * listener or view keeps using an object that is no longer saved. The check follows values on the operand stack, in
- * straight-line code.
+ * straight-line code: any instruction that it does not model clears the simulated stack.
  */
 final class BoundFields extends MethodVisitor {
     /** Methods that return their receiver or argument, or a view of it. */
@@ -109,22 +109,32 @@ final class BoundFields extends MethodVisitor {
     @Override
     public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
         FieldModel field = declaredField(owner, name);
-        Value written = opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC ? pop() : null;
-        if (opcode == Opcodes.GETFIELD || opcode == Opcodes.PUTFIELD) {
-            Value unused = pop();
+        if (opcode == Opcodes.GETFIELD || opcode == Opcodes.GETSTATIC) {
+            popReceiver(opcode);
+            stack.add(isReplaced(field) ? new Value(name, /* isFunction= */ false) : OTHER);
+            return;
         }
-        if (written == null) {
-            stack.add(isReplaced(field) ? new Value(name, false) : OTHER);
-        } else if (written.refersToField() && (opcode == Opcodes.PUTSTATIC || (field != null && !State.has(field)))) {
+        Value written = pop();
+        popReceiver(opcode);
+        // Recovery does not update a static field, or one outside the state.
+        if (written.refersToField() && (opcode == Opcodes.PUTSTATIC || (field != null && !State.has(field)))) {
             bound.add(written.field());
+        }
+    }
+
+    private void popReceiver(int fieldOpcode) {
+        if (fieldOpcode == Opcodes.GETFIELD || fieldOpcode == Opcodes.PUTFIELD) {
+            Value unused = pop();
         }
     }
 
     @Override
     public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
         Value argument = popArguments(descriptor);
+        // For a static method, the argument takes the place of the receiver.
         Value receiver = opcode == Opcodes.INVOKESTATIC ? argument : pop();
         if (name.equals("<init>")) {
+            // A new object refers to its argument, except that the JDK is taken to copy anything but a function.
             boolean copies = owner.startsWith("java/") && !argument.isFunction();
             if (!stack.isEmpty() && !copies) {
                 stack.set(stack.size() - 1, argument);
@@ -143,7 +153,10 @@ final class BoundFields extends MethodVisitor {
     @Override
     public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
         Value captured = popArguments(descriptor);
-        stack.add(bootstrap.getOwner().endsWith("/LambdaMetafactory") ? new Value(captured.field(), true) : OTHER);
+        stack.add(
+                bootstrap.getOwner().endsWith("/LambdaMetafactory")
+                        ? new Value(captured.field(), /* isFunction= */ true)
+                        : OTHER);
     }
 
     @Override
@@ -153,7 +166,7 @@ final class BoundFields extends MethodVisitor {
             stack.addAll(List.of(top, top));
         } else if (opcode == Opcodes.POP) {
             Value unused = pop();
-        } else if (opcode >= Opcodes.ACONST_NULL && opcode <= Opcodes.DCONST_1) {
+        } else if (opcode >= Opcodes.ACONST_NULL && opcode <= Opcodes.DCONST_1) { // a constant
             stack.add(OTHER);
         } else {
             stack.clear();
@@ -162,7 +175,7 @@ final class BoundFields extends MethodVisitor {
 
     @Override
     public void visitVarInsn(int opcode, int local) {
-        if (opcode <= Opcodes.ALOAD) {
+        if (opcode <= Opcodes.ALOAD) { // a load
             stack.add(OTHER);
         } else {
             stack.clear();

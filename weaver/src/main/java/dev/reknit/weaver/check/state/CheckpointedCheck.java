@@ -17,7 +17,10 @@ import java.util.Optional;
 import java.util.Set;
 import net.bytebuddy.jar.asm.Type;
 
-/** Validates uses of {@link dev.reknit.Checkpointed}. */
+/**
+ * Validates uses of {@link dev.reknit.Checkpointed}. On a class, the annotation makes its objects durable, and is
+ * checked once for the class and once for each method that it covers. On a method, it only rolls back failed calls.
+ */
 public final class CheckpointedCheck implements Check {
     /** The attributes that configure durable objects rather than individual calls. */
     private static final List<String> OBJECT_ATTRIBUTES = List.of(
@@ -37,13 +40,15 @@ public final class CheckpointedCheck implements Check {
     public void check(Subject subject, Problems problems) {
         if (subject.method() == null) {
             new DurableCheck(subject, problems).check();
-            checkState(subject, problems, StateWalk.saved(subject.types()));
+            StateWalk walk = StateWalk.saved(subject.types());
+            walk.object(subject.type());
+            checkState(subject, problems, walk);
         } else {
-            check(subject, subject.method(), problems);
+            checkMethod(subject, subject.method(), problems);
         }
     }
 
-    private static void check(Subject subject, MethodModel method, Problems problems) {
+    private static void checkMethod(Subject subject, MethodModel method, Problems problems) {
         FailureLists failures = new FailureLists(subject, problems, "restoreOn", "skipOn");
         failures.checkNotEmpty();
         failures.checkContradictions();
@@ -69,7 +74,7 @@ public final class CheckpointedCheck implements Check {
             subject.index()
                     .annotation(subject.type(), subject.annotation().written().descriptor())
                     .ifPresent(each ->
-                            checkOnlyAboutCalls(subject, each.annotation().values(), problems));
+                            rejectObjectAttributes(subject, each.annotation().values(), problems));
             checkJournal(subject, method, problems);
         } else {
             checkMethodAnnotation(subject, method, problems);
@@ -85,7 +90,7 @@ public final class CheckpointedCheck implements Check {
                     true,
                     "has no effect, since " + method.display() + " has no parameters; remove it");
         }
-        checkOnlyAboutCalls(subject, Map.of(), problems);
+        rejectObjectAttributes(subject, Map.of(), problems);
         if (subject.annotation().flag("readOnly")) {
             checkReadOnly(subject, problems);
         }
@@ -115,7 +120,7 @@ public final class CheckpointedCheck implements Check {
      * Rejects an attribute that configures durable objects if a method's annotation or a rule sets it to a value other
      * than the class's value.
      */
-    private static void checkOnlyAboutCalls(Subject subject, Map<String, Object> ofClass, Problems problems) {
+    private static void rejectObjectAttributes(Subject subject, Map<String, Object> ofClass, Problems problems) {
         for (String each : OBJECT_ATTRIBUTES) {
             if (subject.annotation().isWritten(each)
                     && !subject.annotation().value(each).equals(ofClass.get(each))) {
@@ -134,12 +139,10 @@ public final class CheckpointedCheck implements Check {
      * journal record of their own.
      */
     private static void checkJournal(Subject subject, MethodModel method, Problems problems) {
-        if (method.annotation(JournaledCheck.ANNOTATION).isPresent()
-                || method.annotation(AtomicCheck.ANNOTATION).isPresent()
-                || subject.hierarchy().classes().stream()
-                        .flatMap(each -> each.methods().stream())
-                        .noneMatch(each ->
-                                each.annotation(JournaledCheck.ANNOTATION).isPresent())) {
+        boolean isJournaledOrAtomic =
+                method.annotation(JournaledCheck.ANNOTATION).isPresent()
+                        || method.annotation(AtomicCheck.ANNOTATION).isPresent();
+        if (isJournaledOrAtomic || !hasJournaledMethods(subject)) {
             return;
         }
         Set<String> written = State.written(subject.type(), method);
@@ -153,10 +156,13 @@ public final class CheckpointedCheck implements Check {
         }
     }
 
+    private static boolean hasJournaledMethods(Subject subject) {
+        return subject.hierarchy().classes().stream()
+                .flatMap(each -> each.methods().stream())
+                .anyMatch(each -> each.annotation(JournaledCheck.ANNOTATION).isPresent());
+    }
+
     private static void checkState(Subject subject, Problems problems, StateWalk walk) {
-        if (subject.method() == null) {
-            walk.object(subject.type());
-        }
         for (StateWalk.Obstacle each : walk.obstacles()) {
             each.report(subject, problems);
         }

@@ -22,9 +22,9 @@ import net.bytebuddy.utility.OpenedClassReader;
 /**
  * Finds the field initializers in one constructor, for {@link TransientInitializers}.
  *
- * <p>An {@code aload_0} begins a <i>candidate</i>, which collects the
- * following instructions in {@code code}. A {@code putfield} that consumes that {@code this} completes the
- * candidate. A label, a branch, or an instruction that is not allowed in an initializer abandons it.
+ * <p>An {@code aload_0} begins a <i>candidate</i>, which collects the following instructions in {@code code}. A
+ * {@code putfield} that consumes that {@code this} completes the candidate. A label, a branch, or an instruction that
+ * is not allowed in an initializer abandons it.
  */
 final class InitializerScan extends MethodVisitor {
     /** Classes that read no clock, start no thread and open nothing. */
@@ -111,9 +111,11 @@ final class InitializerScan extends MethodVisitor {
         if (opcode == Opcodes.GETSTATIC && (isAllowed(owner) || isEnumConstant(field))) {
             append(opcode, field, 0, size);
         } else if (own && opcode == Opcodes.GETFIELD && isThisOnTop && !ofSaved) {
+            // The initializer reads another field, which is the only use of "this" that it may make.
             isThisOnTop = false;
             append(opcode, field, 1, size);
         } else if (own && opcode == Opcodes.PUTFIELD && depth == size && isFirstUnconditionalWrite(name)) {
+            // Only the value is above the candidate's "this", so this write completes the initializer.
             code.add(new Instruction(opcode, field));
             assigned.put(name, new Initializer(List.copyOf(code)));
             reset();

@@ -53,7 +53,10 @@ public final class StateWalk {
 
     private final Queue<Step> pending = new ArrayDeque<>();
     private final Set<TypeUse> seen = new HashSet<>();
-    /** The uses that were inspected in {@linkplain Step#hidden hidden} steps. They are inspected again if another step reaches them. */
+    /**
+     * The uses that were inspected in {@linkplain Step#hidden hidden} steps. They are inspected again if another step
+     * reaches them.
+     */
     private final Set<TypeUse> seenHidden = new HashSet<>();
 
     /** The declared type and remedy of each obstacle, so that each such pair is reported once. */
@@ -173,9 +176,7 @@ public final class StateWalk {
 
     // ---- results
 
-    /**
-     * Returns the application's classes and interfaces that are declared types of fields, elements and arguments.
-     */
+    /** Returns the application's classes and interfaces that are declared types of fields, elements and arguments. */
     Set<String> declared() {
         return declared;
     }
@@ -185,9 +186,7 @@ public final class StateWalk {
         return inherited;
     }
 
-    /**
-     * Returns the application's enums that are declared types of fields, elements and arguments.
-     */
+    /** Returns the application's enums that are declared types of fields, elements and arguments. */
     Set<String> enums() {
         return enums;
     }
@@ -343,7 +342,9 @@ public final class StateWalk {
         }
     }
 
-    /** Records that a use is inspected. Returns false if it was inspected before, or the search has reached its limit. */
+    /**
+     * Records that a use is inspected. Returns false if it was inspected before, or the search has reached its limit.
+     */
     private boolean markSeen(Step step, TypeUse.Named use) {
         if (seen.size() + seenHidden.size() >= MAX_USES || seen.contains(use)) {
             return false;

@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Recognizes the classes of libraries and other modules that are saved correctly only if they are woven. The agent
  * weaves them. A build cannot, and reports them.
+ *
+ * <p>Most differences concern transient fields. A woven class does not save them, and recovery reruns simple
+ * initializers. An unwoven class that is not serializable has them saved like other fields. A class that defines its
+ * own <i>serialized form</i> ({@link SerialForms}) is saved through that form, whatever its fields are.
  */
 public final class UnwovenClasses {
     /** The remedy for a class of another module. */
@@ -53,7 +57,7 @@ public final class UnwovenClasses {
         return classFile != null
                 && (hasTransientService(type)
                         || new RawClassFile(classFile).hasTextBeginning(Marks.PACKAGE)
-                        || areDerived(type, index)
+                        || hasOnlyDerivedTransients(type, index)
                         || failure(type, index) != null);
     }
 
@@ -66,7 +70,7 @@ public final class UnwovenClasses {
                                     .isPresent());
             return isAnnotated ? "whose serialized form ignores @Ephemeral and @AfterRecovery" : null;
         }
-        if (needInitializers(type, index)) {
+        if (needsInitializers(type, index)) {
             return "whose transient fields recovery would neither restore nor initialize";
         }
         if (Application.isKnownLibrary(type.name()) || type.isInterface() || type.local()) {
@@ -91,7 +95,7 @@ public final class UnwovenClasses {
     public static boolean differsFromWoven(ClassModel type, ClassIndex index) {
         return SerialForms.isDefined(type, index)
                 || needWeaving(type, index)
-                || levels(type, index).stream()
+                || unwovenHierarchy(type, index).stream()
                         .flatMap(each -> each.fields().stream())
                         .anyMatch(FieldModel::isTransient);
     }
@@ -118,6 +122,7 @@ public final class UnwovenClasses {
                         || (!index.origin(level.name()).isOutOfReach() && needWeaving(level, index)));
     }
 
+    /** Returns whether a class has a transient field whose type is not data. */
     private static boolean hasTransientService(ClassModel type) {
         return type.fields().stream().anyMatch(each -> each.isTransient() && !State.isData(each));
     }
@@ -134,28 +139,24 @@ public final class UnwovenClasses {
     }
 
     /** Returns whether a serializable class has transient fields that only its constructor initializes. */
-    private static boolean needInitializers(ClassModel type, ClassIndex index) {
+    private static boolean needsInitializers(ClassModel type, ClassIndex index) {
         return isConcrete(type)
                 && isSerializable(type, index)
-                && levels(type, index).stream()
+                && unwovenHierarchy(type, index).stream()
                         .flatMap(each -> TransientInitializers.of(each, index).values().stream())
                         .anyMatch(each -> !isReset(each));
     }
 
-    /** Returns whether all transient fields of a class that is not serializable are helpers, or cache its hash code. */
-    private static boolean areDerived(ClassModel type, ClassIndex index) {
+    /** Returns whether a class that is not serializable has transient fields, and all are {@link #isDerived}. */
+    private static boolean hasOnlyDerivedTransients(ClassModel type, ClassIndex index) {
         if (!isConcrete(type) || isSerializable(type, index)) {
             return false;
         }
         boolean found = false;
-        for (ClassModel level : levels(type, index)) {
+        for (ClassModel level : unwovenHierarchy(type, index)) {
             for (FieldModel each : level.fields()) {
                 if ((each.access() & (Opcodes.ACC_TRANSIENT | Opcodes.ACC_STATIC)) == Opcodes.ACC_TRANSIENT) {
-                    if (!HELPERS.matcher(each.descriptor()).matches()
-                            && !LISTENERS
-                                    .matcher(String.valueOf(each.signature()))
-                                    .matches()
-                            && !cachesHash(level, each, index)) {
+                    if (!isDerived(level, each, index)) {
                         return false;
                     }
                     found = true;
@@ -163,6 +164,13 @@ public final class UnwovenClasses {
             }
         }
         return found;
+    }
+
+    /** Returns whether a field holds a helper or listeners, or caches the hash code. */
+    private static boolean isDerived(ClassModel type, FieldModel field, ClassIndex index) {
+        return HELPERS.matcher(field.descriptor()).matches()
+                || LISTENERS.matcher(String.valueOf(field.signature())).matches()
+                || cachesHash(type, field, index);
     }
 
     private static boolean cachesHash(ClassModel type, FieldModel field, ClassIndex index) {
@@ -174,7 +182,7 @@ public final class UnwovenClasses {
     }
 
     /** Returns a class and its superclasses, except those of the platform and those that are woven as state. */
-    private static List<ClassModel> levels(ClassModel type, ClassIndex index) {
+    private static List<ClassModel> unwovenHierarchy(ClassModel type, ClassIndex index) {
         return index.withSuperclasses(type).stream()
                 .filter(each -> !RawClassFile.isPlatform(each.name()) && !Application.isWovenAsState(each))
                 .toList();

@@ -80,21 +80,29 @@ public final class RecordedMethods {
      */
     public static boolean mayReachStep(
             String owner, String name, String descriptor, ClassIndex index, Set<String> knownSteps) {
-        ClassModel called = RawClassFile.isPlatform(owner) || owner.startsWith("[")
-                ? null
-                : index.find(owner).orElse(null);
-        return called != null
-                && new Hierarchy(called, index)
-                        .names()
-                        .flatMap(each -> index.find(each).stream())
-                        .flatMap(each -> each.method(name, descriptor).stream()
-                                .map(method -> isVirtual(method)
-                                        && (new RecordedMethods(each, index).step(method) != null
-                                                || (method.has(Opcodes.ACC_ABSTRACT)
-                                                        && knownSteps.contains(name + descriptor)))))
-                        // The first declaration in the hierarchy decides.
-                        .findFirst()
-                        .orElse(false);
+        if (RawClassFile.isPlatform(owner) || owner.startsWith("[")) {
+            return false;
+        }
+        ClassModel called = index.find(owner).orElse(null);
+        if (called == null) {
+            return false;
+        }
+        // The first declaration in the hierarchy decides.
+        for (String each : new Hierarchy(called, index).names().toList()) {
+            ClassModel declaring = index.find(each).orElse(null);
+            MethodModel method = declaring == null
+                    ? null
+                    : declaring.method(name, descriptor).orElse(null);
+            if (declaring != null && method != null) {
+                return isVirtual(method) && mayBeStep(declaring, method, index, knownSteps);
+            }
+        }
+        return false;
+    }
+
+    private static boolean mayBeStep(ClassModel owner, MethodModel method, ClassIndex index, Set<String> knownSteps) {
+        return new RecordedMethods(owner, index).step(method) != null
+                || (method.has(Opcodes.ACC_ABSTRACT) && knownSteps.contains(method.name() + method.descriptor()));
     }
 
     /** Returns whether a step has an undo method. */
@@ -160,7 +168,9 @@ public final class RecordedMethods {
         }
         Object undo = ancestor.step.values().getOrDefault("undo", "");
         AnnotationModel own = method.annotation(WorkflowMethods.STEP).orElse(null);
-        return nearest && own != null && !undo.equals("") && !own.values().containsKey("undo")
+        boolean dropsUndo =
+                nearest && own != null && !undo.equals("") && !own.values().containsKey("undo");
+        return dropsUndo
                 ? "would not be compensated; write undo = \"" + undo + "\", or undo = \"\" if that is intended"
                 : null;
     }
@@ -174,6 +184,7 @@ public final class RecordedMethods {
         }
     }
 
+    /** Checks the nearest method of this class or a superclass that implements an interface's recorded method. */
     private void checkImplementation(Inherited ancestor, Problems problems) {
         for (ClassModel owner : index.withSuperclasses(type)) {
             for (MethodModel each : owner.methods()) {
@@ -200,14 +211,20 @@ public final class RecordedMethods {
         return new Subject(type, method, null, values, index);
     }
 
+    /**
+     * Returns a method's own {@code @Step}; else {@link #UNDO} if it undoes one of the annotated methods; else null.
+     */
     private static @Nullable AnnotationModel declaredStep(MethodModel method, List<MethodModel> annotated) {
         AnnotationModel own = method.annotation(WorkflowMethods.STEP).orElse(null);
+        if (own != null) {
+            return own;
+        }
         for (MethodModel each : annotated) {
-            if (own == null && WorkflowMethods.undoes(method, each)) {
+            if (WorkflowMethods.undoes(method, each)) {
                 return UNDO;
             }
         }
-        return own;
+        return null;
     }
 
     private @Nullable AnnotationModel inheritedStep(MethodModel method) {

@@ -21,7 +21,10 @@ import java.util.regex.Pattern;
 import net.bytebuddy.jar.asm.Type;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that the body of a workflow, with the methods that it calls, can be replayed. */
+/**
+ * Checks that the body of a workflow, with the methods that it calls, can be replayed. A <i>replay</i> runs the body
+ * again to resume a run, but skips the <i>steps</i> that have completed, and uses their recorded results.
+ */
 final class WorkflowBodyCheck {
     /** The workflow engine releases the thread only for waits that are longer than this limit. */
     private static final int MAX_THREAD_WAIT_SECONDS = 10;
@@ -56,39 +59,7 @@ final class WorkflowBodyCheck {
         checkHandlers();
         checkFields();
         checkFailOn();
-        for (Access each : body) {
-            if (each.use.owner().equals(WorkflowCalls.WORKFLOWS) && REJECTED.contains(each.use.name())) {
-                problems.warning(
-                        WeaveCode.WORKFLOW_CALL_REJECTED,
-                        subject,
-                        "calls Workflows." + each.use.name()
-                                + " in its body, which blocks the run; move that into a step");
-            }
-            // Outside.place names the external resource that a JDK call uses, and is empty if there is none.
-            if (!each.use.isField()
-                    && !Outside.place(each.use.owner(), each.use.name()).isEmpty()) {
-                problems.warning(
-                        WeaveCode.REPLAY_REPEATS_SIDE_EFFECT,
-                        subject,
-                        "repeats " + each.use.name() + " in each replay; move that into a step");
-            }
-        }
-    }
-
-    /** Warns if a step has an undo method, but the workflow does not list the exceptions that fail a run. */
-    private void checkFailOn() {
-        if (subject.annotation().isWritten("failOn")) {
-            return;
-        }
-        body.stream()
-                .flatMap(each -> calls.step(each).stream())
-                .filter(RecordedMethods::hasUndo)
-                .findFirst()
-                .ifPresent(step -> problems.warning(
-                        WeaveCode.WORKFLOW_FAILURES_UNDECLARED,
-                        subject,
-                        "would undo " + step.guarded().name()
-                                + " after a bug too; list the exceptions that fail a run in failOn"));
+        checkCalls();
     }
 
     /** Warns of a wait that keeps its thread, because a monitor, a {@code finally} or a handler of errors covers it. */
@@ -110,24 +81,7 @@ final class WorkflowBodyCheck {
         }
     }
 
-    /**
-     * Warns of a step call whose only handler catches {@code StepFailedException}. Release 965233e2 advised such a
-     * handler, but it now runs only for the failures which that release has recorded.
-     */
-    private void checkHandlers() {
-        List<String> onlyStepFailed = List.of("dev/reknit/workflow/StepFailedException");
-        for (Access each : calls.reach(
-                body.stream().filter(call -> call.caught.equals(onlyStepFailed)).toList())) {
-            calls.step(each)
-                    .ifPresent(step -> problems.warning(
-                            WeaveCode.ATTRIBUTE_INEFFECTIVE,
-                            subject,
-                            "catches only StepFailedException from the step "
-                                    + step.guarded().name()
-                                    + ", whose exceptions keep their classes; catch those classes too"));
-        }
-    }
-
+    /** Returns whether the last delay of a step's retry is so long that the engine would release the thread. */
     private static boolean hasLongDelay(Subject step) {
         AnnotationValues retry = new Declarations(step.type(), step.index())
                 .find(step.guarded(), Type.getDescriptor(Retry.class))
@@ -150,17 +104,27 @@ final class WorkflowBodyCheck {
         return delay * (unit.getSeconds() + unit.getNano() / 1e9) > MAX_THREAD_WAIT_SECONDS;
     }
 
+    /**
+     * Warns of a step call whose only handler catches {@code StepFailedException}. Release 965233e2 advised such a
+     * handler, but it now runs only for the failures which that release has recorded.
+     */
+    private void checkHandlers() {
+        List<String> onlyStepFailed = List.of("dev/reknit/workflow/StepFailedException");
+        for (Access each : calls.reach(
+                body.stream().filter(call -> call.caught.equals(onlyStepFailed)).toList())) {
+            calls.step(each)
+                    .ifPresent(step -> problems.warning(
+                            WeaveCode.ATTRIBUTE_INEFFECTIVE,
+                            subject,
+                            "catches only StepFailedException from the step "
+                                    + step.guarded().name()
+                                    + ", whose exceptions keep their classes; catch those classes too"));
+        }
+    }
+
     /** Warns of a field that the body reads and a step changes, because a replay skips the step. */
     private void checkFields() {
-        // A field that the body only assigns, or modifies without using the result, does not count as read.
-        Set<Access> reads = new HashSet<>(body);
-        for (Access each : body) {
-            if (!each.resultUsed) {
-                reads.remove(changedField(each));
-            }
-        }
-        Set<String> read = new HashSet<>();
-        reads.stream().filter(each -> each.use.isField()).forEach(each -> read.add(declaration(each.use)));
+        Set<String> read = fieldsReadByBody();
         for (Subject step : body.stream()
                 .flatMap(each -> calls.step(each).stream())
                 .distinct()
@@ -184,18 +148,29 @@ final class WorkflowBodyCheck {
         }
     }
 
+    /** Returns the {@link #declaration} of each field that the body reads. */
+    private Set<String> fieldsReadByBody() {
+        // A field that the body only assigns, or modifies without using the result, does not count as read.
+        Set<Access> reads = new HashSet<>(body);
+        for (Access each : body) {
+            if (!each.resultUsed) {
+                reads.remove(changedField(each));
+            }
+        }
+        Set<String> read = new HashSet<>();
+        reads.stream().filter(each -> each.use.isField()).forEach(each -> read.add(declaration(each.use)));
+        return read;
+    }
+
     /** Returns the field that an instruction assigns, or whose collection, builder or atomic it modifies. */
     private static @Nullable Access changedField(Access access) {
         if (access.use.isField()) {
             return access.isWrite() ? access : null;
         }
         String owner = access.use.owner();
-        return (owner.startsWith("java/util/") || owner.startsWith("java/lang/StringBu"))
-                        && MUTATORS.matcher(access.use.name()).matches()
-                        && access.origin instanceof Access field
-                        && field.use.isField()
-                ? field
-                : null;
+        boolean isMutator = (owner.startsWith("java/util/") || owner.startsWith("java/lang/StringBu"))
+                && MUTATORS.matcher(access.use.name()).matches();
+        return isMutator && access.origin instanceof Access field && field.use.isField() ? field : null;
     }
 
     /**
@@ -207,6 +182,7 @@ final class WorkflowBodyCheck {
                 && subject.types().is(step.type().name(), field.owner());
     }
 
+    /** Identifies a field by its name and its declaring class, whichever subclass an instruction names. */
     private String declaration(Use field) {
         return calls.supertypes(field.owner())
                         .filter(each -> each.field(field.name()).isPresent())
@@ -214,5 +190,42 @@ final class WorkflowBodyCheck {
                         .findFirst()
                         .orElse(field.owner())
                 + "." + field.name();
+    }
+
+    /** Warns if a step has an undo method, but the workflow does not list the exceptions that fail a run. */
+    private void checkFailOn() {
+        if (subject.annotation().isWritten("failOn")) {
+            return;
+        }
+        body.stream()
+                .flatMap(each -> calls.step(each).stream())
+                .filter(RecordedMethods::hasUndo)
+                .findFirst()
+                .ifPresent(step -> problems.warning(
+                        WeaveCode.WORKFLOW_FAILURES_UNDECLARED,
+                        subject,
+                        "would undo " + step.guarded().name()
+                                + " after a bug too; list the exceptions that fail a run in failOn"));
+    }
+
+    /** Warns of calls that belong in a step. */
+    private void checkCalls() {
+        for (Access each : body) {
+            if (each.use.owner().equals(WorkflowCalls.WORKFLOWS) && REJECTED.contains(each.use.name())) {
+                problems.warning(
+                        WeaveCode.WORKFLOW_CALL_REJECTED,
+                        subject,
+                        "calls Workflows." + each.use.name()
+                                + " in its body, which blocks the run; move that into a step");
+            }
+            // Outside.place names the external resource that a JDK call uses, and is empty if there is none.
+            if (!each.use.isField()
+                    && !Outside.place(each.use.owner(), each.use.name()).isEmpty()) {
+                problems.warning(
+                        WeaveCode.REPLAY_REPEATS_SIDE_EFFECT,
+                        subject,
+                        "repeats " + each.use.name() + " in each replay; move that into a step");
+            }
+        }
     }
 }
