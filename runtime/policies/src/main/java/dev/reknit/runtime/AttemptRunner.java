@@ -38,7 +38,7 @@ final class AttemptRunner {
     /** Prepares the arguments and marks before the first attempt, so that further attempts are possible. */
     void prepare() {
         Guarded method = run.method();
-        run.repeats().detoured();
+        run.repeats().discardFirstAttempt();
         if (method.readsOnce()) {
             inputs = Inputs.of(method.method().getParameterTypes(), run.arguments(), body == null && method.hasBody());
             run.replaceArguments(inputs.given());

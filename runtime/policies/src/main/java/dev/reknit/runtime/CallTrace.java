@@ -53,7 +53,7 @@ final class CallTrace {
         try {
             return new CallTrace(environment, subscription, site);
         } catch (RuntimeException | LinkageError broken) {
-            environment.broken(subscription.tracing(), broken);
+            environment.reportBrokenListener(subscription.tracing(), broken);
             return null;
         }
     }
@@ -62,7 +62,7 @@ final class CallTrace {
         try {
             writePending();
         } catch (RuntimeException | LinkageError broken) {
-            environment.broken(subscription.tracing(), broken);
+            environment.reportBrokenListener(subscription.tracing(), broken);
         }
         pending = new Ended(++attempts, sinceNanos, environment.clock().nanoTime(), failure);
     }
@@ -99,7 +99,7 @@ final class CallTrace {
             callSpan.set("reknit.outcome", outcome);
             close(callSpan, environment.clock().instant(), failure);
         } catch (RuntimeException | LinkageError broken) {
-            environment.broken(subscription.tracing(), broken);
+            environment.reportBrokenListener(subscription.tracing(), broken);
         }
     }
 

@@ -48,18 +48,22 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class Classification {
-    // The class answers four questions about the outcome (result or exception) of an attempt:
-    // - Is it a failure, and may it be repeated? verdict() decides. For an exception, ofFailure() walks the cause
-    //   chain, ofOneCause() unwraps pools and rejected results, and recognize() asks the classifiers and predicates.
-    // - Is the call idempotent, and was its request sent? See permits(), idempotency() and unconfirmedConnections().
+    // The sections of this class answer these questions about the outcome (result or exception) of an attempt:
+    // - Is it a failure, and may it be repeated? See verdict().
+    // - How do policies count and describe it? See isNeutral(), status() and asksForTooLong().
+    // - Is the call idempotent? See permits() and idempotency().
+    // - Can a verdict of "not executed" be trusted? See unconfirmedConnections() and mayHideRedirect().
     // - Do the exception lists of a policy select it? See matches() and excludes().
     // - Does a discarded result hold a resource? See resource().
     //
-    // An "answer" is an outcome that counts as a success, even if it is an exception. "self" is the receiver of the
-    // call, on which the predicates run. A classifier that throws is reported by reportBroken().
+    // An "answer" is an outcome that counts as a success, even if it is an exception. An outcome is "recognized" if a
+    // classifier or predicate has a verdict for it. "self" is the receiver of the call, on which the predicates run.
     //
-    // The "members" of a failure are the failures of the instances that an exhausted pool has tried. A "late
-    // rejection" is a circuit breaker's rejection after a part of the call has run; see LateRejections.
+    // A failure can contain other outcomes, and each question examines those that matter to it:
+    // - Causes.of(): the failure and its causes, outermost first.
+    // - Causes.members(): if a pool is exhausted, the failures of the instances that it has tried.
+    // - Causes.retriedBefore(): if a circuit breaker has rejected a retry, the failures of the earlier attempts.
+    // - ResultRejectedException.result(): a result that was classified as failed.
 
     /** The classification for a method without settings. */
     public static final Classification DEFAULT = new Classification();
@@ -68,7 +72,7 @@ public final class Classification {
     private final @Nullable OutcomePredicate failIf;
     private final @Nullable OutcomePredicate retryIf;
 
-    /** The matcher that excludes the exceptions in {@link Retry#answers}; null if there are none. */
+    /** The exceptions in {@link Retry#answers}, held as the exclusions of a matcher; null if there are none. */
     private final @Nullable FailureMatcher answers;
 
     /** Whether exception lists are matched against the whole cause chain; see {@link Classify#causes}. */
@@ -215,9 +219,8 @@ public final class Classification {
     /** Classifies the failure if there is one, and otherwise the result. */
     public Verdict verdict(@Nullable Object self, @Nullable Object result, @Nullable Throwable failure) {
         if (failure != null) {
-            return answers != null && excludes(answers, failure)
-                    ? Verdict.ANSWER
-                    : ofFailure(self, failure, /* withSuppressed= */ true);
+            boolean isListedAsAnswer = answers != null && excludes(answers, failure);
+            return isListedAsAnswer ? Verdict.ANSWER : ofFailure(self, failure);
         }
         Verdict verdict = inspectsResults && result != null ? recognize(self, result, /* thrown= */ false) : null;
         return verdict == null ? Verdict.ANSWER : verdict;
@@ -240,12 +243,36 @@ public final class Classification {
     }
 
     /**
-     * Classifies a failure with its causes. The outermost cause that is recognized decides; without one, the failure is
-     * transient. Any cause may lengthen the delay, or show that the request was never sent.
-     *
-     * @param withSuppressed whether suppressed exceptions count as evidence of earlier requests
+     * Classifies a failure by its causes, and then by its suppressed exceptions. For example, a refused connection
+     * shows that the last request was not executed, but a suppressed timeout shows that an earlier one may have been.
      */
-    private Verdict ofFailure(@Nullable Object self, Throwable failure, boolean withSuppressed) {
+    private Verdict ofFailure(@Nullable Object self, Throwable failure) {
+        Verdict verdict = ofCauseChain(self, failure);
+        return meansNotExecuted(verdict) && suppressesSentRequest(self, failure)
+                ? verdict.with(Repeat.IF_IDEMPOTENT)
+                : verdict;
+    }
+
+    /** Returns whether a verdict permits any repetition, which is how it states that the call was not executed. */
+    private static boolean meansNotExecuted(Verdict verdict) {
+        return verdict.repeat() == Repeat.ALWAYS;
+    }
+
+    /** Returns whether a failure or one of its causes suppresses the failure of a request that may have been sent. */
+    private boolean suppressesSentRequest(@Nullable Object self, Throwable failure) {
+        return Causes.of(failure).stream()
+                .flatMap(each -> Arrays.stream(each.getSuppressed()))
+                .filter(each -> each instanceof TimeoutException
+                        || FailureMatcher.isCausedBy(each, IOException.class)
+                        || recognizes(self, each))
+                .anyMatch(each -> !meansNotExecuted(ofCauseChain(self, each)));
+    }
+
+    /**
+     * Classifies a failure by its causes. The outermost cause that is recognized decides; without one, the failure is
+     * transient. Any cause may lengthen the delay, or show that the request was never sent.
+     */
+    private Verdict ofCauseChain(@Nullable Object self, Throwable failure) {
         Verdict recognized = null;
         Duration retryAfter = Duration.ZERO;
         boolean hasUnsentCause = false;
@@ -257,7 +284,7 @@ public final class Classification {
             if (retryAfter.isZero() && cause instanceof RetryAfter hinted) {
                 retryAfter = hinted.retryAfter();
             }
-            hasUnsentCause |= Causes.precedesRequest(cause) || endsUnsentRetries(self, cause);
+            hasUnsentCause |= Causes.precedesRequest(cause) || rejectsRetryOfUnsent(self, cause);
             cause = Causes.next(cause);
         }
         Verdict verdict = recognized != null ? recognized : Verdict.TRANSIENT;
@@ -267,25 +294,49 @@ public final class Classification {
         if (verdict.repeat() == Repeat.NEVER) {
             return verdict;
         }
-        // An executed non-idempotent call tightens the condition for a repetition.
-        if (isInDoubt(self, failure)) {
+        if (isFromUnsafeNestedCall(self, failure)) {
             return verdict.with(Repeat.IF_DECLARED_IDEMPOTENT);
         }
-        boolean notExecuted = verdict.repeat() == Repeat.ALWAYS
+        // A cause such as a refused connection proves nothing if another reports a lost connection or unknown outcome.
+        boolean notExecuted = meansNotExecuted(verdict)
                 || (hasUnsentCause && Causes.of(failure).stream().noneMatch(Causes::followsRequest));
-        if (!notExecuted) {
-            return verdict;
+        return notExecuted ? verdict.with(Repeat.ALWAYS) : verdict;
+    }
+
+    /** Returns whether an exception is a breaker's rejection of a retry, and no earlier attempt was executed. */
+    private boolean rejectsRetryOfUnsent(@Nullable Object self, Throwable failure) {
+        List<Throwable> earlier = Causes.retriedBefore(failure);
+        return !earlier.isEmpty() && earlier.stream().allMatch(each -> meansNotExecuted(ofFailure(self, each)));
+    }
+
+    /**
+     * Returns whether a failure comes from a nested non-idempotent call that may have been executed. Such a call records
+     * its failure in {@link DoubtfulFailures}. If it had no classifier for the failure, those of this method may still
+     * show that it was not executed.
+     */
+    private boolean isFromUnsafeNestedCall(@Nullable Object self, Throwable failure) {
+        return !DoubtfulFailures.isEmpty()
+                && Causes.reachable(failure).stream()
+                        .anyMatch(
+                                each -> DoubtfulFailures.isInDoubt(each, one -> isRecognizedAsNotExecuted(self, one)));
+    }
+
+    /** Returns whether the verdict for the outermost recognized cause is that the call was not executed. */
+    private boolean isRecognizedAsNotExecuted(@Nullable Object self, Throwable failure) {
+        for (Throwable each : Causes.of(failure)) {
+            Verdict verdict = recognize(self, each, /* thrown= */ true);
+            if (verdict != null) {
+                return meansNotExecuted(verdict);
+            }
         }
-        // This request was not executed, but an earlier one among the suppressed exceptions may have been.
-        boolean sentEarlier = withSuppressed && wasSentEarlier(self, Causes.of(failure));
-        return verdict.with(sentEarlier ? Repeat.IF_IDEMPOTENT : Repeat.ALWAYS);
+        return false;
     }
 
     /** Classifies one exception of a cause chain; null if it is not recognized. */
     private @Nullable Verdict ofOneCause(@Nullable Object self, Throwable failure) {
         if (Causes.isExhaustedPool(failure)) {
             return Causes.members(failure).stream()
-                    .map(each -> ofFailure(self, each, /* withSuppressed= */ false))
+                    .map(each -> ofCauseChain(self, each))
                     .reduce(Classification::combine)
                     .orElse(Verdict.NOT_EXECUTED);
         }
@@ -301,10 +352,10 @@ public final class Classification {
      * start once the first of them is ready.
      */
     private static Verdict combine(Verdict one, Verdict other) {
-        return new Verdict(
-                one.failure() || other.failure(),
-                one.repeat().compareTo(other.repeat()) < 0 ? one.repeat() : other.repeat(),
-                one.delay().compareTo(other.delay()) < 0 ? one.delay() : other.delay());
+        // The constants of Repeat are declared from the strictest to the weakest.
+        Repeat stricter = one.repeat().compareTo(other.repeat()) < 0 ? one.repeat() : other.repeat();
+        Duration shorter = one.delay().compareTo(other.delay()) < 0 ? one.delay() : other.delay();
+        return new Verdict(one.failure() || other.failure(), stricter, shorter);
     }
 
     /**
@@ -357,46 +408,7 @@ public final class Classification {
         }
     }
 
-    /** Returns whether an exception is a late rejection that has ended the retries of requests that were not executed. */
-    private boolean endsUnsentRetries(@Nullable Object self, Throwable failure) {
-        List<Throwable> retried = Causes.retriedBefore(failure);
-        return !retried.isEmpty()
-                && retried.stream()
-                        .allMatch(each -> ofFailure(self, each, /* withSuppressed= */ true)
-                                        .repeat()
-                                == Repeat.ALWAYS);
-    }
-
-    /** Returns whether an earlier request may have been sent, judging by the suppressed exceptions in a cause chain. */
-    private boolean wasSentEarlier(@Nullable Object self, List<Throwable> chain) {
-        return chain.stream()
-                .flatMap(each -> Arrays.stream(each.getSuppressed()))
-                .filter(each -> each instanceof TimeoutException
-                        || FailureMatcher.isCausedBy(each, IOException.class)
-                        || recognizes(self, each))
-                .anyMatch(each ->
-                        ofFailure(self, each, /* withSuppressed= */ false).repeat() != Repeat.ALWAYS);
-    }
-
-    /** Returns whether a failure comes from a nested call that may have been executed and is not safe to repeat. */
-    private boolean isInDoubt(@Nullable Object self, Throwable failure) {
-        return !DoubtfulFailures.isEmpty()
-                && Causes.reachable(failure).stream()
-                        .anyMatch(each -> DoubtfulFailures.isInDoubt(each, one -> showsNotExecuted(self, one)));
-    }
-
-    /** Returns whether the outermost recognized cause may always be repeated, as its request was not executed. */
-    private boolean showsNotExecuted(@Nullable Object self, Throwable failure) {
-        for (Throwable each : Causes.of(failure)) {
-            Verdict verdict = recognize(self, each, /* thrown= */ true);
-            if (verdict != null) {
-                return verdict.repeat() == Repeat.ALWAYS;
-            }
-        }
-        return false;
-    }
-
-    // ---- other properties of an outcome
+    // ---- counting and describing an outcome
 
     /** Returns whether an outcome says nothing about the callee's health: a {@linkplain Classifier#isLocal local} failure. */
     public boolean isNeutral(@Nullable Object self, @Nullable Object result, @Nullable Throwable failure) {
@@ -473,7 +485,7 @@ public final class Classification {
         return Causes.of(failure).stream().anyMatch(each -> recognize(self, each, /* thrown= */ true) != null);
     }
 
-    // ---- idempotency, and whether a request was sent
+    // ---- idempotency
 
     /** Returns whether the declaration, the annotations and the arguments of a call permit another attempt. */
     public boolean permits(Repeat repeat, Method method, @Nullable Object[] arguments) {
@@ -515,6 +527,8 @@ public final class Classification {
             return Idempotency.IDEMPOTENT;
         }
         try {
+            // The call, its outcome and its code are views of the same request. With or(), a view that shows the HTTP
+            // method resolves an UNKNOWN of another.
             Idempotency shown =
                     RequestMethods.ofCall(method, Arrays.asList(arguments)).or(idempotencyShownBy(outcome));
             return shown == Idempotency.NOT_IDEMPOTENT ? shown : shown.or(code.get());
@@ -539,7 +553,10 @@ public final class Classification {
         }
     }
 
-    /** Returns what the HTTP messages in an outcome, its causes and its pool members show about idempotency. */
+    /**
+     * Returns what the HTTP messages in an outcome, its causes and its pool members show about idempotency. All of
+     * these requests were made, so {@link Idempotency#and} keeps the least safe finding.
+     */
     private static Idempotency idempotencyShownBy(@Nullable Object outcome) {
         if (!(outcome instanceof Throwable failure)) {
             return HttpMessages.idempotency(outcome);
@@ -556,13 +573,26 @@ public final class Classification {
     }
 
     /**
-     * Returns the cause chains of the connection failures within a failure that no classifier or declaration confirms
-     * as having occurred before the request was sent.
+     * Keeps enclosing calls from retrying a failure.
+     *
+     * @deprecated A {@link Run} does this when it ends.
+     */
+    @Deprecated
+    public void markInDoubt(@Nullable Object self, Throwable failure) {
+        DoubtfulFailures.add(failure, recognizes(self, failure), CallMarks.begin(String.valueOf(site)));
+    }
+
+    // ---- doubts about a verdict of "not executed", which Repeats must resolve before it repeats a call
+
+    /**
+     * Returns the cause chains of the failures to connect that an executed request may have preceded. A client that
+     * follows redirects or retries by itself may have failed at its second connection. A declaration, a classifier or
+     * the type of the exception can rule that out.
      */
     List<List<Throwable>> unconfirmedConnections(@Nullable Object self, Throwable failure) {
         List<List<Throwable>> found = new ArrayList<>();
         List<Throwable> chain = Causes.of(failure);
-        if (connectsOnce || showsNotExecuted(self, failure)) {
+        if (connectsOnce || isRecognizedAsNotExecuted(self, failure)) {
             return found;
         }
         if (chain.stream().anyMatch(Causes::failsToConnect) && chain.stream().noneMatch(Causes::connectsOnce)) {
@@ -577,8 +607,8 @@ public final class Classification {
     }
 
     /**
-     * Returns whether the status of an outcome may belong to a redirected request, without the response showing the
-     * redirect.
+     * Returns whether the status of an outcome may come from the target of a redirect, with a client that does not show
+     * redirects. A status such as 429 then does not prove that the original request was not executed.
      */
     boolean mayHideRedirect(@Nullable Object outcome) {
         if (!readsHttp || connectsOnce || outcome == null) {
@@ -601,16 +631,6 @@ public final class Classification {
             reportBroken(broken);
             return true;
         }
-    }
-
-    /**
-     * Keeps enclosing calls from retrying a failure.
-     *
-     * @deprecated A {@link Run} does this when it ends.
-     */
-    @Deprecated
-    public void markInDoubt(@Nullable Object self, Throwable failure) {
-        DoubtfulFailures.add(failure, recognizes(self, failure), CallMarks.begin(String.valueOf(site)));
     }
 
     // ---- exception lists

@@ -35,9 +35,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Declared {
     // Terms:
-    // - A "call policy" acts on calls, like @Retry. A "state policy" is one of STATE_POLICIES.
+    // - A "call policy" acts on calls, like @Retry. A "state policy" is one of STATE_POLICIES. A "modifier" adds no
+    //   policy, but changes how policies act: @Configured and the QUALIFIERS.
     // - A "place" is a method or type from which the method may get an annotation.
     // - An attribute is "explicit" if it is written in the code or in a rule, even with its default value.
+    // - @Resilient stands for several policies, its "parts".
+    //
+    // An annotation on the method or its woven body always applies. Where else to look depends on the weaving:
+    //
+    //                               Reknit's call policy   any other policy      modifier
+    //   woven, guards != null       nowhere                the declaring class   all places
+    //   woven by an early release   the declaring class    the declaring class   all places
+    //   not woven, body == null     all places             all places            all places
 
     /** The package of Reknit's annotations. */
     static final String OURS = Key.class.getPackageName();
@@ -118,9 +127,11 @@ public final class Declared {
 
     /** Returns whether a call policy applies to the method, which may be abstract. */
     public boolean hasPolicies() {
+        // namesOn() searches from the declaring type, and so misses the policies of an interface that inherits the
+        // method.
+        boolean isInherited = owner != method.getDeclaringClass();
         return !PolicyFactories.namesOn(method).isEmpty()
-                || (owner != method.getDeclaringClass()
-                        && PolicyFactories.annotations().stream().anyMatch(each -> annotation(each) != null));
+                || (isInherited && PolicyFactories.annotations().stream().anyMatch(each -> annotation(each) != null));
     }
 
     /** Returns the names of the call policies that the weaver has recorded; empty if there is no record. */
@@ -128,7 +139,10 @@ public final class Declared {
         return guards == null ? List.of() : List.of(guards.value());
     }
 
-    /** Returns whether an alternate must take the locks of this method; see {@link Guards#lockFree}. */
+    /**
+     * Returns whether an alternate, a method that runs in place of this atomic one after a failure, must take this
+     * method's locks. The weaver records the alternates that use no mutable state.
+     */
     boolean needsLocks(Method alternate) {
         return guards == null || !List.of(guards.lockFree()).contains(alternate.getName());
     }
@@ -137,8 +151,8 @@ public final class Declared {
 
     /** Returns the annotation of a type that applies to the method; null if there is none. */
     public <A extends Annotation> @Nullable A annotation(Class<A> type) {
-        if (addsNoPolicy(type)) {
-            // An annotation that adds no policy is inherited from the class even by private and static methods.
+        if (isModifier(type)) {
+            // A modifier is inherited from the class even by private and static methods.
             A found = body != null && body.isAnnotationPresent(type) ? body.getAnnotation(type) : search(type);
             return found != null ? found : MetaAnnotations.by(owner, type);
         }
@@ -146,16 +160,18 @@ public final class Declared {
         if (own == null && body != null) {
             own = body.getAnnotation(type);
         }
-        // With a record of the weaver, the method or its body has every call policy that applies.
+        // Along with its record, the weaver has copied each inherited call policy to the body.
         boolean isRecorded = guards != null && isOurs(type) && !isStatePolicy(type);
         if (own != null || isRecorded) {
             return own;
         }
-        return isWoven() ? legacyClassAnnotation(type) : search(type);
+        return isWoven() ? ofDeclaringClass(type) : search(type);
     }
 
-    /** Returns the class's annotation, as releases without {@link Guards} applied it. */
-    private <A extends Annotation> @Nullable A legacyClassAnnotation(Class<A> type) {
+    /**
+     * Returns the annotation of the declaring class, for a woven method whose record does not cover that annotation.
+     */
+    private <A extends Annotation> @Nullable A ofDeclaringClass(Class<A> type) {
         return inheritsFromClass() && !reknitName(type).equals("Redundant")
                 ? method.getDeclaringClass().getAnnotation(type)
                 : null;
@@ -163,15 +179,19 @@ public final class Declared {
 
     /** Returns whether an annotation applies to this method alone, rather than to a whole class or interface. */
     public boolean isOfMethod(Class<? extends Annotation> type) {
-        if (addsNoPolicy(type)) {
+        if (isModifier(type)) {
             return findPlace(type) instanceof Method;
         }
+        // The weaver records the policies that come from a type. Without a record, only the method is examined.
         return guards == null
                 ? MetaAnnotations.by(method, type) != null
                 : !Arrays.asList(guards.ofClass()).contains(type.getSimpleName());
     }
 
-    /** See {@link Guarded#mentions}. */
+    /**
+     * Returns whether any place has one of Reknit's annotations, given by its simple name. If not, the annotation
+     * cannot apply, and the caller need not load its class.
+     */
     boolean mentions(String simpleName) {
         Set<String> names = mentioned;
         if (names == null) {
@@ -192,7 +212,8 @@ public final class Declared {
         for (AnnotatedElement each : places) {
             names.addAll(MetaAnnotations.mentionedBy(each));
         }
-        // Only the weaver's record shows @Resilient for a lambda, or behind a carrier that is absent at run time.
+        // Only the weaver's record shows @Resilient for a lambda, or behind a carrier that is absent at run time. The
+        // record has an entry such as "Retry.@Resilient" for each part.
         if (guards != null) {
             for (String each : guards.explicit()) {
                 if (each.endsWith(ResilientParts.MARKER)) {
@@ -203,17 +224,20 @@ public final class Declared {
         return names;
     }
 
-    /** Returns the attributes of a policy's annotation that are written in the code or in a rule. */
+    // ---- explicit attributes
+
+    /**
+     * Returns the names of the explicit attributes of a policy that applies to the method. For a part of
+     * {@code @Resilient}, the set also contains {@link ResilientParts#MARKER}, which is no attribute.
+     */
     public Set<String> explicit(Class<? extends Annotation> type) {
         Annotation annotation = annotation(type);
         if (annotation == null) {
             return Set.of();
         }
+        // An attribute that is written with its default value shows only in the weaver's record or in the class file.
         Set<String> names = new HashSet<>();
-        // The weaver records attributes as "Policy.attribute". UNKNOWN means that the annotations must be examined.
-        List<String> recorded = guards == null || !woven().contains(type.getSimpleName())
-                ? List.of(Guards.UNKNOWN)
-                : List.of(guards.explicit());
+        List<String> recorded = recordedAttributes(type);
         if (recorded.contains(Guards.UNKNOWN)) {
             names.addAll(explicit(body, type));
             names.addAll(explicit(findPlace(type), type));
@@ -222,16 +246,27 @@ public final class Declared {
         recorded.stream()
                 .filter(each -> each.startsWith(prefix))
                 .forEach(each -> names.add(each.substring(prefix.length())));
-        // Values that differ from their defaults count too, except in a part of @Resilient, which has preset values.
-        if (!names.contains(ResilientParts.MARKER)) {
+        // Any other value must have been written, except in a part, where it may be a preset value of @Resilient.
+        boolean isPart = names.contains(ResilientParts.MARKER);
+        if (!isPart) {
             names.addAll(SyntheticAnnotation.explicit(annotation));
         }
         return names;
     }
 
     /**
-     * Returns the explicitly written attributes of an annotation that is on a class, method or field, either directly
-     * or as a meta-annotation.
+     * Returns the explicit attributes that the weaver has recorded for all policies, such as {@code Retry.maxRetries};
+     * only {@link Guards#UNKNOWN} if it has not recorded those of the given policy.
+     */
+    private List<String> recordedAttributes(Class<? extends Annotation> policy) {
+        return guards == null || !woven().contains(policy.getSimpleName())
+                ? List.of(Guards.UNKNOWN)
+                : List.of(guards.explicit());
+    }
+
+    /**
+     * Like {@link #explicit(Class)}, for an annotation that is on a given class, method or field, either directly or as
+     * a meta-annotation. Searches no other place, and does not use the record of the weaver.
      */
     public static Set<String> explicit(@Nullable AnnotatedElement element, Class<? extends Annotation> type) {
         Annotation annotation = element == null ? null : MetaAnnotations.by(element, type);
@@ -241,6 +276,7 @@ public final class Declared {
         if (MetaAnnotations.isPart(element, type)) {
             return ResilientPolicies.explicit(explicit(element, Resilient.class), type);
         }
+        // Take the values that differ from their defaults, and then the attributes that the class file lists.
         Set<String> names = SyntheticAnnotation.explicit(annotation);
         names.addAll(WrittenAttributes.of(Objects.requireNonNull(MetaAnnotations.bearer(element, type)), type));
         return names;
@@ -337,7 +373,7 @@ public final class Declared {
 
     // ---- kinds of annotations
 
-    private static boolean addsNoPolicy(Class<?> type) {
+    private static boolean isModifier(Class<?> type) {
         return reknitName(type).equals("Configured") || QUALIFIERS.contains(reknitName(type));
     }
 

@@ -187,7 +187,7 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
     private synchronized void count() {
         if (!claimed && !counted) {
             counted = true;
-            environment.strayAttempts().incrementAndGet();
+            environment.ownThreadAttempts().incrementAndGet();
             Simulation simulation = environment.clock().simulation().orElse(null);
             simulated = simulation == null ? null : simulation.onWorker(this::runClaimed, this);
         }
@@ -196,7 +196,7 @@ public final class DetachedAttempt extends CompletableFuture<@Nullable Object> i
     private synchronized void uncount() {
         if (counted) {
             counted = false;
-            environment.strayAttempts().decrementAndGet();
+            environment.ownThreadAttempts().decrementAndGet();
         }
     }
 }

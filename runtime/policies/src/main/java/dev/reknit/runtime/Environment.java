@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
  * parallel. Thread-safe.
  */
 public final class Environment {
+    // This class is the root from which the runtime reaches all of its state. Its sections are independent of each
+    // other, and most of them only hold a collaborator.
+    //
     // Terms:
     // - A "plan" is the list of policies of one method, built from its annotations and the configuration.
     // - A "part" is a runtime component of which each environment has one instance, such as the registry of stores.
@@ -74,18 +77,18 @@ public final class Environment {
     /** The number of open bindings of this environment, in all threads. */
     private final AtomicInteger bindings = new AtomicInteger();
     /** The number of attempts that are running or queued on the runtime's threads. */
-    private final AtomicInteger strayAttempts = new AtomicInteger();
+    private final AtomicInteger ownThreadAttempts = new AtomicInteger();
 
     private final States states;
-    /** The components that {@link #switchParts} leaves in place, by type. */
+    /** The parts that stay when a test {@linkplain #switchParts switches} the others, by type. */
     private final Map<Class<?>, Object> sharedParts = new ConcurrentHashMap<>();
 
-    /** The runtime components by type; see {@link #part}. */
+    /** The other parts, by type. {@link #switchParts} replaces the whole map. */
     private volatile Map<Class<?>, Object> parts = new ConcurrentHashMap<>();
 
     private final LazyConfiguration configuration = new LazyConfiguration(this);
     private final Callbacks callbacks = new Callbacks();
-    private final Metrics metrics = new Metrics(callbacks, callbacks);
+    private final Metrics metrics = new Metrics(/* switched= */ callbacks, /* broken= */ callbacks);
 
     /**
      * The cached {@code Way}s (resolved policy chains) of each gate in this environment. Those of the system
@@ -158,27 +161,30 @@ public final class Environment {
         SystemTime.INSTANCE.onFailure(SYSTEM.callbacks);
     }
 
-    /** Receives the callbacks of the metrics and of the thread pool. One class is faster to load than four lambdas. */
+    /**
+     * Receives two callbacks of the metrics, and two of the system scheduler. Each has its own interface. They share a
+     * class because one class loads faster than four lambdas.
+     */
     private final class Callbacks implements Runnable, BiConsumer<Object, Throwable>, IntConsumer, Consumer<Throwable> {
-        /** Called when the counting of successes is switched on or off. */
+        /** Called by the metrics when the counting of successes is switched on or off. */
         @Override
         public void run() {
             updateFastPaths();
         }
 
-        /** Called when a meter listener throws. */
+        /** Called by the metrics when a meter listener throws. */
         @Override
         public void accept(Object meterListener, Throwable failure) {
-            broken(meterListener, failure);
+            reportBrokenListener(meterListener, failure);
         }
 
-        /** Called when the thread pool is exhausted. */
+        /** Called by the scheduler when its thread pool is exhausted. */
         @Override
         public void accept(int busyThreads) {
             publish(new Event.ThreadsExhausted(busyThreads));
         }
 
-        /** Called when a background task throws. */
+        /** Called by the scheduler when a background task throws. */
         @Override
         public void accept(Throwable ofBackgroundTask) {
             current().publish(RuntimeCode.BACKGROUND_TASK_FAILED.with(ofBackgroundTask), ofBackgroundTask);
@@ -227,10 +233,10 @@ public final class Environment {
         OF_THREAD.set(this);
         bindings.incrementAndGet();
         ALL_BINDINGS.incrementAndGet();
-        FastPaths.close();
+        FastPaths.bindingOpened();
         return () -> {
             OF_THREAD.set(before);
-            FastPaths.reopen();
+            FastPaths.bindingClosed();
             ALL_BINDINGS.decrementAndGet();
             bindings.decrementAndGet();
         };
@@ -290,12 +296,12 @@ public final class Environment {
      * @hidden Internal; not part of the API.
      */
     public int attemptsOnOwnThreads() {
-        return strayAttempts.get();
+        return ownThreadAttempts.get();
     }
 
     /** Returns the counter behind {@link #attemptsOnOwnThreads}, which {@link DetachedAttempt} updates. */
-    AtomicInteger strayAttempts() {
-        return strayAttempts;
+    AtomicInteger ownThreadAttempts() {
+        return ownThreadAttempts;
     }
 
     /** Returns {@link Watch#nearestNanos}, without creating the watch. */
@@ -315,7 +321,7 @@ public final class Environment {
         return random == null ? ThreadLocalRandom.current() : random;
     }
 
-    // ---- state and parts
+    // ---- the state of policies, pools and stores
 
     /**
      * Returns a snapshot of all policies, pools and stores. It does not slow down calls, but reads the instance source
@@ -335,44 +341,25 @@ public final class Environment {
     }
 
     /**
-     * Returns this environment's instance of a runtime component, such as the registry of stores.
+     * Notifies monitoring that there is new state to show, for state without a plan, such as a store.
      *
-     * @param make creates it on first use; must not request another part
+     * @param owner the application class that it belongs to
      * @hidden Internal; not part of the API.
      */
-    public <T> T part(Class<T> type, Function<Environment, T> make) {
-        Environment home = ownerOfParts();
-        Object known = home.parts.get(type);
-        return type.cast(known != null ? known : home.parts.computeIfAbsent(type, each -> make.apply(home)));
-    }
-
-    /**
-     * Like {@link #part}, for a component that {@link #switchParts} leaves in place.
-     *
-     * @hidden Internal; not part of the API.
-     */
-    public <T> T sharedPart(Class<T> type, Function<Environment, T> make) {
-        Environment home = ownerOfParts();
-        return type.cast(home.sharedParts.computeIfAbsent(type, each -> make.apply(home)));
-    }
-
-    /**
-     * Switches to another set of stores, durable objects, locks, breakers, limits and budgets, such as that of a cached
-     * test context. The previous ones stay open.
-     *
-     * @param next a concurrent map that is empty, or was returned by this method
-     * @return the previous set
-     * @hidden Internal; not part of the API.
-     */
-    public Map<Class<?>, Object> switchParts(Map<Class<?>, Object> next) {
-        Map<Class<?>, Object> previous = parts;
-        parts = next;
-        if (previous != next) {
-            Object policies = next.computeIfAbsent(States.Table.class, any -> new States.Table(false));
-            previous.put(States.Table.class, states.switchTo((States.Table) policies));
-            replan();
+    public void shown(Class<?> owner) {
+        statesChanged();
+        if (this == SYSTEM) {
+            Observers.planned(owner);
         }
-        return previous;
+    }
+
+    /**
+     * Runs a task whenever state without a plan is {@linkplain #shown announced}, or any state is discarded.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public void onStates(Runnable task) {
+        stateListeners.add(task);
     }
 
     /**
@@ -401,7 +388,34 @@ public final class Environment {
         stateListeners.forEach(Runnable::run);
     }
 
-    /** Returns the environment that holds the parts: the system environment for a stand-in, and otherwise this one. */
+    // ---- parts
+
+    /**
+     * Returns this environment's instance of a runtime component, such as the registry of stores.
+     *
+     * @param make creates it on first use; must not request another part
+     * @hidden Internal; not part of the API.
+     */
+    public <T> T part(Class<T> type, Function<Environment, T> make) {
+        Environment home = ownerOfParts();
+        Object known = home.parts.get(type);
+        return type.cast(known != null ? known : home.parts.computeIfAbsent(type, each -> make.apply(home)));
+    }
+
+    /**
+     * Like {@link #part}, for a component that {@link #switchParts} leaves in place.
+     *
+     * @hidden Internal; not part of the API.
+     */
+    public <T> T sharedPart(Class<T> type, Function<Environment, T> make) {
+        Environment home = ownerOfParts();
+        return type.cast(home.sharedParts.computeIfAbsent(type, each -> make.apply(home)));
+    }
+
+    /**
+     * Returns the environment that holds the parts. A stand-in uses those of the system environment, which has the
+     * stores and locks open.
+     */
     private Environment ownerOfParts() {
         return STAND_IN.get() == this ? SYSTEM : this;
     }
@@ -416,12 +430,35 @@ public final class Environment {
     }
 
     /**
-     * Returns a {@linkplain #part part} if it exists, and otherwise null.
+     * Returns a {@linkplain #part part} that this environment holds itself, and otherwise null. Unlike {@code part}, a
+     * stand-in does not consult the system environment here.
      *
      * @hidden Internal; not part of the API.
      */
     public <T> @Nullable T existingPart(Class<T> type) {
         return type.cast(parts.get(type));
+    }
+
+    /**
+     * Switches this environment to another set of stores, durable objects, locks, breakers, limits and budgets, such as
+     * that of a cached test context. The previous ones stay open.
+     *
+     * @param next a concurrent map that is empty, or was returned by this method
+     * @return the previous set
+     * @hidden Internal; not part of the API.
+     */
+    public Map<Class<?>, Object> switchParts(Map<Class<?>, Object> next) {
+        Map<Class<?>, Object> previous = parts;
+        parts = next;
+        if (previous != next) {
+            // Breakers, limits and budgets are not parts, but a table in States. While a set is not in use, its table
+            // is stored in its map, so that the caller has only one object to keep.
+            States.Table nextStates = (States.Table)
+                    next.computeIfAbsent(States.Table.class, any -> new States.Table(/* outlivesClasses= */ false));
+            previous.put(States.Table.class, states.switchTo(nextStates));
+            replan();
+        }
+        return previous;
     }
 
     // ---- metrics and tracing
@@ -433,7 +470,7 @@ public final class Environment {
 
     private void updateFastPaths() {
         if (this == SYSTEM) {
-            FastPaths.count(metrics.countsSuccesses() || followed);
+            FastPaths.setCounting(metrics.countsSuccesses() || followed);
         }
     }
 
@@ -465,11 +502,6 @@ public final class Environment {
         return tracing;
     }
 
-    /** Reports that a listener has thrown an exception. */
-    void broken(Object listener, Throwable failure) {
-        (brokenListeners != null ? brokenListeners : BrokenListeners.REPORT).accept(listener, failure);
-    }
-
     // ---- plans and configuration
 
     /**
@@ -482,41 +514,19 @@ public final class Environment {
     }
 
     /** Announces that a plan has taken effect. */
-    void planned(MethodStatus method, Plan plan) {
+    void announcePlan(MethodStatus method, Plan plan) {
         method.guardedBy(plan);
         metrics.show(method.meters());
         for (PlanListener each : planListeners) {
             try {
                 each.planned(method);
             } catch (Throwable failure) {
-                broken(each, failure);
+                reportBrokenListener(each, failure);
             }
         }
         if (this == SYSTEM) {
             Observers.planned(method.site().owner());
         }
-    }
-
-    /**
-     * Announces new state that can be monitored and has no plan, such as a store.
-     *
-     * @param owner the application class that it belongs to
-     * @hidden Internal; not part of the API.
-     */
-    public void shown(Class<?> owner) {
-        statesChanged();
-        if (this == SYSTEM) {
-            Observers.planned(owner);
-        }
-    }
-
-    /**
-     * Runs a task whenever state without a plan is {@linkplain #shown announced}, or any state is discarded.
-     *
-     * @hidden Internal; not part of the API.
-     */
-    public void onStates(Runnable task) {
-        stateListeners.add(task);
     }
 
     WayCache ways(Gate gate) {
@@ -546,22 +556,17 @@ public final class Environment {
         replan(method -> true);
     }
 
-    /** Notes that a method keeps its plans although a change concerns it. */
-    void keepPlans(Site site) {
-        states.all(ReplanAware.class)
-                .forEach(each -> each.state()
-                        .keeping(context -> context instanceof PlanContext plan
-                                && plan.method().site().equals(site)));
-    }
-
-    /** Rebuilds the plans of the selected targets, and notifies the state that plans share before and afterwards. */
+    /**
+     * Rebuilds the plans of the selected targets, one method at a time. State that several plans share is notified
+     * before and afterwards. Such state knows each of its plans by the {@link PlanContext}, which it holds as an {@code
+     * Object}, so it receives a predicate that selects the contexts.
+     */
     void replan(Predicate<Target> concerned) {
         GuardedField.configurationChanged();
         List<States.Entry<ReplanAware>> shared = states.all(ReplanAware.class);
-        // Shared state knows each plan that uses it by its PlanContext.
-        Predicate<Object> replaced = each ->
-                each instanceof PlanContext plan && concerned.test(plan.method().configuredAs(plan.bean()));
-        shared.forEach(each -> each.state().replanning(replaced));
+        Predicate<Object> isReplaced = context -> context instanceof PlanContext plan
+                && concerned.test(plan.method().configuredAs(plan.bean()));
+        shared.forEach(each -> each.state().replanning(isReplaced));
         try {
             if (this == SYSTEM) {
                 // The gates hold the ways of the system environment themselves.
@@ -572,6 +577,13 @@ public final class Environment {
         } finally {
             shared.forEach(each -> each.state().replanned());
         }
+    }
+
+    /** Notifies the shared state, during {@link #replan}, that a method keeps its plans after an invalid change. */
+    void keepPlans(Site site) {
+        Predicate<Object> isKept = context ->
+                context instanceof PlanContext plan && plan.method().site().equals(site);
+        states.all(ReplanAware.class).forEach(each -> each.state().keeping(isKept));
     }
 
     // ---- injected faults and instances
@@ -670,6 +682,11 @@ public final class Environment {
                     .count();
         }
         events.deliver(events.listeners(), event, failure, run);
+    }
+
+    /** Reports that a listener has thrown an exception. */
+    void reportBrokenListener(Object listener, Throwable failure) {
+        (brokenListeners != null ? brokenListeners : BrokenListeners.REPORT).accept(listener, failure);
     }
 
     EventDelivery events() {

@@ -145,7 +145,7 @@ final class EventDelivery {
         try {
             return listener.wants(type);
         } catch (Throwable failure) {
-            environment.broken(listener, failure);
+            environment.reportBrokenListener(listener, failure);
             return false;
         }
     }
@@ -191,7 +191,7 @@ final class EventDelivery {
                     each.on(event);
                 }
             } catch (Throwable broken) {
-                environment.broken(each, broken);
+                environment.reportBrokenListener(each, broken);
             } finally {
                 ListenerFrame.setCurrent(current);
             }

@@ -11,13 +11,16 @@ import java.util.WeakHashMap;
 /**
  * Controls when gates may skip looking up the environment and the receiver's {@code Way}, its resolved policy chain. A
  * gate caches the result in plain fields, and this class clears those fields whenever the result may be stale. While
- * any thread is bound to an environment, no gate caches anything.
+ * any thread is bound to an environment, no gate caches anything. Nor does it while {@link SystemTime} is paused after
+ * a shutdown, because the lookup of the next call must end the pause.
+ *
+ * <p>A gate is <i>quiet</i> if its calls need no way at all unless they fail.
  */
 final class FastPaths {
     private static final Set<Gate> GATES = Collections.newSetFromMap(new WeakHashMap<>());
 
-    /** The number of calls of {@link #close} that have not been undone. */
-    private static int closed;
+    /** The number of open bindings of environments, in all threads. */
+    private static int bindings;
 
     /** Whether successful calls are counted. If so, no gate may take the quiet fast path, which skips the counting. */
     private static boolean counting;
@@ -30,45 +33,48 @@ final class FastPaths {
     }
 
     /** Enables the quiet fast path of a gate without settings, unless an environment is bound or calls are counted. */
-    static synchronized void open(Gate gate) {
-        if (closed == 0 && !counting && !SystemTime.isPaused()) {
-            gate.open();
+    static synchronized void makeQuiet(Gate gate) {
+        if (bindings == 0 && !counting && !SystemTime.isPaused()) {
+            gate.makeQuietIfUnconfigured();
         }
     }
 
-    /** Lets a gate cache a way of the system environment, unless an environment is bound or the way is outdated. */
-    static synchronized void keep(Gate gate, WayCache of, Way way) {
-        if (closed == 0 && way.isAsWanted() && !SystemTime.isPaused()) {
-            gate.keep(of, way);
+    /**
+     * Lets a gate cache a way of the system environment, unless an environment is bound, or the way no longer counts,
+     * publishes and marks calls as the environment requires.
+     */
+    static synchronized void cacheWay(Gate gate, WayCache source, Way way) {
+        if (bindings == 0 && way.isAsWanted() && !SystemTime.isPaused()) {
+            gate.cacheWay(source, way);
         }
     }
 
     /** Disables the fast paths, because a thread has bound an environment. */
-    static synchronized void close() {
-        if (closed++ == 0) {
-            GATES.forEach(Gate::forget);
+    static synchronized void bindingOpened() {
+        if (bindings++ == 0) {
+            GATES.forEach(Gate::clearCache);
         }
     }
 
-    /** Undoes {@link #close}. Each gate caches its way again at its next call. */
-    static synchronized void reopen() {
-        closed--;
+    /** Undoes {@link #bindingOpened}. Each gate caches its way again at its next call. */
+    static synchronized void bindingClosed() {
+        bindings--;
     }
 
     /** Clears the cache of one gate. */
-    static synchronized void forget(Gate gate) {
-        gate.forget();
+    static synchronized void clearCache(Gate gate) {
+        gate.clearCache();
     }
 
     /** Clears the caches of all gates. */
-    static synchronized void forgetAll() {
-        GATES.forEach(Gate::forget);
+    static synchronized void clearAllCaches() {
+        GATES.forEach(Gate::clearCache);
     }
 
     /** Switches the counting of calls in the system environment on or off. */
-    static synchronized void count(boolean on) {
+    static synchronized void setCounting(boolean on) {
         counting = on;
-        GATES.forEach(Gate::forget);
+        GATES.forEach(Gate::clearCache);
     }
 
     /**
@@ -78,7 +84,7 @@ final class FastPaths {
     static synchronized void useMarks() {
         if (!AttemptMark.isUsed()) {
             AttemptMark.use();
-            GATES.forEach(Gate::forget);
+            GATES.forEach(Gate::clearCache);
         }
     }
 

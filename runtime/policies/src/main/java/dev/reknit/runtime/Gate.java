@@ -68,26 +68,32 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Gate {
     // Woven code calls these methods, in this order:
-    // - To start: begin(self), enter() or detour() if the method has no slots; otherwise ownWay() or way().
+    // - To start: ownWay() or way() if the method has slots. Otherwise one of three, by how the class was woven:
+    //   begin() in a wrapper, enter() in the wrapper of an earlier weaver, detour() in a class woven after loading.
     // - After an attempt of a blocking method: failed() or returned().
     // - After the first attempt of an asynchronous method: staged() or stageFailed().
+    // - After a call whose declared result type may hide unfinished work: look().
     //
-    // A "way" is the resolved policy chain for one receiver class. A gate is "quiet" while a successful call needs no
-    // way. The fields quiet, ownWay and way cache the result of lookUpWay(). Only FastPaths changes them, under its
-    // lock, through open(), keep() and forget(). A "bypass" lets a container's proxy apply the policies instead of
-    // the woven method.
+    // A "way" is the resolved policy chain for one receiver class. The field ways holds all ways of the system
+    // environment, and lookUpWay() finds one. Three plain fields are shortcuts past that lookup: quiet (a successful
+    // call needs no way), ownWay and way. A shortcut must not be set while another thread invalidates it. So the gate
+    // asks FastPaths, which takes its global lock and calls back one of the methods in the section "shortcuts".
+    //
+    // A "bypass" lets a container's proxy apply the policies instead of the woven method.
+
+    /** The sampling weight of a call that is timed without sampling, and so stands only for itself. */
+    private static final int UNSAMPLED = 1;
 
     private final GuardTarget target;
     /** The number of admissions that the woven code calls on the fast path. */
     private final int slots;
 
-    /** Whether the weaver found that no policy needs to see a first attempt that succeeds. */
+    /** Whether the weaver found that no annotation needs to see a first attempt that succeeds; settings still may. */
     private final boolean declaredQuiet;
 
     /**
-     * Whether a call may skip looking up its {@code Way}, the resolved policy chain. Not volatile, because that would
-     * keep the JIT compiler from merging the calls of nested gates (0.7 ns each). A thread that sees a change late uses
-     * the previous way.
+     * Whether a call may skip looking up its way. Not volatile, because that would keep the JIT compiler from merging
+     * the calls of nested gates (0.7 ns each). A thread that sees a change late uses the previous way.
      */
     private boolean quiet;
 
@@ -97,7 +103,7 @@ public final class Gate {
      */
     private @Nullable Way ownWay;
 
-    /** The way of the first receiver class. Not volatile, for the same reason as {@code quiet}. */
+    /** The way of the first receiver class seen. Not volatile, for the same reason as {@code quiet}. */
     private Way way = Way.UNKNOWN;
 
     /** Checks that enough stack is left for the work of the runtime. */
@@ -158,20 +164,27 @@ public final class Gate {
 
     // ---- the start of a call
 
-    /** Begins a call of a method without slots. */
+    /**
+     * Begins a call in the wrapper of an earlier weaver, for a method without slots. That wrapper cannot report a
+     * success, so the call takes the detour whenever its first attempt must be seen.
+     */
     public void enter(@Nullable Object self) {
-        if (!quiet && !isUnconfigured() && mustSeeFirstAttempt(lookUpWay(self))) {
+        if (!quiet && !tryQuietPath() && mustSeeFirstAttempt(lookUpWay(self))) {
             throw Detour.TAKEN;
         }
     }
 
-    /** Returns whether a way needs a run from the start, counts successes, or tracks first attempts. */
+    /**
+     * Returns whether a way needs a run from the start, counts successes, or tracks non-idempotent calls in first
+     * attempts.
+     */
     private static boolean mustSeeFirstAttempt(Way found) {
         return found.detours() || found.counts() || found.firstAttempts() != null;
     }
 
     /**
-     * Begins a call of a method without slots.
+     * Begins a call of a method without slots. Unlike {@link #enter}, it keeps the call on the fast path if its success
+     * only has to be reported.
      *
      * @return the way to notify when the call has {@linkplain Way#succeeded succeeded}; null if that is not needed
      */
@@ -182,7 +195,7 @@ public final class Gate {
     private @Nullable Way beginWithWay(@Nullable Object self) {
         Way known = way;
         if (known.type != (self == null ? null : self.getClass())) {
-            if (isUnconfigured()) {
+            if (tryQuietPath()) {
                 return null;
             }
             known = lookUpWay(self);
@@ -191,6 +204,7 @@ public final class Gate {
             throw Detour.TAKEN;
         }
         FirstAttempts firstAttempts = known.firstAttempts();
+        // The call may not be idempotent, and a run must first check it against the enclosing calls.
         if (firstAttempts != null && !firstAttempts.enter()) {
             throw Detour.TAKEN;
         }
@@ -198,20 +212,21 @@ public final class Gate {
     }
 
     /**
-     * Returns whether no policy needs to see a successful call, and no setting could change that. If so, later calls
-     * skip the lookup of their way, and no plan is built before the first failure.
+     * Returns whether this call needs no way unless it fails, because nothing is configured. If so, also asks for this
+     * gate to become quiet, so that no plan is built before the first failure.
      */
-    private boolean isUnconfigured() {
-        stack.requireOnce();
-        SystemTime.resume();
-        boolean unconfigured = Environment.current() == Environment.system() && staysQuiet();
+    private boolean tryQuietPath() {
+        stack.requireOnce(); // The first call may have to read the configuration.
+        SystemTime.resume(); // A shutdown may have paused the background work, and the runtime is now in use again.
+        boolean unconfigured = Environment.current() == Environment.system() && isUnconfigured();
         if (unconfigured) {
-            FastPaths.open(this);
+            FastPaths.makeQuiet(this);
         }
         return unconfigured;
     }
 
-    private boolean staysQuiet() {
+    /** Returns whether no annotation, setting, meter or listener needs to see a success, and no plan exists yet. */
+    private boolean isUnconfigured() {
         ClassLoader loader = target.site().owner().getClassLoader();
         return declaredQuiet
                 && ways == null
@@ -240,31 +255,34 @@ public final class Gate {
 
     /** Finds the way for a receiver in the current environment, and caches it in this gate if possible. */
     private Way lookUpWay(@Nullable Object self) {
-        SystemTime.resume();
+        SystemTime.resume(); // As in tryQuietPath().
         Bypass bypassing = bypassOf(self);
         if (bypassing != null) {
             return bypassing.way();
         }
         Environment environment = Environment.current();
         WayCache cache = ways(environment);
+        // asWanted() selects the variant that counts, publishes or marks calls as the environment now requires.
         Way found = cache.of(self == null ? null : self.getClass()).asWanted();
         if (environment == Environment.system()
                 && bypass == null
                 && !WayCache.isFailed(found)
                 && isWorthCaching(found)) {
-            FastPaths.keep(this, cache, found);
+            FastPaths.cacheWay(this, cache, found);
         }
         return found;
     }
 
-    /** Returns whether caching a way would speed up calls. Checked first, because caching takes a global lock. */
+    /**
+     * Returns whether a way would set one of the three shortcuts. Checked first, because caching takes a global lock.
+     */
     private boolean isWorthCaching(Way found) {
         return way == Way.UNKNOWN
                 || (ownWay == null && found.type == target.site().owner())
                 || (slots == 0 && !quiet && !mustSeeFirstAttempt(found));
     }
 
-    // ---- the caches of ways
+    // ---- the ways of each environment, and the bypass
 
     WayCache ways(Environment environment) {
         if (environment != Environment.system()) {
@@ -293,7 +311,7 @@ public final class Gate {
         if (known == null) {
             known = new Bypass(target.find());
             bypass = known;
-            FastPaths.forget(this);
+            FastPaths.clearCache(this);
         }
         return known;
     }
@@ -315,17 +333,18 @@ public final class Gate {
         if (known != null) {
             ways = known.renewed(concerned);
         }
-        FastPaths.forget(this);
+        FastPaths.clearCache(this);
     }
 
-    /** Enables the quiet fast path if it still applies; called by {@link FastPaths}. */
-    void open() {
+    // ---- shortcuts; only FastPaths calls these methods, under its lock
+
+    void makeQuietIfUnconfigured() {
         // Checked again, because a setting may have appeared before the lock of FastPaths was taken.
-        quiet = staysQuiet();
+        quiet = isUnconfigured();
     }
 
-    /** Caches a way, so that calls skip its lookup; called by {@link FastPaths}. */
-    void keep(WayCache source, Way found) {
+    /** Sets each shortcut that a way is suitable for. */
+    void cacheWay(WayCache source, Way found) {
         if (source != ways || bypass != null) {
             // The ways were rebuilt during the lookup.
             return;
@@ -341,8 +360,7 @@ public final class Gate {
         }
     }
 
-    /** Clears the cached ways; called by {@link FastPaths}. */
-    void forget() {
+    void clearCache() {
         quiet = false;
         ownWay = null;
         way = Way.UNKNOWN;
@@ -356,13 +374,14 @@ public final class Gate {
     }
 
     /**
-     * Begins a call of a method without slots that cannot throw a {@link Detour}.
+     * Begins a call in a class that was woven after loading. Such a method has no slots and does not catch a {@link
+     * Detour}, so this method starts the run itself.
      *
      * @return the run, which is over or needs its first attempt; null if the call stays on the fast path
      * @throws Throwable the final failure of the call
      */
     public @Nullable Run detour(@Nullable Object self, @Nullable Object[] arguments) throws Throwable {
-        if (isUnconfigured()) {
+        if (tryQuietPath()) {
             return null;
         }
         Way found = lookUpWay(self);
@@ -431,7 +450,9 @@ public final class Gate {
             @Nullable Object self,
             @Nullable Object[] arguments) {
         Way found = taken == null ? lookUpWay(self) : taken;
-        if ((stage == null && tickets == null) || found.plan().isEmpty()) {
+        // A null stage counts as a success, and without tickets no admission is waiting for the outcome.
+        boolean isFinished = stage == null && tickets == null;
+        if (isFinished || found.plan().isEmpty()) {
             return stage;
         }
         return new StageDriver(new Run(found, self, arguments, tickets, /* body= */ null, /* timedFor= */ 0))
@@ -477,24 +498,30 @@ public final class Gate {
             if (found.deferred() != null) {
                 return DeferredCall.answered(found, self, arguments, body);
             }
-            int timedFor = 0; // see Run.timedFor()
+            // The weight of the call's durations in the histograms; 0 if the call is not timed. The fast path samples
+            // calls by throwing a Detour with a weight. A way that always detours has no sampling, so all calls count.
+            int timedFor = 0;
             if (found.detours()) {
-                timedFor = 1;
+                timedFor = UNSAMPLED;
             } else if (failure instanceof Detour detour) {
                 timedFor = detour.timedFor;
             }
             boolean unguarded = found.plan().isEmpty() && !(failure instanceof Detour);
             return unguarded ? null : new Run(found, self, arguments, tickets, body, timedFor);
         } catch (IllegalStateException incomplete) {
+            // The set-up has thrown an IncompleteRuntimeException, which is an IllegalStateException. The call must
+            // fail with it, and the application's failure is attached.
             if (!(failure instanceof Detour || failure instanceof IncompleteRuntimeException)) {
                 incomplete.addSuppressed(failure);
             }
             throw incomplete;
         } catch (VirtualMachineError outOfSpace) {
+            // No run can be created, so release the admissions here, and let the caller rethrow the failure.
             if (taken != null && tickets != null) {
                 taken.leave(tickets, self, arguments);
             }
-            // Testing for StackOverflowError first avoids loading the Detour class while the stack is exhausted.
+            // A Detour must not reach the application, so the error replaces it. Testing for StackOverflowError first
+            // avoids loading the Detour class while the stack is exhausted.
             if (!(failure instanceof StackOverflowError) && failure instanceof Detour) {
                 throw outOfSpace;
             }
@@ -532,7 +559,7 @@ public final class Gate {
 
     private void checkResult(@Nullable Object self, Object result, LaterWork check) {
         laterWork = check;
-        String fix = check.fix(result, target instanceof GuardedLambda);
+        String fix = check.fix(result, /* ofGuard= */ target instanceof GuardedLambda);
         if (fix.isEmpty()) {
             return; // The result has no unfinished work to report.
         }

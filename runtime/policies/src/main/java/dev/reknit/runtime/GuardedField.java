@@ -21,8 +21,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves the annotations of a {@link Redundant} field under one state of the configuration, and <i>links</i> the
- * methods of its interface: creates a {@link PooledMethod} for each. Linked by one thread, and thread-safe afterwards.
+ * The annotations of a {@link Redundant} field, a <i>pool</i>, under one state of the configuration. The pool calls
+ * {@link #settings} first, because that selects the named configuration for all other methods. It then <i>links</i>
+ * each {@link #method} of the field's interface. Linked by one thread, and thread-safe afterwards.
+ *
+ * <p>Two kinds of configuration key apply. Those of the field, such as {@code com.acme.Shop/gateway/Probe/interval},
+ * have the field in the place of a method. Those of the interface, such as {@code
+ * com.acme.Gateway/charge/Idempotent/value}, apply to all pools of that type, and take precedence.
  *
  * @hidden Internal; not part of the API.
  */
@@ -41,7 +46,10 @@ public final class GuardedField {
     private final Site site;
     private final Environment environment;
     private final boolean configured;
-    private final Overrides overrides;
+
+    /** The settings for the keys of the field. */
+    private final Overrides fieldKeys;
+
     private final LaterWork laterWork = new LaterWork();
 
     /**
@@ -55,7 +63,9 @@ public final class GuardedField {
         this.site = new Site(lookup.lookupClass(), field.getName());
         this.environment = environment;
         this.configured = configured;
-        this.overrides = overrides(Target.ofField(site.owner(), site.member()), GuardedLambda.METHOD);
+        // Overrides requires a method, but reads it only to locate an annotation. This class always passes the
+        // location, so a placeholder will do.
+        this.fieldKeys = overrides(Target.ofField(site.owner(), site.member()), GuardedLambda.METHOD);
     }
 
     /** Returns a number that changes whenever fields must be linked again. */
@@ -73,23 +83,24 @@ public final class GuardedField {
                 : Overrides.none(method, site.owner());
     }
 
-    /** Returns the annotation as configured. Call it before {@link #method}. */
+    /** Selects the field's named configuration, and returns its annotation as configured. */
     public Redundant settings(Redundant written) {
         Configured onField = MetaAnnotations.by(field, Configured.class);
         Configured named = onField != null ? onField : MetaAnnotations.by(site.owner(), Configured.class);
-        overrides
-                .select(named == null ? "" : named.value(), onField != null)
+        fieldKeys
+                .select(named == null ? "" : named.value(), /* onMethod= */ onField != null)
                 .ifPresent(problem -> environment
                         .configuration()
-                        .withoutEffect(site, overrides, new UnreachedDurations.Found("Configured", "value", problem)));
+                        .withoutEffect(site, fieldKeys, new UnreachedDurations.Found("Configured", "value", problem)));
+        // The annotation is on the field itself, so the keys of the field's class do not apply.
         Redundant settings =
-                overrides.apply(written, /* onMethod= */ true, () -> Declared.explicit(field, Redundant.class));
+                fieldKeys.apply(written, /* onMethod= */ true, () -> Declared.explicit(field, Redundant.class));
         return settings != null ? settings : SyntheticAnnotation.of(written, DISABLED);
     }
 
     /** Reports that the configuration is invalid. */
     public void reject(RuntimeException reason) {
-        environment.configuration().rejected(site, overrides, reason);
+        environment.configuration().rejected(site, fieldKeys, reason);
     }
 
     /** Links a method of the field's interface. */
@@ -99,28 +110,11 @@ public final class GuardedField {
 
     /** Returns the context for state that all methods of the pool share. */
     public PlanContext context() {
+        // A context needs a target, and a field is none. A guard without policies supplies the field's site.
         return new PlanContext(
                 new GuardedLambda(site, /* asynchronous= */ false, List.of(), /* ordered= */ false),
                 site.owner(),
                 environment);
-    }
-
-    /**
-     * Reports, once, a result that is declared as {@code Object} and whose work runs after the method has returned,
-     * where the policies cannot guard it.
-     */
-    public void look(@Nullable Object result) {
-        if (result != null && laterWork.isNew(result)) {
-            String fix = laterWork.fix(result, false);
-            if (!fix.isEmpty()) {
-                environment.publish(new Event.PolicyWithoutEffect(
-                        site,
-                        "Redundant",
-                        RuntimeCode.DEFERRED_RESULT_UNGUARDED
-                                .with(result.getClass().getName(), fix)
-                                .text()));
-            }
-        }
     }
 
     Class<?> type() {
@@ -137,39 +131,70 @@ public final class GuardedField {
      */
     <A extends Annotation> @Nullable A qualifier(Class<A> type, Method method) {
         Declared declared = Declared.of(method, field.getType());
-        A found = declared.annotation(type);
-        if (found == null || !declared.isOfMethod(type)) {
-            // The method has none of its own, so the keys of the field apply.
-            A onField = MetaAnnotations.by(field, type);
-            A written = onField != null ? onField : found;
-            if (written == null) {
-                written = MetaAnnotations.by(site.owner(), type);
-            }
-            found = written == null ? overrides.unwritten(type) : overrides.apply(written, onField != null);
-        }
+        A inInterface = declared.annotation(type);
+        boolean isOnMethod = inInterface != null && declared.isOfMethod(type);
+        A found = isOnMethod ? inInterface : qualifierOfField(type, inInterface);
         // Then apply the keys that name the interface or its method.
-        Overrides ofMethod = overrides(Target.of(method, field.getType()), method);
-        if (!ofMethod.isNamedFor(type)) {
+        Overrides methodKeys = overrides(Target.of(method, field.getType()), method);
+        if (!methodKeys.isNamedFor(type)) {
             return found;
         }
-        return found == null ? ofMethod.unwritten(type) : ofMethod.apply(found, declared.isOfMethod(type));
+        return found == null ? methodKeys.unwritten(type) : methodKeys.apply(found, declared.isOfMethod(type));
+    }
+
+    /**
+     * Finds a qualifier for the methods that have none of their own, and applies the keys of the field. These keys may
+     * also supply a qualifier that is written nowhere.
+     *
+     * @param onInterface the annotation of the interface; null for none
+     */
+    private <A extends Annotation> @Nullable A qualifierOfField(Class<A> type, @Nullable A onInterface) {
+        A onField = MetaAnnotations.by(field, type);
+        if (onField != null) {
+            return fieldKeys.apply(onField, /* onMethod= */ true);
+        }
+        A written = onInterface != null ? onInterface : MetaAnnotations.by(site.owner(), type);
+        return written == null ? fieldKeys.unwritten(type) : fieldKeys.apply(written, /* onMethod= */ false);
     }
 
     /**
      * Returns a probe as configured; null if it is disabled. The keys of the probe's method win over those of the field.
      */
     public @Nullable Probe probe(Probe written, Method method) {
-        Probe ofField = overrides.apply(written, /* onMethod= */ false, () -> Declared.explicit(method, Probe.class));
+        // The probe is not on the field, so the keys of the field's class apply too.
+        Probe ofField = fieldKeys.apply(written, /* onMethod= */ false, () -> Declared.explicit(method, Probe.class));
+        // The probe's method belongs either to the interface or to the field's class.
         Class<?> owner = method.getDeclaringClass().isAssignableFrom(field.getType()) ? field.getType() : site.owner();
-        Overrides ofMethod = overrides(Target.of(method, owner), method);
-        return ofField == null ? null : ofMethod.applyNamed(ofField);
+        Overrides methodKeys = overrides(Target.of(method, owner), method);
+        return ofField == null ? null : methodKeys.applyNamed(ofField);
     }
 
     /** Finds predicates in the field's class, and static ones in the interface. */
     List<OutcomePredicate.Overload> predicates(String name, Method method) {
         List<Method> named = GuardedMethod.named(site.owner(), name);
         return named.isEmpty()
-                ? OutcomePredicate.link(lookup, GuardedMethod.named(method.getDeclaringClass(), name), true)
-                : OutcomePredicate.link(lookup, named, Modifier.isStatic(field.getModifiers()));
+                ? OutcomePredicate.link(
+                        lookup, GuardedMethod.named(method.getDeclaringClass(), name), /* staticOnly= */ true)
+                : OutcomePredicate.link(lookup, named, /* staticOnly= */ Modifier.isStatic(field.getModifiers()));
+    }
+
+    // ---- while the pool is in use
+
+    /**
+     * Reports, once, a result that is declared as {@code Object} and whose work runs after the method has returned,
+     * where the policies cannot guard it.
+     */
+    public void look(@Nullable Object result) {
+        if (result != null && laterWork.isNew(result)) {
+            String fix = laterWork.fix(result, /* ofGuard= */ false);
+            if (!fix.isEmpty()) {
+                environment.publish(new Event.PolicyWithoutEffect(
+                        site,
+                        "Redundant",
+                        RuntimeCode.DEFERRED_RESULT_UNGUARDED
+                                .with(result.getClass().getName(), fix)
+                                .text()));
+            }
+        }
     }
 }

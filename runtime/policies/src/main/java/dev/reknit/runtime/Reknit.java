@@ -105,7 +105,8 @@ public final class Reknit {
             } finally {
                 if (Unloading.IS_POSSIBLE && environment == Environment.system() && !ExitHook.isExiting()) {
                     SystemTime.pause();
-                    FastPaths.forgetAll(); // The next call must look up its policies, which ends the pause.
+                    // The next call must look up its policies, which ends the pause.
+                    FastPaths.clearAllCaches();
                     environment.statesChanged();
                 }
             }

@@ -19,14 +19,20 @@ import org.jspecify.annotations.Nullable;
  * conditions must hold: the call was not executed or is idempotent, and no non-idempotent call within it may have been
  * executed. Thread-safe.
  *
- * <p>For the second condition, a non-idempotent call <i>marks</i> the attempts that enclose it ({@link CallMarks}). It
- * does so before it runs, and retracts the mark if it turns out to be safe to repeat.
- *
- * <p>If the mark is needed, {@code beginAttempt} sets it, or {@link FirstAttempts} does on the fast path. Before
- * another attempt, a policy asks {@link #permits}. Finally, {@link #end} keeps or retracts the mark. The parameter
- * {@code condition} is the {@link Repeat} of the outcome's verdict; {@code ALWAYS} claims that the call was not
- * executed, which is checked here against redirects and the client's retries. Where no declaration decides,
+ * <p>The parameter {@code condition} is the {@link Repeat} of the outcome's verdict. {@code ALWAYS} claims that the call
+ * was not executed, which is checked here against redirects and the client's retries. Where no declaration decides,
  * {@link UndeclaredCall} searches the code and the clients of the call.
+ *
+ * <p>The second condition rests on <i>marks</i> ({@link CallMarks}). If a retried {@code checkout} calls a
+ * non-idempotent {@code charge}:
+ *
+ * <ol>
+ *   <li>{@code checkout} tracks its inner calls, so each of its attempts begins with a mark, a counter.
+ *   <li>{@code charge} marks the enclosing calls before it runs: in {@link #beginAttempt}, or through
+ *       {@link FirstAttempts} on the fast path.
+ *   <li>In {@link #end}, {@code charge} unmarks them if it has turned out to be safe to repeat.
+ *   <li>When {@code checkout} fails, {@link #permits} refuses the retry if it is still marked.
+ * </ol>
  */
 final class Repeats {
     private static final String DECLARE_IDEMPOTENT = "declare @Idempotent if executing the call twice is safe";
@@ -36,17 +42,20 @@ final class Repeats {
     private final @Nullable FirstAttempts firstAttempts;
     private final CallMarks marks;
 
-    /** Whether each attempt needs its own mark, which tracks the non-idempotent calls made within the attempt. */
-    private final boolean encloses;
+    /**
+     * Whether the second condition is checked: a policy may repeat this call, and it is not declared idempotent. The
+     * policies of MicroProfile's interceptor take no part in marks.
+     */
+    private final boolean tracksInnerCalls;
 
     /** The pool member of the latest attempt; null for a method. */
     private volatile @Nullable Object member;
 
     /**
-     * Whether this call's idempotency was examined before an attempt, to decide whether to mark the enclosing calls.
-     * The call's result may later correct that decision.
+     * Whether {@link #decideOnMarking} has judged this call's idempotency before it had an outcome. The outcome may
+     * show the request, so {@link #end} judges again, even after a success.
      */
-    private volatile boolean idempotencyExamined;
+    private volatile boolean isMarkingProvisional;
 
     /**
      * Whether an attempt was rejected, because another attempt of an enclosing call had started a non-idempotent call.
@@ -59,16 +68,16 @@ final class Repeats {
     /**
      * Creates the instance for a run.
      *
-     * @param entered whether the call comes from the fast path
+     * @param entered whether the call has begun on the fast path, where it may already have set marks
      */
     Repeats(Run run, Way way, boolean entered) {
         this.run = run;
         this.classification = way.plan().classification();
         this.firstAttempts =
                 run.method().isPooled() ? ((PooledMethod) run.method()).firstAttempts() : way.firstAttempts();
-        this.encloses = way.plan().encloses() && !run.method().isIntercepted();
+        this.tracksInnerCalls = way.plan().encloses() && !run.method().isIntercepted();
         String name = firstAttempts == null ? way.name() : firstAttempts.name();
-        this.marks = entered ? CallMarks.resume(name, encloses) : CallMarks.begin(name);
+        this.marks = entered ? CallMarks.resume(name, tracksInnerCalls) : CallMarks.begin(name);
     }
 
     static String nameOf(Guarded method) {
@@ -77,9 +86,9 @@ final class Repeats {
 
     // ---- attempts
 
-    /** Records that the fast path has made no attempt. */
-    void detoured() {
-        marks.forgetAttempt();
+    /** Discards the mark of a first attempt that never ran, because the call left the fast path before it. */
+    void discardFirstAttempt() {
+        marks.discardAttempt();
     }
 
     /**
@@ -87,7 +96,7 @@ final class Repeats {
      * member.
      */
     AttemptMark.Binding beginAttempt() {
-        return run.method().isPooled() ? AttemptMark.Binding.NONE : beginAttempt(null);
+        return run.method().isPooled() ? AttemptMark.Binding.NONE : beginAttempt(/* callee= */ null);
     }
 
     /**
@@ -98,26 +107,26 @@ final class Repeats {
      */
     AttemptMark.Binding beginAttempt(@Nullable Object callee) {
         member = callee;
-        if (marksEnclosing(callee) && !marks.start()) {
-            marks.retract();
+        if (decideOnMarking(callee) && !marks.markEnclosing()) {
+            marks.unmarkEnclosing();
             refused = true;
             throw new RefusedCallException(run.method().site()
                     + " is not known to be idempotent, and another attempt of an enclosing call has already started such"
                     + " a call; " + DECLARE_IDEMPOTENT + ", or remove the enclosing hedge or retry");
         }
-        return encloses ? marks.beginAttempt() : AttemptMark.Binding.NONE;
+        return tracksInnerCalls ? marks.beginAttempt() : AttemptMark.Binding.NONE;
     }
 
-    /** Returns whether the next attempt must mark the enclosing calls, because it may not be idempotent. */
-    private boolean marksEnclosing(@Nullable Object callee) {
+    /** Decides whether the next attempt marks the enclosing calls, and records whether that is provisional. */
+    private boolean decideOnMarking(@Nullable Object callee) {
         if (classification.effect() == Effect.NONE) {
             return false;
         }
-        if (firstAttempts != null && firstAttempts.marksUnseen()) {
-            return true;
+        if (firstAttempts != null && firstAttempts.marksWithoutExamining()) {
+            return true; // The method is never idempotent, or no enclosing call would notice the mark.
         }
-        idempotencyExamined = true;
-        return idempotency(callee, null) != Idempotency.IDEMPOTENT;
+        isMarkingProvisional = true;
+        return idempotency(callee, /* outcome= */ null) != Idempotency.IDEMPOTENT;
     }
 
     /**
@@ -220,19 +229,12 @@ final class Repeats {
 
     /** Checks the second condition, which concerns the calls within this one; returns null if it holds. */
     private @Nullable Objection innerObjection(Repeat condition, @Nullable Object outcome) {
-        if (!encloses) {
+        if (!tracksInnerCalls) {
             return null;
         }
-        // A call on another thread may not have set its mark yet, so without a mark the class files are searched for
-        // one.
-        String inner = marks.executed();
-        if (inner == null
-                && condition != Repeat.ALWAYS
-                && run.method() instanceof GuardedMethod method
-                && mayHaveWorkElsewhere(method, outcome)) {
-            inner = UndeclaredCall.nonIdempotentElsewhere(method);
-        }
-        return inner == null || inner.isEmpty()
+        String marked = marks.executedInnerCall();
+        String inner = marked != null ? marked : searchForUnmarkedCall(condition, outcome);
+        return inner.isEmpty()
                 ? null
                 : new Objection(
                         "it calls " + inner + ", which is not known to be idempotent",
@@ -240,16 +242,27 @@ final class Repeats {
     }
 
     /**
-     * Returns whether a non-idempotent call may be running or pending on another thread. If not, the caller need not
-     * read class files. A process that has made no non-idempotent call thus reads them only if its first such call may
-     * be about to start.
+     * Searches the class files for a non-idempotent call on another thread, which may not have set its mark yet.
+     * Returns the name of the called method; empty for none.
+     */
+    private String searchForUnmarkedCall(Repeat condition, @Nullable Object outcome) {
+        return condition != Repeat.ALWAYS
+                        && run.method() instanceof GuardedMethod method
+                        && mayHaveWorkElsewhere(method, outcome)
+                ? UndeclaredCall.nonIdempotentElsewhere(method)
+                : "";
+    }
+
+    /**
+     * Returns whether reading class files is worthwhile. It always is once marks are in use. Before that, the process
+     * has made no non-idempotent call, and its first one would have to be waiting to start on another thread.
      */
     private static boolean mayHaveWorkElsewhere(GuardedMethod method, @Nullable Object outcome) {
         return AttemptMark.isUsed()
-                || method.returnsLater()
-                || !(outcome instanceof Throwable failure)
-                || isTimeout(failure)
-                || method.hasLambdas();
+                || method.returnsLater() // Its work continues after it has returned.
+                || !(outcome instanceof Throwable failure) // The attempt has not failed, and may still be running.
+                || isTimeout(failure) // The attempt may have stopped waiting for a task.
+                || method.hasLambdas(); // It may have passed a lambda to an executor.
     }
 
     /** Returns whether a failure is caused by Reknit's timeout exception or by the JDK's. */
@@ -281,14 +294,15 @@ final class Repeats {
      * is not idempotent.
      */
     void end() {
-        marks.end();
+        marks.endAttempts();
         Throwable failure = run.failure();
+        // A call without classification settings counts as idempotent, and a refused one has already unmarked.
         boolean mayBeUnsafe = classification != Classification.DEFAULT || isNonIdempotentMember(member);
         if (refused || !mayBeUnsafe) {
             return;
         }
-        // After an answer, the marks stay as they are unless a decision about idempotency is left to correct.
-        if (failure == null && !idempotencyExamined && run.verdict().isAnswer()) {
+        // A successful call was executed, so the decision that was made before the attempt stands if it was final.
+        if (failure == null && !isMarkingProvisional && run.verdict().isAnswer()) {
             return;
         }
         // Judge the call as if it were to be repeated. NEVER says nothing about safety, so idempotency decides then.
@@ -296,11 +310,13 @@ final class Repeats {
                 ? Repeat.IF_IDEMPOTENT
                 : run.verdict().repeat();
         if (ownObjection(condition, member, failure != null ? failure : run.value()) == null) {
-            marks.retract();
+            marks.unmarkEnclosing();
             return;
         }
-        boolean unused = marks.start();
+        // The call is unsafe, so mark the enclosing calls unless it has done so. It is too late to refuse the call.
+        boolean unused = marks.markEnclosing();
         if (failure != null) {
+            // Marks do not reach an enclosing call across a thread of the application, but the exception may.
             DoubtfulFailures.add(failure, classification.recognizes(run.self(), failure), marks);
         }
     }

@@ -133,7 +133,8 @@ final class WayCache {
             Plan plan = planned != null ? planned : link(target, type);
             plan.activate();
             Way way = new Way(type, target, environment, plan, slots);
-            environment.planned(PlanBuilder.context(target, type, environment).status(), plan);
+            environment.announcePlan(
+                    PlanBuilder.context(target, type, environment).status(), plan);
             return way;
         } catch (Exception | LinkageError failure) {
             failures().add(method.map(Guarded::site).orElse(guarded.site()), failure);

@@ -34,18 +34,27 @@ import org.jspecify.annotations.Nullable;
  * A snapshot of the settings for one method. All policies of a plan use the same instance, so that they see one state
  * of the configuration. Not thread-safe.
  *
- * <p>An <i>override</i> replaces an attribute even if it is written in the code. A <i>default</i> applies only to an
- * attribute that is neither written nor overridden. <i>Imported</i> settings are those of another <i>library</i>
- * ({@link Compatibility}), and act as defaults. Such a library groups its settings under names, its <i>instances</i>.
+ * <p>An attribute takes the first of these values that exists:
  *
- * <p>The usual order of calls is {@link #select}, which chooses the <i>named configuration</i> (a set of defaults);
- * then {@link #apply} and {@link #options} for each annotation; then {@link #order}. These record the settings that
- * they use, which {@link #overridden()}, {@link #view(Annotation)} and {@link #usedSettings} report afterwards. In
- * {@link #applyNamed} and {@link #isNamedFor}, "named" refers instead to keys that name the method or its class.
+ * <ol>
+ *   <li>an <i>override</i>, whose key is specific to the method or its class, or global, as {@code Retry/delay} is;
+ *   <li>the value that is written in the code;
+ *   <li>a <i>default</i>: of the method's <i>named configuration</i> ({@code reknit/configs/<name>/Retry/delay}), or
+ *       else for all methods ({@code reknit/defaults/Retry/delay});
+ *   <li>a setting that is <i>imported</i> from another <i>library</i> ({@link Compatibility}), or that library's own
+ *       default. Such a library groups its settings under names, its <i>instances</i>.
+ * </ol>
+ *
+ * <p>The usual order of calls is {@link #select}, which chooses the named configuration; then {@link #apply} and
+ * {@link #options} for each annotation; then {@link #order}. These record the settings that they use, which
+ * {@link #overridden()}, {@link #view(Annotation)} and {@link #usedSettings} report afterwards.
  *
  * @hidden Internal; not part of the API.
  */
 public final class Overrides {
+    // findAndRecord() is for a setting that takes effect as soon as it is found. settings.find() only reads: it tests
+    // whether a key exists, or finds a candidate that is recorded later if it is chosen.
+
     /** The marker for a configuration that is not consulted at all, as opposed to a configuration that is empty. */
     private static final Settings IGNORED = Settings.of(List.of());
 
@@ -67,15 +76,15 @@ public final class Overrides {
     /** The setting that has changed each attribute or option, by keys such as {@code Retry/delay}. */
     private final Map<String, Setting> origins = new HashMap<>();
 
-    /** By policy, the name of the imported settings that {@link #importAs} has chosen. */
-    private final Map<String, String> importedNames = new HashMap<>();
+    /** The instances that {@link #importAs} has chosen in place of the names in the annotations. */
+    private final Map<String, String> instanceByPolicy = new HashMap<>();
 
     /** The overrides of each annotation that {@link #apply} has seen. */
     private final List<Applied> applied = new ArrayList<>();
 
     private boolean changesLists;
 
-    /** The name of the method's configuration; empty for none. */
+    /** The named configuration that {@link #select} has chosen; empty for none. */
     private String configurationName = "";
 
     /**
@@ -86,7 +95,7 @@ public final class Overrides {
     public record Overridden(Setting by, String attribute, String written) {}
 
     Overrides(Settings settings, Method method, Class<?> bean, Policies policies) {
-        this(settings, Target.of(method, bean), method, bean, policies, null);
+        this(settings, Target.of(method, bean), method, bean, policies, /* reporter= */ null);
     }
 
     /**
@@ -125,7 +134,7 @@ public final class Overrides {
      * @return the problem, if the selected configuration has no settings
      */
     public Optional<String> select(String written, boolean onMethod) {
-        Setting setting = settings.isEmpty() ? null : find(target.configurations(onMethod));
+        Setting setting = settings.isEmpty() ? null : findAndRecord(target.configurations(onMethod));
         configurationName = (setting == null ? written : setting.value()).strip();
         String prefix = Defaults.CONFIGS + configurationName + "/";
         if (configurationName.isEmpty()
@@ -169,7 +178,8 @@ public final class Overrides {
     /**
      * Applies overrides to an annotation, and then defaults to the attributes that are neither written nor overridden.
      *
-     * @param explicit gives the names of the written attributes; called only if needed
+     * @param explicit gives the names of the written attributes; called only if needed. If the annotation is one of the
+     *     policies that {@code @Resilient} stands for, the set also contains {@link ResilientParts#MARKER}
      */
     public <A extends Annotation> @Nullable A apply(A written, boolean onMethod, Supplier<Set<String>> explicit) {
         if (settings.isEmpty()) {
@@ -177,28 +187,33 @@ public final class Overrides {
         }
         String policy = written.annotationType().getSimpleName();
         Compatibility library = library();
-        // If no named configuration was selected, the name of the instance selects one.
         String instance = library == null ? "" : instanceName(written);
-        String selected = configurationName.isEmpty() ? instance : configurationName;
-        Setting enabled = find(target.switches(policy, selected));
+        String configuration = configurationFor(instance);
+        Setting enabled = findAndRecord(target.switches(policy, configuration));
         if (enabled != null && !Values.flag(enabled)) {
             return null;
         }
-        // First apply the overrides.
+        // First apply the overrides. Afterwards, "overriding" knows which attributes are set and take no default.
         Applied overriding = new Applied(written, explicit);
-        Map<String, Object> changes = overriding.override(/* onClass= */ !onMethod, /* onlyNamed= */ false);
+        Map<String, Object> changes = overriding.override(onMethod, /* onlySpecific= */ false);
         applied.add(overriding);
         A overridden = changes.isEmpty() ? written : SyntheticAnnotation.of(written, changes);
-        // Then apply the defaults, if there can be any.
-        boolean mayHaveDefaults = settings.hasPrefix(Defaults.PREFIX) || !selected.isEmpty();
-        if (library == null && !(mayHaveDefaults && mayMention(policy))) {
+        // Then apply the defaults. A library always has some; Reknit's own need a key that names the policy.
+        boolean hasSourceOfDefaults = settings.hasPrefix(Defaults.PREFIX) || !configuration.isEmpty();
+        boolean mayHaveDefaults = library != null || (hasSourceOfDefaults && mayMention(policy));
+        if (!mayHaveDefaults) {
             return overridden;
         }
         Function<String, @Nullable Setting> imported =
                 library == null || isPartOfResilient(explicit) ? null : importedLookup(library, policy, instance);
-        Defaults defaults =
-                new Defaults(written.annotationType(), selected, overriding, new Lookup(settings), imported);
+        Defaults defaults = new Defaults(
+                written.annotationType(), configuration, /* isSet= */ overriding, new Lookup(settings), imported);
         return withDefaults(overridden, defaults);
+    }
+
+    /** Returns the named configuration of a policy: that of the method, or else the one named like its instance. */
+    private String configurationFor(String instance) {
+        return configurationName.isEmpty() ? instance : configurationName;
     }
 
     private <A extends Annotation> A withDefaults(A annotation, Defaults defaults) {
@@ -211,8 +226,9 @@ public final class Overrides {
             origins.put(type.getSimpleName() + '/' + each.getKey(), each.getValue());
         }
         Attributes attributes = new Attributes(annotation);
-        return SyntheticAnnotation.of(
-                annotation, withArrays(type, defaults.values(attributes, attributes, attributes)));
+        Map<String, Object> values =
+                defaults.values(/* amounts= */ attributes, /* units= */ attributes, /* classes= */ attributes);
+        return SyntheticAnnotation.of(annotation, withArrays(type, values));
     }
 
     /**
@@ -229,8 +245,8 @@ public final class Overrides {
     }
 
     /**
-     * Returns the values of the {@link PolicyOptions} that are set for an annotation, by name. The parameters are those
-     * of {@link #apply}.
+     * Returns the values of the {@link PolicyOptions} that are set for an annotation, by name. An option is a setting
+     * of a policy for which its annotation has no attribute. The parameters are those of {@link #apply}.
      *
      * @throws SettingException if a value cannot be parsed
      */
@@ -242,17 +258,12 @@ public final class Overrides {
             return Map.of();
         }
         String instance = library == null ? "" : instanceName(written);
-        String selected = configurationName.isEmpty() ? instance : configurationName;
+        String configuration = configurationFor(instance);
         Map<String, Object> values = new HashMap<>();
         for (Option each : PolicyOptions.of(policy)) {
             // Only flags have keys of Reknit's own.
-            Setting found = each.kind() == Kind.FLAG ? ownSetting(policy, each.name(), onMethod, selected) : null;
-            // An imported option does not apply if its attribute is written, or has a key of Reknit's own.
-            if (found == null
-                    && library != null
-                    && !isPartOfResilient(explicit)
-                    && !explicit.get().contains(each.attribute())
-                    && ownSetting(policy, each.attribute(), onMethod, selected) == null) {
+            Setting found = each.kind() == Kind.FLAG ? ownSetting(policy, each.name(), onMethod, configuration) : null;
+            if (found == null && library != null && mayImport(policy, each, onMethod, configuration, explicit)) {
                 found = importedLookup(library, policy, instance).apply(policy + "/" + each.name());
             }
             if (found != null) {
@@ -265,11 +276,19 @@ public final class Overrides {
         return values;
     }
 
+    /** Returns whether an option may be imported: neither the code nor Reknit's keys set the related attribute. */
+    private boolean mayImport(
+            String policy, Option option, boolean onMethod, String configuration, Supplier<Set<String>> explicit) {
+        return !isPartOfResilient(explicit)
+                && !explicit.get().contains(option.attribute())
+                && ownSetting(policy, option.attribute(), onMethod, configuration) == null;
+    }
+
     /** Returns the setting of an attribute or option among Reknit's own keys; null if there is none. */
-    private @Nullable Setting ownSetting(String policy, String name, boolean onMethod, String selected) {
-        List<String> keys = new ArrayList<>(target.keys(policy, name, !onMethod));
-        if (!selected.isEmpty()) {
-            keys.add(Defaults.CONFIGS + selected + "/" + policy + "/" + name);
+    private @Nullable Setting ownSetting(String policy, String name, boolean onMethod, String configuration) {
+        List<String> keys = new ArrayList<>(overrideKeys(policy, name, onMethod));
+        if (!configuration.isEmpty()) {
+            keys.add(Defaults.CONFIGS + configuration + "/" + policy + "/" + name);
         }
         keys.add(Defaults.PREFIX + policy + "/" + name);
         return settings.find(keys);
@@ -283,7 +302,7 @@ public final class Overrides {
      *     policies that the method lacks
      */
     public List<String> order(List<String> standard) {
-        Setting setting = settings.isEmpty() ? null : find(target.orders(configurationName));
+        Setting setting = settings.isEmpty() ? null : findAndRecord(target.orders(configurationName));
         if (setting == null) {
             return standard;
         }
@@ -305,8 +324,16 @@ public final class Overrides {
         return settings.mayMention(policy);
     }
 
+    /**
+     * Returns the keys that override an attribute, the most specific first. The keys of the class apply only to an
+     * annotation that is not on the method itself.
+     */
+    private List<String> overrideKeys(String policy, String attribute, boolean onMethod) {
+        return target.keys(policy, attribute, /* onClass= */ !onMethod);
+    }
+
     /** Returns the setting of the first key that has one, records its use, and reports a setting that it shadows. */
-    private @Nullable Setting find(List<String> keys) {
+    private @Nullable Setting findAndRecord(List<String> keys) {
         Setting found = settings.find(keys);
         if (found != null) {
             used.add(found);
@@ -318,14 +345,14 @@ public final class Overrides {
         return found;
     }
 
-    // ---- only the keys that name the method or its class
+    // ---- only the keys that name the method or its class; "named" here is unrelated to named configurations
 
     /** Returns whether a key that names this method or its class sets an attribute of an annotation. */
     public boolean isNamedFor(Class<? extends Annotation> type) {
         return !settings.isEmpty()
                 && Arrays.stream(type.getDeclaredMethods())
-                        .map(each -> target.keys(type.getSimpleName(), each.getName(), true))
-                        .anyMatch(keys -> settings.find(withoutGlobalKey(keys)) != null);
+                        .map(each -> specificKeys(type.getSimpleName(), each.getName()))
+                        .anyMatch(keys -> settings.find(keys) != null);
     }
 
     /** Applies only the keys that name this method or its class; returns null if one of them disables the annotation. */
@@ -334,26 +361,27 @@ public final class Overrides {
             return annotation;
         }
         String policy = annotation.annotationType().getSimpleName();
-        Setting enabled = find(withoutGlobalKey(target.keys(policy, Key.ENABLED, true)));
+        Setting enabled = findAndRecord(specificKeys(policy, Key.ENABLED));
         if (enabled != null && !Values.flag(enabled)) {
             return null;
         }
         Map<String, Object> changes =
-                new Applied(annotation, Set::of).override(/* onClass= */ true, /* onlyNamed= */ true);
+                new Applied(annotation, Set::of).override(/* onMethod= */ false, /* onlySpecific= */ true);
         return changes.isEmpty() ? annotation : SyntheticAnnotation.of(annotation, changes);
     }
 
-    /** Drops the last of the keys of an attribute, which applies to the whole application. */
-    private static List<String> withoutGlobalKey(List<String> keys) {
+    /** Returns the keys of the method and its class for an attribute, without the global key, which is the last. */
+    private List<String> specificKeys(String policy, String attribute) {
+        List<String> keys = overrideKeys(policy, attribute, /* onMethod= */ false);
         return keys.subList(0, keys.size() - 1);
     }
 
     // ---- imported settings
 
-    /** Makes a policy take the imported settings of another name than its own. Call it before {@link #apply}. */
+    /** Makes a policy take the imported settings of a given instance. Call it before {@link #apply}. */
     @Internal
     public void importAs(String policy, String name) {
-        importedNames.put(policy, name);
+        instanceByPolicy.put(policy, name);
     }
 
     /**
@@ -362,7 +390,7 @@ public final class Overrides {
      * @throws SettingException if the setting names none
      */
     public Compatibility compatibility() {
-        return Validity.compatibility(find(List.of(Compatibility.KEY)));
+        return Validity.compatibility(findAndRecord(List.of(Compatibility.KEY)));
     }
 
     /** Like {@link #compatibility}, but returns null for Reknit's own defaults. */
@@ -382,7 +410,7 @@ public final class Overrides {
         return explicit.get().contains(ResilientParts.MARKER);
     }
 
-    /** Returns the name that selects a policy's imported settings: its own, or else that of the configuration. */
+    /** Returns the instance whose imported settings a policy takes: its own name, or else that of the configuration. */
     private String instanceName(Annotation written) {
         Method attribute = Policies.attribute(written.annotationType(), "name").orElse(null);
         String name = attribute == null ? "" : String.valueOf(SyntheticAnnotation.read(attribute, written));
@@ -396,7 +424,7 @@ public final class Overrides {
 
     /** Returns a lookup of a policy's imported settings, which falls back on the defaults of the library. */
     private Function<String, @Nullable Setting> importedLookup(Compatibility library, String policy, String name) {
-        String instance = importedNames.getOrDefault(policy, name);
+        String instance = instanceByPolicy.getOrDefault(policy, name);
         // The settings of an instance include those that it inherits.
         boolean known =
                 !instance.isEmpty() && settings.hasPrefix(Compatibility.IMPORTED + instance + "/" + policy + "/");
@@ -522,7 +550,10 @@ public final class Overrides {
 
     // ---- callbacks of Defaults and Values, which are classes because lambdas would slow down the first call
 
-    /** The overrides of one annotation. Tests whether an attribute is written or overridden. */
+    /**
+     * The overrides of one annotation. As a predicate, it accepts the attributes that are written or overridden, and so
+     * take no default.
+     */
     private final class Applied implements Predicate<String> {
         private final Annotation written;
         private final String policy;
@@ -538,27 +569,33 @@ public final class Overrides {
         /**
          * Finds and parses the settings, and returns the values to change.
          *
-         * @param onClass whether the keys of the class apply
-         * @param onlyNamed whether the key for the whole application is ignored
+         * @param onMethod whether the annotation is on the method itself
+         * @param onlySpecific whether to use only the {@link #specificKeys}
          */
-        Map<String, Object> override(boolean onClass, boolean onlyNamed) {
+        Map<String, Object> override(boolean onMethod, boolean onlySpecific) {
             if (!mayMention(policy)) {
                 return changes;
             }
             Class<? extends Annotation> type = written.annotationType();
             Map<String, Setting> found = new LinkedHashMap<>();
             for (Method each : type.getDeclaredMethods()) {
-                List<String> keys = target.keys(policy, each.getName(), onClass);
-                Setting setting = find(onlyNamed ? withoutGlobalKey(keys) : keys);
+                String name = each.getName();
+                Setting setting =
+                        findAndRecord(onlySpecific ? specificKeys(policy, name) : overrideKeys(policy, name, onMethod));
                 if (setting != null) {
-                    found.put(each.getName(), setting);
+                    found.put(name, setting);
                 }
             }
             if (!found.isEmpty()) {
                 // One object serves as all callbacks of the parser.
                 Attributes attributes = new Attributes(written);
-                Map<String, Object> values =
-                        Values.parseAll(type, found, attributes, attributes, attributes, attributes);
+                Map<String, Object> values = Values.parseAll(
+                        type,
+                        found,
+                        /* amounts= */ attributes,
+                        /* units= */ attributes,
+                        /* classes= */ attributes,
+                        /* refused= */ attributes);
                 SettingException.throwAny(attributes.refused);
                 for (Map.Entry<String, Setting> each : found.entrySet()) {
                     origins.put(policy + '/' + each.getKey(), each.getValue());

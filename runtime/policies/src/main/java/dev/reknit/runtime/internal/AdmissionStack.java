@@ -10,44 +10,55 @@ import java.util.function.LongBinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The circuit breakers and bulkheads that have admitted the attempts that a thread is in. A call that finds its own
- * breaker or bulkhead here is nested in the admitted attempt.
+ * The circuit breakers and bulkheads that have admitted the attempts that a thread is in, with one <i>frame</i> for each
+ * admission. A call that finds its own breaker or bulkhead here is nested in the admitted attempt.
  *
  * <p>The stack is a {@code long[]}, so that a first attempt allocates nothing. Two header words are followed by three
- * words for each <i>frame</i>:
+ * words for each frame. For example, in an attempt that a breaker and then a bulkhead have admitted:
  *
  * <pre>
- * index   0     1       2      3       4      5      6       7
- *         TOP   FLOOR | tally  ticket  id   | tally  ticket  id   | ...
+ * index   0     1       2      3       4              5  6  7
+ *         TOP   FLOOR | tally  ticket  breaker's id | 0  0  bulkhead's id
+ *         = 7   = 1
  * </pre>
  *
- * <p>The index of a frame is that of its id, so the two frames shown have the indexes 4 and 7. The id is that of a
- * breaker or bulkhead, and its lowest three bits are the flags {@link #SHARED}, {@link #BULKHEAD} and
- * {@link #DETACHED}. Only a breaker uses the attempt's ticket, and the tally of its inner calls. The frames above the
- * floor are <i>visible</i>; the others belong to a call for which the thread is not working at the moment.
+ * <p>The index of a frame is that of its id, here 4 and 7. Only a breaker has a <i>ticket</i>, which it has issued to
+ * the attempt, and a <i>tally</i> of the outcomes of nested calls. Searches run from the top down to the floor.
  *
- * <p>A frame becomes <i>shared</i>, which gives it an {@link AdmittedAttempt}, only when other threads must see it, or
- * it is needed after the method has returned. Frames are added and removed in two ways:
+ * <p>A first attempt {@linkplain #push pushes} its frame, and removes it in one of three ways:
  *
  * <ul>
- *   <li>A first attempt calls {@code push}, and then {@link #pop} or {@link #popTally} if it succeeds on the fast path,
- *       or else {@link #take}.
- *   <li>An attempt that already has an {@link AdmittedAttempt}, such as one {@linkplain #capture captured} on another
- *       thread, is entered with {@link #bind} and left with {@link #unbind}. A <i>worker</i> is a thread that runs an
- *       attempt for another thread, its <i>origin</i>.
+ *   <li>{@link #pop}, if a bulkhead's attempt succeeds on the fast path;
+ *   <li>{@link #popTally}, if a breaker's attempt does;
+ *   <li>{@link #take}, if the call leaves the fast path.
  * </ul>
  *
- * <p>Both thread locals hold arrays of the JDK's types, so that idle threads do not retain the class loader of the
- * runtime. Each call looks its stack up twice, so a small table by thread id caches the thread local. An instance of
- * this class is an entry of that table. A thread takes its slot when it creates its stack, unless another living thread
- * has the slot.
+ * <p>A frame that other threads must see, or that is needed after the method has returned, becomes <i>shared</i>: it
+ * gets an {@link AdmittedAttempt}. Later attempts and other threads enter such objects with {@link #bind}, and leave
+ * them with {@link #unbind}.
+ *
+ * <p>All operations are static. An instance is only an entry of the cache {@link #BY_THREAD}.
  */
 public final class AdmissionStack extends WeakReference<Thread> {
+    // ---- the layout of a stack
+
     /** The index of the word that holds the index of the top frame. */
     private static final int TOP = 0;
 
-    /** The index of the word that holds the highest index whose frame is {@linkplain #bind hidden}. */
+    /**
+     * The index of the word that holds the floor. Frames up to the floor are hidden from searches, because they belong
+     * to a call for which the thread is not working at the moment; see {@link #bind}.
+     */
     private static final int FLOOR = 1;
+
+    /** The top and the floor of an empty stack: the index of the last header word. */
+    private static final int EMPTY = 1;
+
+    /** The result of a search that finds no frame. */
+    private static final int NO_FRAME = 0;
+
+    /** The ticket in the frame of a bulkhead. */
+    private static final long NO_TICKET = 0;
 
     /** The words of a frame. Its index is that of the last word, which holds the id. */
     private static final int WORDS = 3;
@@ -58,38 +69,49 @@ public final class AdmissionStack extends WeakReference<Thread> {
     /** The offset of the tally, which moves to the {@link AdmittedAttempt} once the frame has one. */
     private static final int TALLY = -2;
 
-    /** The bit of a frame that has an {@link AdmittedAttempt}. */
+    /** The bit in the id of a frame that has an {@link AdmittedAttempt}. */
     private static final long SHARED = 1;
 
     /** The bit that distinguishes the ids of bulkheads from those of breakers. */
     private static final long BULKHEAD = 2;
 
-    /** The bit of a shared frame that a worker thread has from its caller. */
+    /** The bit in the id of a shared frame that was admitted on another thread; see {@link #detach}. */
     private static final long DETACHED = 4;
 
     /** The number of flag bits, above which an id has its serial number. */
     private static final int FLAG_BITS = 3;
 
-    /** The index among the {@link #ATTEMPTS}, which no frame has, of a worker's {@link #origin}. */
-    private static final int ORIGIN = 0;
-
     /** The result of {@link #bind} if it has changed nothing. */
     private static final long NOT_BOUND = -1;
-
-    private static final ThreadLocal<long @Nullable []> FRAMES = new ThreadLocal<>();
-
-    /** The attempts of the shared frames, at the indexes of these frames. */
-    private static final ThreadLocal<@Nullable Object @Nullable []> ATTEMPTS = Unloading.threadLocal();
 
     /** The number of ids that were issued. While it is 0, no thread has a frame. */
     private static final AtomicLong IDS = new AtomicLong();
 
+    // ---- the arrays of each thread, whose types are the JDK's so that idle threads do not retain the runtime's loader
+
+    private static final ThreadLocal<long @Nullable []> FRAMES = new ThreadLocal<>();
+
+    /**
+     * The objects that a {@code long[]} cannot hold: the attempt of each shared frame, at the index of that frame, and
+     * a thread at {@link #ORIGIN}.
+     */
+    private static final ThreadLocal<@Nullable Object @Nullable []> ATTEMPTS = Unloading.threadLocal();
+
+    /** The index in {@link #ATTEMPTS} of the thread's {@link #origin}. No frame has this index. */
+    private static final int ORIGIN = 0;
+
+    // ---- the cache of FRAMES
+
     private static final int SLOTS = 1 << 10;
 
-    /** Needs no lock: a thread uses only its own entry, and the thread local if it has lost a race for the slot. */
+    /**
+     * Caches {@link #FRAMES} by thread id, because each call looks its stack up twice. A thread takes its slot when it
+     * creates its stack, unless another living thread has the slot. Needs no lock: a thread uses only its own entry,
+     * and the thread local if it has lost a race for the slot.
+     */
     private static final @Nullable AdmissionStack[] BY_THREAD = new AdmissionStack[SLOTS];
 
-    /** Used only by the thread of this entry. */
+    /** The stack of the thread to which this entry refers. Used only by that thread. */
     private long[] frames;
 
     private AdmissionStack(Thread thread, long[] frames) {
@@ -106,9 +128,9 @@ public final class AdmissionStack extends WeakReference<Thread> {
 
     /** Returns the stack of this thread, for {@link #contains} and {@link #push}. */
     public static long[] ofThread() {
-        // In an empty stack, both header words point to the end of the header. It has space for two frames.
+        // A new stack has space for two frames.
         long[] stack = existing();
-        return stack != null ? stack : install(new long[] {FLOOR, FLOOR, 0, 0, 0, 0, 0, 0});
+        return stack != null ? stack : install(new long[] {EMPTY, EMPTY, 0, 0, 0, 0, 0, 0});
     }
 
     private static long @Nullable [] existing() {
@@ -139,42 +161,42 @@ public final class AdmissionStack extends WeakReference<Thread> {
 
     /** Returns whether the thread is within an attempt that a breaker or bulkhead has admitted. */
     public static boolean contains(long[] stack, long id) {
-        return indexOf(stack, id) > 0;
+        return indexOf(stack, id) != NO_FRAME;
     }
 
-    /** Returns the index of the innermost visible frame with an id whose work has not ended; 0 for none. */
+    /** Returns the index of the innermost frame that has an id and whose work has not ended, or {@link #NO_FRAME}. */
     private static int indexOf(long[] stack, long id) {
         for (int at = (int) stack[TOP]; at > (int) stack[FLOOR]; at -= WORDS) {
             // An unshared frame has exactly the id. A shared one has further flags, and may have outlived its work.
-            if (stack[at] == id || ((stack[at] & ~DETACHED) == (id | SHARED) && isOpen(stack, at))) {
+            if (stack[at] == id || ((stack[at] & ~DETACHED) == (id | SHARED) && hasWorkLeft(stack, at))) {
                 return at;
             }
         }
-        return 0;
+        return NO_FRAME;
     }
 
     /** Returns whether the work of a frame has not ended. Only a shared frame can outlive its work. */
-    private static boolean isOpen(long[] stack, int at) {
+    private static boolean hasWorkLeft(long[] stack, int at) {
         return (stack[at] & SHARED) == 0 || !attemptOf(stack, at).work().hasEnded();
     }
 
-    /** Returns the enclosing attempt that a breaker or bulkhead has admitted; null if there is none. */
+    /** Shares and returns the enclosing attempt that a breaker or bulkhead has admitted; null if there is none. */
     public static @Nullable AdmittedAttempt enclosing(long id) {
         long[] stack = ofThread();
         int at = indexOf(stack, id);
-        return at == 0 ? null : attemptOf(stack, at);
+        return at == NO_FRAME ? null : share(stack, at);
     }
 
-    /** Returns whether this thread is a worker, and the enclosing attempt is one that its caller is in. */
+    /** Returns whether the enclosing attempt is one that this thread has from its {@link #origin}. */
     public static boolean isDetachedFrom(long[] stack, long id) {
         int at = indexOf(stack, id);
-        return at > 0 && (stack[at] & DETACHED) != 0;
+        return at != NO_FRAME && (stack[at] & DETACHED) != 0;
     }
 
     /** Returns the ticket of the enclosing attempt that a breaker has admitted; 0 if there is none. */
     public static long enclosingTicket(long[] stack, long id) {
         int at = indexOf(stack, id);
-        return at == 0 ? 0 : stack[at + TICKET];
+        return at == NO_FRAME ? 0 : stack[at + TICKET];
     }
 
     /**
@@ -185,7 +207,7 @@ public final class AdmissionStack extends WeakReference<Thread> {
     public static long accumulate(long id, long value, LongBinaryOperator function) {
         long[] stack = ofThread();
         int at = indexOf(stack, id);
-        if (at == 0) {
+        if (at == NO_FRAME) {
             return AdmittedAttempt.ENDED;
         }
         if ((stack[at] & SHARED) != 0) {
@@ -200,7 +222,7 @@ public final class AdmissionStack extends WeakReference<Thread> {
 
     /** Enters a bulkhead's first attempt. Either {@link #pop} or {@link #take} must follow on this thread. */
     public static void push(long[] stack, long id) {
-        push(stack, id, 0);
+        push(stack, id, NO_TICKET);
     }
 
     /** Enters a breaker's first attempt. Either {@link #popTally} or {@link #take} must follow on this thread. */
@@ -221,19 +243,20 @@ public final class AdmissionStack extends WeakReference<Thread> {
     public static boolean pop(long id) {
         long[] stack = ofThread();
         int top = (int) stack[TOP];
-        if (top > FLOOR && stack[top] == id) {
+        if (top > EMPTY && stack[top] == id) {
             stack[TOP] = top - WORDS;
             return true;
         }
-        return popShared(stack, id);
+        return popBySearch(stack, id);
     }
 
     /**
-     * The slow path of {@link #pop}. Also removes the frames that a stack overflow has left above the attempt's own.
+     * The slow path of {@link #pop}, for a frame that is shared or not on top. Also removes the frames above it, which
+     * a stack overflow has left there.
      */
-    private static boolean popShared(long[] stack, long id) {
-        int at = indexOfEnding(stack, id, 0);
-        if (at == 0) {
+    private static boolean popBySearch(long[] stack, long id) {
+        int at = indexOfEnding(stack, id, NO_TICKET);
+        if (at == NO_FRAME) {
             return true;
         }
         boolean ended = (stack[at] & SHARED) == 0 || attemptOf(stack, at).work().endIfIdle();
@@ -247,7 +270,7 @@ public final class AdmissionStack extends WeakReference<Thread> {
     public static long popTally(long id, long ticket) {
         long[] stack = ofThread();
         int at = indexOfEnding(stack, id, ticket);
-        if (at == 0) {
+        if (at == NO_FRAME) {
             return 0;
         }
         long tally = (stack[at] & SHARED) == 0
@@ -265,10 +288,10 @@ public final class AdmissionStack extends WeakReference<Thread> {
     public static AdmittedAttempt take(long id, long ticket) {
         long[] stack = ofThread();
         int own = indexOfEnding(stack, id, ticket);
-        if (own == 0) {
-            return new AdmittedAttempt(id, ticket, 0);
+        if (own == NO_FRAME) {
+            return new AdmittedAttempt(id, ticket, /* tally= */ 0);
         }
-        AdmittedAttempt taken = attemptOf(stack, own);
+        AdmittedAttempt taken = share(stack, own);
         // Layers are created from the outermost inward, so the frame of the call's bulkhead may be above this one.
         // Only a stack overflow leaves frames of breakers there.
         for (int at = (int) stack[TOP]; at >= own; at -= WORDS) {
@@ -290,40 +313,41 @@ public final class AdmissionStack extends WeakReference<Thread> {
     }
 
     /**
-     * Returns the index of the frame of the first attempt that is ending; 0 for none. A breaker's frame is found by its
-     * ticket, because the breaker of a key may have been replaced during the attempt.
+     * Returns the index of the frame of the first attempt that is ending, or {@link #NO_FRAME}. A bulkhead's frame is
+     * found by its id, which may have become shared. A breaker's frame is found by its ticket, because the breaker of a
+     * key may have been replaced during the attempt.
      */
     private static int indexOfEnding(long[] stack, long id, long ticket) {
         for (int at = (int) stack[TOP]; at > (int) stack[FLOOR]; at -= WORDS) {
-            boolean isOwn = ticket == 0 ? (stack[at] & ~SHARED) == id : stack[at + TICKET] == ticket;
+            boolean isOwn = ticket == NO_TICKET ? (stack[at] & ~SHARED) == id : stack[at + TICKET] == ticket;
             if (isOwn) {
                 return at;
             }
         }
-        return 0;
+        return NO_FRAME;
     }
 
     // ---- passing attempts to other threads
 
     /**
-     * Returns the attempts that this thread is in, outermost first, for use by other threads. Of a breaker, it returns
-     * only the innermost, so that the result does not grow with the depth of a recursion.
+     * Shares and returns the attempts that this thread is in, outermost first, for use by other threads. Of a breaker,
+     * it returns only the innermost, so that the result does not grow with the depth of a recursion.
      */
     public static AdmittedAttempt[] capture() {
         long[] stack = IDS.get() == 0 ? null : existing();
         if (stack == null || stack[TOP] == stack[FLOOR]) {
             return AdmittedAttempt.NONE;
         }
-        Deque<AdmittedAttempt> open = new ArrayDeque<>(2);
+        Deque<AdmittedAttempt> captured = new ArrayDeque<>(2);
         for (int at = (int) stack[TOP]; at > (int) stack[FLOOR]; at -= WORDS) {
             long id = stack[at] & ~(SHARED | DETACHED);
             boolean isBreaker = (id & BULKHEAD) == 0;
-            boolean isCaptured = isBreaker ? indexOf(stack, id) == at : isOpen(stack, at);
+            boolean isCaptured = isBreaker ? indexOf(stack, id) == at : hasWorkLeft(stack, at);
             if (isCaptured) {
-                open.push(attemptOf(stack, at));
+                captured.push(share(stack, at));
             }
         }
-        return open.toArray(AdmittedAttempt.NONE);
+        return captured.toArray(AdmittedAttempt.NONE);
     }
 
     /**
@@ -361,8 +385,8 @@ public final class AdmissionStack extends WeakReference<Thread> {
     }
 
     /**
-     * Makes this thread a worker, and marks the attempts that it has just {@linkplain #bind bound} as those of its
-     * caller. {@link #endDetached} must follow.
+     * Records that this thread runs an attempt for another thread, its <i>origin</i>, and flags the frames that it has
+     * just {@linkplain #bind bound} as {@link #DETACHED}. {@link #endDetached} must follow.
      */
     public static void detach(Thread origin) {
         long[] stack = existing();
@@ -382,7 +406,7 @@ public final class AdmissionStack extends WeakReference<Thread> {
         }
     }
 
-    /** Returns the thread for which this thread works, also through other workers; otherwise this thread. */
+    /** Returns the thread for which this thread works, also through further threads; otherwise this thread. */
     public static Thread origin() {
         @Nullable Object[] attempts = ATTEMPTS.get();
         return attempts != null && attempts[ORIGIN] instanceof Thread origin ? origin : Thread.currentThread();
@@ -400,8 +424,13 @@ public final class AdmissionStack extends WeakReference<Thread> {
         }
     }
 
-    /** Returns the attempt of a frame, and creates it on first use. */
+    /** Returns the attempt of a frame that is already shared. */
     private static AdmittedAttempt attemptOf(long[] stack, int at) {
+        return (AdmittedAttempt) Objects.requireNonNull(attempts(stack)[at]);
+    }
+
+    /** Shares a frame unless it is shared already, and returns its attempt. */
+    private static AdmittedAttempt share(long[] stack, int at) {
         @Nullable Object[] attempts = attempts(stack);
         if ((stack[at] & SHARED) == 0) {
             attempts[at] = new AdmittedAttempt(stack[at], stack[at + TICKET], stack[at + TALLY]);
@@ -410,6 +439,7 @@ public final class AdmissionStack extends WeakReference<Thread> {
         return (AdmittedAttempt) Objects.requireNonNull(attempts[at]);
     }
 
+    /** Returns this thread's {@link #ATTEMPTS}, grown to the length of its stack. */
     private static @Nullable Object[] attempts(long[] stack) {
         @Nullable Object[] attempts = ATTEMPTS.get();
         if (attempts == null || attempts.length < stack.length) {

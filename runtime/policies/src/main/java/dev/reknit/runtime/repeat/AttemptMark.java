@@ -114,8 +114,9 @@ public final class AttemptMark {
     }
 
     /**
-     * Returns whether this mark's call has finished and can be skipped in the chain of parents. Needs no lock, because
-     * a stale read only delays the skipping.
+     * Returns whether this mark's call has finished and can be skipped in the chain of parents. A root is never
+     * skipped, nor is the mark of a repeated call, whose attempts may still compete. Needs no lock, because a stale
+     * read only delays the skipping.
      */
     private boolean isObsolete() {
         return first.ended && !first.repeated && parent != null;
@@ -131,22 +132,31 @@ public final class AttemptMark {
         first.ended = true;
     }
 
-    /**
-     * Returns a shared mark that starts with this attempt's count.
-     *
-     * @param asParent true to make the copy a root, and the parent of this mark; false to make it a child of this mark
-     */
-    AttemptMark copy(boolean asParent) {
+    /** Returns a new child of this mark that starts with this attempt's count; see {@link MarkStack#inherit}. */
+    AttemptMark copyAsChild() {
         AttemptMark copy = new AttemptMark();
         synchronized (first) {
-            copy.count = count;
-            copy.total = count;
-            copy.latest = first.latest;
-            copy.parent = asParent ? null : this;
-            copy.shared = true;
-            parent = asParent ? copy : parent;
+            copyCountTo(copy);
+            copy.parent = this;
         }
         return copy;
+    }
+
+    /** Returns a new root with this attempt's count, which becomes the parent of this mark. */
+    AttemptMark copyAsParent() {
+        AttemptMark copy = new AttemptMark();
+        synchronized (first) {
+            copyCountTo(copy);
+            parent = copy;
+        }
+        return copy;
+    }
+
+    private void copyCountTo(AttemptMark copy) {
+        copy.count = count;
+        copy.total = count;
+        copy.latest = first.latest;
+        copy.shared = true;
     }
 
     /** Returns the name of a call that has started in any attempt and may have been executed; null for none. */

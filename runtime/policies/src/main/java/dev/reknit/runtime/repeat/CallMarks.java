@@ -3,8 +3,10 @@ package dev.reknit.runtime.repeat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link AttemptMark}s of a call that has left the fast path. This class manages the marks of the call's own
- * attempts, and the count that the call adds to the marks of the enclosing calls. Thread-safe.
+ * The {@link AttemptMark}s of a call that has left the fast path. A <i>mark</i> counts the non-idempotent calls that
+ * have started within one attempt. A call deals with marks in two directions: each of its own attempts has a mark,
+ * which nested calls increment; and if it is not idempotent, it increments the marks of the enclosing calls.
+ * Thread-safe.
  */
 public final class CallMarks {
     private final String name;
@@ -13,6 +15,7 @@ public final class CallMarks {
     /** The mark of the latest attempt; null before the first. */
     private @Nullable AttemptMark attempt;
 
+    /** Whether this call is counted in the marks of the enclosing calls. */
     private boolean started;
 
     private CallMarks(String name, @Nullable AttemptMark attempt, boolean started) {
@@ -24,7 +27,7 @@ public final class CallMarks {
 
     /** Returns the marks of a call that has made no attempt, and has not {@linkplain FirstAttempts#enter entered}. */
     public static CallMarks begin(String name) {
-        return new CallMarks(name, null, false);
+        return new CallMarks(name, /* attempt= */ null, /* started= */ false);
     }
 
     /**
@@ -35,15 +38,16 @@ public final class CallMarks {
     public static CallMarks resume(String name, boolean repeats) {
         MarkStack stack = MarkStack.ofThread();
         if (stack.isOnTop(name)) {
+            // The fast path has pushed a mark for the first attempt, which this object takes over.
             boolean started = stack.hasTopStarted();
             return new CallMarks(name, stack.take(), started);
         }
-        return new CallMarks(name, repeats && AttemptMark.isUsed() ? stack.inherit() : null, false);
+        return new CallMarks(name, repeats && AttemptMark.isUsed() ? stack.inherit() : null, /* started= */ false);
     }
 
     /** Discards the mark of the first attempt, because that attempt never ran. */
-    public synchronized void forgetAttempt() {
-        end();
+    public synchronized void discardAttempt() {
+        endAttempts();
         attempt = null;
     }
 
@@ -51,6 +55,7 @@ public final class CallMarks {
     public AttemptMark.Binding beginAttempt() {
         AttemptMark next;
         synchronized (this) {
+            // The first mark is a child of the enclosing one. It is shared, since any thread may make the attempt.
             next = attempt == null ? new AttemptMark().reset(enclosing).share() : attempt.nextAttempt();
             attempt = next;
         }
@@ -63,7 +68,7 @@ public final class CallMarks {
     }
 
     /** Returns the name of a non-idempotent call within this one that may have been executed; null for none. */
-    public synchronized @Nullable String executed() {
+    public synchronized @Nullable String executedInnerCall() {
         return attempt == null ? null : attempt.executed();
     }
 
@@ -72,14 +77,17 @@ public final class CallMarks {
      *
      * @return false if another attempt of an enclosing call has also started a non-idempotent call
      */
-    public synchronized boolean start() {
-        boolean before = started;
+    public synchronized boolean markEnclosing() {
+        if (started) {
+            return true;
+        }
         started = true;
-        return before || !enclosing.add(1, name);
+        boolean hasCompetitor = enclosing.add(1, name);
+        return !hasCompetitor;
     }
 
     /** Removes this call's mark from the enclosing calls, because it was not executed, or is idempotent. */
-    public synchronized void retract() {
+    public synchronized void unmarkEnclosing() {
         if (started) {
             started = false;
             boolean unused = enclosing.add(-1, name);
@@ -87,7 +95,7 @@ public final class CallMarks {
     }
 
     /** Records that the call makes no further attempt. */
-    public synchronized void end() {
+    public synchronized void endAttempts() {
         if (attempt != null) {
             attempt.end();
         }

@@ -49,7 +49,7 @@ public final class DoubtfulFailures {
         // An exception without a stack trace may be a singleton, as in Netty, that unrelated calls throw too.
         if (failure.getStackTrace().length > 0) {
             DOUBTS.compute(failure, (same, before) -> {
-                boolean nested = before != null && before.isRecent() && marks.executed() != null;
+                boolean nested = before != null && before.isRecent() && marks.executedInnerCall() != null;
                 boolean judged = recognized || (before != null && before.recognized);
                 return new Doubt(System.nanoTime(), judged, marks, nested && !judged ? before : null);
             });
@@ -75,7 +75,7 @@ public final class DoubtfulFailures {
             return true;
         }
         for (Doubt each = doubt; each != null; each = each.inner) {
-            each.marks.retract();
+            each.marks.unmarkEnclosing();
         }
         return false;
     }

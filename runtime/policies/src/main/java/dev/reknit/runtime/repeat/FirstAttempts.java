@@ -50,7 +50,7 @@ public final class FirstAttempts {
      */
     public boolean enter() {
         MarkStack stack = MarkStack.ofThread();
-        boolean starts = effect != Effect.NONE && marksUnseen();
+        boolean starts = effect != Effect.NONE && marksWithoutExamining();
         if (starts && stack.top().add(1, name)) {
             boolean unused = stack.top().add(-1, name);
             starts = false;
@@ -63,7 +63,7 @@ public final class FirstAttempts {
      * Returns whether a call is marked as non-idempotent without examining it. That is the case if the method is never
      * idempotent, or if there is no enclosing call that the mark could affect.
      */
-    public boolean marksUnseen() {
+    public boolean marksWithoutExamining() {
         return effect == Effect.MARKS || (MarkStack.ofThread().isEmpty() && !isEarly());
     }
 

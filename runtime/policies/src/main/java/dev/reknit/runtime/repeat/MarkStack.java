@@ -9,8 +9,16 @@ import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The marks of the attempts that one thread is in. The bottom mark stands for calls that began before marks were
- * {@linkplain AttemptMark#isUsed used}. Pushing and popping allocate nothing unless a mark was shared.
+ * The marks of the attempts that one thread is in, the innermost on top. A <i>mark</i> counts the non-idempotent calls
+ * that have started within an attempt. The bottom mark stands for all calls that began before marks were {@linkplain
+ * AttemptMark#isUsed used}. Any other mark arrives in one of two ways:
+ *
+ * <p>A first attempt on the fast path {@linkplain #push pushes} a mark. It {@linkplain #pop pops} the mark if it
+ * succeeds, and otherwise its {@link CallMarks} {@linkplain #take take} the mark over. Any other attempt already has a
+ * mark, which it {@linkplain #bind binds} while it runs on this thread.
+ *
+ * <p>A mark is <i>shared</i> once anything but this stack may refer to it. An unshared mark stays in the array after it
+ * is popped, as a spare for the next push, so the fast path allocates nothing.
  */
 final class MarkStack {
     /**
@@ -22,15 +30,13 @@ final class MarkStack {
     /** Keeps each stack reachable as long as its thread is. */
     private static final Map<Thread, MarkStack> RETAINED = Collections.synchronizedMap(new WeakHashMap<>());
 
+    /** The marks up to {@link #top}, followed by spares or nulls. */
     private @Nullable AttemptMark[] marks = new AttemptMark[4];
 
-    /**
-     * For each mark, the name of the method whose first attempt it belongs to; null for the bottom mark and for bound
-     * marks.
-     */
+    /** For each pushed mark, the name of its method; null at all other indexes. */
     private @Nullable String[] methods = new String[4];
 
-    /** For each mark, whether its call has already incremented the marks below it. */
+    /** For each pushed mark, whether its call has incremented the marks below it; meaningless at other indexes. */
     private boolean[] started = new boolean[4];
 
     private int top;
@@ -95,20 +101,21 @@ final class MarkStack {
     }
 
     /**
-     * Returns a mark for a call that began without one. The mark inherits the counts of the top mark, because any call
-     * counted there may have been nested in this call.
+     * Returns a mark for a running call that began before marks were used, and so has pushed none. Its nested calls
+     * were counted in the top mark, and cannot be told apart from others there, so the mark starts with that count.
      */
     AttemptMark inherit() {
         AttemptMark enclosing = top().share();
         if (top > 0) {
-            return enclosing.copy(/* asParent= */ false);
+            return enclosing.copyAsChild();
         }
-        // The call takes over the bottom mark itself, so that it sees the decrement if a pending nested call turns out
-        // not to have been executed.
-        marks[0] = enclosing.copy(/* asParent= */ true);
+        // A nested call that is still pending refers to the bottom mark, and decrements it if it turns out not to have
+        // been executed. So the call gets that very mark, and the copy becomes the new bottom.
+        marks[0] = enclosing.copyAsParent();
         return enclosing;
     }
 
+    /** Puts a shared mark on top until the result is closed, which also restores the spare that it has displaced. */
     AttemptMark.Binding bind(AttemptMark mark) {
         int before = top;
         grow();
@@ -123,10 +130,13 @@ final class MarkStack {
         };
     }
 
+    /** Removes the marks above an index. */
     private void truncate(int newTop) {
         for (; top > newTop; top--) {
             AttemptMark mark = top();
             if (mark.isShared()) {
+                // A shared mark cannot serve as a spare. If it was pushed, its call ends here, which lets marks that
+                // still refer to it skip it. The call of a bound mark is ended by its CallMarks.
                 marks[top] = null;
                 if (methods[top] != null) {
                     mark.end();

@@ -12,7 +12,6 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -34,10 +33,13 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>A method or constructor of the application is entered in turn, unless the method is abstract or declares its
- *       idempotency. An abstract or overridable method may be a callback; see {@link ReachedCode}.
+ *       idempotency. An abstract or overridable method is a <i>callback</i>: its code depends on the objects of a
+ *       call, so it is collected for {@link ReachedCode#with} to resolve.
  *   <li>Fields and the members of libraries are not followed. {@link RequestUses} judges them together at the end.
  *   <li>Code that cannot be read makes the idempotency unknown.
  * </ul>
+ *
+ * <p>A walk ends either in a {@link ReachedCode}, or in {@link #findNonIdempotentMethod} for {@link OtherThreadSearch}.
  */
 final class CodeWalk {
     /**
@@ -49,10 +51,11 @@ final class CodeWalk {
     /** Matches the names of anonymous classes, and of the Kotlin lambdas that are compiled to classes. */
     private static final Pattern ANONYMOUS = Pattern.compile(".*\\$\\d+");
 
-    /** Matches, as {@code class#method}, the calls that may run work on another thread. */
-    private static final Pattern OTHER_THREAD = Pattern.compile("java\\.lang\\.Thread#(<init>|start\\w*|of\\w+)|"
-            + "java\\.util\\.concurrent\\.\\w+#(\\w*Async|then\\w+|submit|execute|invoke\\w+|schedule\\w*|fork)|"
-            + "java\\.util\\.[\\w.]+#parallel\\w*|reactor\\.core\\..*|.*Executor#(execute|submit\\w*)");
+    /**
+     * Matches the subclasses that containers generate, such as {@code Foo$$SpringCGLIB$$0}, but not Scala's anonymous
+     * classes, such as {@code Foo$$anon$1}.
+     */
+    private static final Pattern PROXY = Pattern.compile(".*\\$\\$(?!anon).*");
 
     /** Matches the functional interfaces of the JDK and of Kotlin, whose methods may be callbacks. */
     private static final Pattern FUNCTION = Pattern.compile(
@@ -75,7 +78,7 @@ final class CodeWalk {
     /** The number of calls of {@link #enter}, which {@link #MAX_METHODS} limits. */
     private int entered;
 
-    // ---- the findings for finish()
+    // ---- the findings
 
     /** The combined idempotency of what the walk has found so far. */
     private Idempotency idempotency = Idempotency.NO_REQUEST;
@@ -86,16 +89,11 @@ final class CodeWalk {
     private final List<Method> callbacks = new ArrayList<>();
     private final List<Field> staticFields = new ArrayList<>();
 
-    // ---- the findings for nonIdempotentElsewhere()
-
     /** The name of the last method found that is declared not idempotent; empty for none. */
     private String nonIdempotentMethod = "";
 
-    /** Whether an entered method passes work to another thread; see {@link #OTHER_THREAD}. */
-    private boolean leavesThread;
-
-    /** The {@linkplain #tasks tasks} of the methods that pass work to another thread. */
-    private final List<Use> tasksForOtherThreads = new ArrayList<>();
+    /** The uses of each method that was entered. */
+    private final List<List<Use>> enteredCode = new ArrayList<>();
 
     private CodeWalk(Class<?> origin, Declarations declarations) {
         this.origin = origin;
@@ -105,50 +103,53 @@ final class CodeWalk {
 
     /** Walks the code that a method reaches. */
     static ReachedCode ofMethod(Method method, Declarations declarations) {
-        CodeWalk walk = new CodeWalk(method.getDeclaringClass(), declarations);
-        walk.enterWithWovenBody(method);
-        return walk.finish();
+        return startingAt(method, declarations).finish();
     }
 
     /** Walks the code that a lambda or method reference in the class {@code host} reaches. */
     static ReachedCode ofLambda(Class<?> host, Use lambda, Declarations declarations) {
-        CodeWalk walk = new CodeWalk(host, declarations);
-        walk.pending.add(lambda);
-        return walk.finish();
+        return startingAt(host, List.of(lambda), declarations).finish();
     }
 
-    /**
-     * Computes {@link ReachedCode#nonIdempotentElsewhere}. A first walk finds the tasks that may run on other threads,
-     * and a second one searches only those.
-     */
-    static String nonIdempotentElsewhere(Method method, boolean lazy, Declarations declarations) {
-        CodeWalk whole = new CodeWalk(method.getDeclaringClass(), declarations);
-        whole.enterWithWovenBody(method);
-        List<Use> ownTasks = tasks(whole.pending);
-        whole.dropCallsOfWovenBody(method.getName());
-        whole.visitAll();
-        if (lazy) {
-            return whole.nonIdempotentMethod;
-        }
-        if (!whole.leavesThread) {
-            return "";
-        }
-        CodeWalk elsewhere = new CodeWalk(method.getDeclaringClass(), declarations);
-        // The method's own lambdas may reach the executor as the arguments of another method.
-        elsewhere.pending.addAll(ownTasks);
-        elsewhere.pending.addAll(whole.tasksForOtherThreads);
-        elsewhere.visitAll();
-        return elsewhere.nonIdempotentMethod;
+    /** Returns a walk that has queued the uses of a method, and visited none. */
+    static CodeWalk startingAt(Method method, Declarations declarations) {
+        CodeWalk walk = new CodeWalk(method.getDeclaringClass(), declarations);
+        walk.enterWithWovenBody(method);
+        return walk;
+    }
+
+    /** Returns a walk that has queued the given uses, whose names the loader of {@code origin} resolves. */
+    static CodeWalk startingAt(Class<?> origin, List<Use> uses, Declarations declarations) {
+        CodeWalk walk = new CodeWalk(origin, declarations);
+        walk.pending.addAll(uses);
+        return walk;
+    }
+
+    /** Visits the pending uses, and returns the name of a method that is declared not idempotent; empty for none. */
+    String findNonIdempotentMethod() {
+        visitAll();
+        return nonIdempotentMethod;
+    }
+
+    /** Returns the uses that are queued and not yet visited. */
+    List<Use> pendingUses() {
+        return List.copyOf(pending);
+    }
+
+    /** Returns the uses of each method that the walk has entered so far. */
+    List<List<Use>> enteredCode() {
+        return enteredCode;
     }
 
     /** Visits the pending uses, and returns the findings. */
     private ReachedCode finish() {
         visitAll();
-        // A callback that is held in a field may differ from the callback in the arguments.
+        // Callbacks are resolved on the objects of a call, but a field may hold another implementation.
         if (readsCallbackFromField()) {
             addEvidence(Idempotency.UNKNOWN);
         }
         addEvidence(RequestUses.of(unfollowedUses));
+        // Code that sets how redirects are followed may build a client whose settings no search of objects would find.
         boolean configuresClient =
                 unfollowedUses.stream().anyMatch(each -> each.name().equals("followRedirects"));
         return new ReachedCode(idempotency, List.copyOf(callbacks), List.copyOf(staticFields), configuresClient);
@@ -184,7 +185,7 @@ final class CodeWalk {
     }
 
     /** Drops the pending calls to the woven body of a method, which {@link #enterWithWovenBody} has already entered. */
-    private void dropCallsOfWovenBody(String name) {
+    void dropCallsOfWovenBody(String name) {
         pending.removeIf(
                 each -> each.name().startsWith("reknit$") && each.name().endsWith(name));
     }
@@ -201,31 +202,13 @@ final class CodeWalk {
             classes.put(type, code);
             code.forEach((member, uses) -> {
                 if (selected.test(member)) {
-                    queue(uses);
+                    pending.addAll(uses);
+                    enteredCode.add(uses);
                 }
             });
         } catch (IOException unreadable) {
             addEvidence(Idempotency.UNKNOWN);
         }
-    }
-
-    private void queue(List<Use> usesOfMethod) {
-        pending.addAll(usesOfMethod);
-        if (usesOfMethod.stream().anyMatch(CodeWalk::mayLeaveThread)) {
-            leavesThread = true;
-            tasksForOtherThreads.addAll(tasks(usesOfMethod));
-        }
-    }
-
-    private static boolean mayLeaveThread(Use use) {
-        return OTHER_THREAD.matcher(use.owner() + "#" + use.name()).matches();
-    }
-
-    /** Returns the lambdas and new objects, which may be run by another thread. */
-    private static List<Use> tasks(Collection<Use> uses) {
-        return uses.stream()
-                .filter(each -> each.kind() == Kind.LAMBDA || isConstructor(each))
-                .toList();
     }
 
     // ---- visiting uses
@@ -271,7 +254,8 @@ final class CodeWalk {
             return;
         }
         if (isConstructor(use)) {
-            // An anonymous class or a task is created to be called by other code, so all its methods count.
+            // An anonymous class or a task is created to be called by other code, so all its methods count. A new
+            // instance of the class in which the walk started does not count as a task.
             boolean entersAllMethods = ANONYMOUS.matcher(use.owner()).matches() || (isTask(owner) && owner != origin);
             enter(owner, member -> entersAllMethods || member.equals(use.name() + use.descriptor()));
         } else {
@@ -289,17 +273,19 @@ final class CodeWalk {
                 nonIdempotentMethod = owner.getName() + "." + method.getName();
             }
         } else if (ReachedCode.isAbstract(method) && isFollowed(owner.getName())) {
-            // The annotations of a client interface show the request. Any other abstract method is a callback.
+            // An abstract method of the application or of a function type. If its annotations show a request, it
+            // belongs to a client interface. Otherwise it is a callback.
             Idempotency annotated = RequestMethods.ofAnnotations(method);
             addEvidence(annotated);
             if (annotated == Idempotency.NO_REQUEST) {
                 callbacks.add(method);
             }
         } else if (!application.contain(owner.getName())) {
-            // The call names a followed type, but a library declares the method.
+            // A method that a followed type inherits from a library, or a method with a body in a function type.
             unfollowedUses.add(new Use(Kind.CALL, owner.getName(), use.name(), use.descriptor(), ""));
             addEvidence(RequestMethods.ofAnnotations(method));
         } else {
+            // A method of the application with a body.
             if (isOverridable(method)) {
                 callbacks.add(method);
             }
@@ -344,7 +330,7 @@ final class CodeWalk {
     /** Finds the method that a class declares or inherits, skipping the proxies of containers. */
     static Method resolve(Class<?> type, String name, String descriptor) throws NoSuchMethodException {
         Stream<Method> ofClasses = Stream.<Class<?>>iterate(type, each -> each != null, Class::getSuperclass)
-                .filter(each -> !each.getName().matches(".*\\$\\$(?!anon).*"))
+                .filter(each -> !PROXY.matcher(each.getName()).matches())
                 .flatMap(each -> Stream.of(each.getDeclaredMethods()));
         return Stream.concat(ofClasses, Stream.of(type.getMethods()))
                 .filter(each -> each.getName().equals(name) && descriptor(each).equals(descriptor))
@@ -357,7 +343,7 @@ final class CodeWalk {
                 .toMethodDescriptorString();
     }
 
-    private static boolean isConstructor(Use use) {
+    static boolean isConstructor(Use use) {
         return use.name().equals("<init>");
     }
 

@@ -114,6 +114,7 @@ record ReachedCode(
     ReachedCode with(List<@Nullable Object> objects, Declarations declarations) {
         ReachedCode all = this;
         for (Method callback : callbacks) {
+            // The callbacks of an implementation are resolved on no objects, so its abstract ones make it UNKNOWN.
             List<ReachedCode> implementations = objects.stream()
                     .filter(callback.getDeclaringClass()::isInstance)
                     .map(each -> of(each, callback, declarations).with(List.of(), declarations))
@@ -164,7 +165,7 @@ record ReachedCode(
         if (found != null) {
             return found; // Without allocating the lambda below, since every failed attempt asks.
         }
-        return known.computeIfAbsent(method, any -> CodeWalk.nonIdempotentElsewhere(method, lazy, declarations));
+        return known.computeIfAbsent(method, any -> OtherThreadSearch.findNonIdempotent(method, lazy, declarations));
     }
 
     static boolean isAbstract(Method method) {
