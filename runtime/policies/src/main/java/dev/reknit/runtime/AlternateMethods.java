@@ -76,6 +76,7 @@ final class AlternateMethods {
                     ? durableScope().around(lookup, method, plain)
                     : durableScope().aroundLockFree(lookup, method, plain);
         }
+        // Only a method that is checkpointed and not atomic still has a scope to lend.
         if (atomic || guarded.annotation(Checkpointed.class) == null) {
             return plain;
         }
@@ -95,6 +96,7 @@ final class AlternateMethods {
                 || guarded.lookup().lookupClass().isAnnotationPresent(Replicated.class);
     }
 
+    /** Records that the alternate has committed changes, which a timeout checks before it discards a late result. */
     private static Invoker notingCommit(Invoker plain, Method guarded) {
         return (self, arguments) -> {
             Object result = plain.invoke(self, arguments);

@@ -54,7 +54,10 @@ final class AttemptRunner {
         }
     }
 
-    /** Records whether the caller's thread makes another attempt of this call, or is finished with the call. */
+    /**
+     * Records whether the caller's thread makes another attempt of this call, or is finished with the call. Code within
+     * the attempt then finds the call's {@link CallMemory}, and its events get the call's number.
+     */
     void occupyThread(boolean again) {
         Run unused = CallMemory.attempting(again ? run : null);
         if (run.isNumbered() && again) {
@@ -92,7 +95,10 @@ final class AttemptRunner {
         }
     }
 
-    /** See {@link Run#again}. */
+    /**
+     * Makes a concurrent copy of the running attempt. Unlike {@link #start}, it does not pass the stage through {@link
+     * Layer#started}.
+     */
     @Nullable
     Object again() throws Throwable {
         try (Environment.Binding ignored = run.layers().deadline().bind()) {

@@ -48,10 +48,12 @@ final class AttemptStages {
     Object start(@Nullable Object result) {
         attemptOrigin = DependentStage.origin(result);
         Object stage;
+        // A pool has already left its attempt, but the work that starts here still belongs to that attempt.
         try (AttemptMark.Binding ignored = run.repeats().continueMemberAttempt()) {
             Object followed = copyIfNeeded(result);
             stage = FutureStage.of(starter == null ? followed : starter.apply(followed), run.environment());
         }
+        // The caller's get() must report a failure in the same way as the attempt's own future.
         if (callersStage != null && stage instanceof FutureStage future) {
             callersStage.watches(future);
         }
@@ -90,13 +92,13 @@ final class AttemptStages {
         return restFinder == null || value == null ? null : restFinder.apply(value);
     }
 
-    /** See {@link Run#origin}. */
+    /** Returns the token that identifies this call in the caller's stage and its dependents; null without a stage. */
     @Nullable
     Object origin() {
         return DependentStage.origin(callersStage);
     }
 
-    /** See {@link Run#follows}. */
+    /** Returns whether the last attempt returned the stage of the call with a token, or one that depends on it. */
     boolean follows(@Nullable Object call) {
         return call != null && call == attemptOrigin;
     }

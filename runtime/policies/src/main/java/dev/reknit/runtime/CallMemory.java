@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * attempt has ended. The next attempt learns from this state that it continues the same call, which must not be applied
  * twice. A new call starts with no state.
  *
+ * <p>An attempt gets the memory from {@link #of}. It calls {@link #leave} with the <i>content</i>, which identifies
+ * what it has sent, and {@link #threw} if it then fails. The next attempt reads {@link #content()}.
+ *
  * <p>The first attempt runs before the {@link Run} exists, so it leaves its content in a thread local. If the call
  * needs no {@code Run}, no code runs afterwards to clean up, and the thread-local entry stays until the thread's next
  * call. The entry therefore refers to the object and the failure weakly, and the content must refer to neither.

@@ -310,9 +310,9 @@ public final class Classification {
     }
 
     /**
-     * Returns whether a failure comes from a nested non-idempotent call that may have been executed. Such a call records
-     * its failure in {@link DoubtfulFailures}. If it had no classifier for the failure, those of this method may still
-     * show that it was not executed.
+     * Returns whether a failure comes from a nested non-idempotent call that may have been executed. Such a call
+     * records its failure in {@link DoubtfulFailures}. If it had no classifier for the failure, those of this method
+     * may still show that it was not executed.
      */
     private boolean isFromUnsafeNestedCall(@Nullable Object self, Throwable failure) {
         return !DoubtfulFailures.isEmpty()

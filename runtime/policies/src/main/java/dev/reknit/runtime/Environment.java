@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  * parallel. Thread-safe.
  */
 public final class Environment {
-    // This class is the root from which the runtime reaches all of its state. Its sections are independent of each
-    // other, and most of them only hold a collaborator.
+    // This class is the root from which the runtime reaches all of its state. Each section below serves one kind of
+    // state, and can be read on its own.
     //
     // Terms:
     // - A "plan" is the list of policies of one method, built from its annotations and the configuration.

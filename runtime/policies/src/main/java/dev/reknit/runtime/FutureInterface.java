@@ -143,6 +143,7 @@ public final class FutureInterface implements DeferredResult<Object> {
         private @Nullable Object translate(Method get, Exception failure) throws Throwable {
             Object original = failure instanceof ExecutionException ? original() : null;
             if (original != null) {
+                // The attempt's future has failed, so its get throws at once, in the library's own way.
                 Object[] noWait =
                         get.getParameterCount() == 0 ? new Object[0] : new Object[] {0L, TimeUnit.NANOSECONDS};
                 return call(original, Future.class.getMethod("get", get.getParameterTypes()), noWait);
@@ -159,7 +160,10 @@ public final class FutureInterface implements DeferredResult<Object> {
             throw cause instanceof RuntimeException unchecked ? unchecked : new CompletionException(cause);
         }
 
-        /** Lets the future of a running attempt throw the library's own exception for a timeout or an interrupt. */
+        /**
+         * Lets the future of a running attempt throw the library's own exception for a timeout or an interrupt, by
+         * asking it for its result without waiting. Returns normally if no attempt is running.
+         */
         private void throwAsPendingAttempt() throws ExecutionException, InterruptedException, TimeoutException {
             Watched attempt = last.get();
             if (!outcome.isDone() && attempt != null && attempt.future instanceof Future<?> pending) {

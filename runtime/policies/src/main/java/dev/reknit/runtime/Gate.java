@@ -225,7 +225,10 @@ public final class Gate {
         return unconfigured;
     }
 
-    /** Returns whether no annotation, setting, meter or listener needs to see a success, and no plan exists yet. */
+    /**
+     * Returns whether no annotation, setting, meter, listener or tracking of non-idempotent calls needs to see a
+     * success, and neither a plan nor a bypass exists yet.
+     */
     private boolean isUnconfigured() {
         ClassLoader loader = target.site().owner().getClassLoader();
         return declaredQuiet

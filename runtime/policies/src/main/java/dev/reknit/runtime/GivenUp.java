@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>calls whose attempt returned that stage or a dependent stage;
  *   <li>calls that receive the failure while the stage completes;
- *   <li>calls that waited for the stage and see the failure wrapped.
+ *   <li>calls that waited for the stage and see the failure wrapped;
+ *   <li>suspend functions within whose attempt the call was made.
  * </ul>
  *
  * <p>The table has a fixed size, because an enclosing call looks up the record almost at once. If the record is
@@ -95,11 +96,12 @@ public final class GivenUp {
         for (int i = 0; next != null && i < MAX_CAUSES; i++) {
             int index = index(next);
             GivenUp known = KNOWN.get(index);
+            boolean isWrapped = next != failure;
             if (known != null
                     && known.failure.get() == next
                     && known.self == System.identityHashCode(run.self())
                     && known.policy == policy
-                    && (next != failure
+                    && (isWrapped
                             || known.appliesOnThisThread()
                             || run.follows(known.origin)
                             || known.isInCoroutineOf(run))) {
@@ -135,8 +137,13 @@ public final class GivenUp {
             for (StackWalker.StackFrame each : (Iterable<StackWalker.StackFrame>) frames::iterator) {
                 if (each.getDeclaringClass().isInstance(self)) {
                     String name = each.getMethodName();
-                    if (name.startsWith(GuardedMethod.BODY_PREFIX)
-                            || (CallSites.hasGate(each.getDeclaringClass(), name) && ++guardedFrames > 1)) {
+                    if (name.startsWith(GuardedMethod.BODY_PREFIX)) {
+                        return true;
+                    }
+                    if (CallSites.hasGate(each.getDeclaringClass(), name)) {
+                        guardedFrames++;
+                    }
+                    if (guardedFrames > 1) {
                         return true;
                     }
                 }

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @apiNote SPI, for authors of extensions.
  */
 public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMethod, InterceptedMethod {
+    // ---- names, arguments and result
+
     /** Returns the method that is called; for a guard, a static method that takes the key and the lambda. */
     Method method();
 
@@ -76,6 +78,8 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
     default boolean readsOnce() {
         return false;
     }
+
+    // ---- annotations and policies
 
     /** Returns the effective annotation of a type; null if there is none. */
     <A extends Annotation> @Nullable A annotation(Class<A> type);
@@ -152,6 +156,8 @@ public sealed interface Guarded permits GuardedMethod, GuardedLambda, PooledMeth
     default RuntimeException translate(FaultToleranceException own) {
         return own;
     }
+
+    // ---- the body, and the methods that annotations name
 
     /** Calls the original body, without any policy. */
     Invoker body();

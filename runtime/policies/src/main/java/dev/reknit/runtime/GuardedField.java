@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * each {@link #method} of the field's interface. Linked by one thread, and thread-safe afterwards.
  *
  * <p>Two kinds of configuration key apply. Those of the field, such as {@code com.acme.Shop/gateway/Probe/interval},
- * have the field in the place of a method. Those of the interface, such as {@code
- * com.acme.Gateway/charge/Idempotent/value}, apply to all pools of that type, and take precedence.
+ * have the field in the place of a method. Those of the interface, such as
+ * {@code com.acme.Gateway/charge/Idempotent/value}, apply to all pools of that type, and take precedence.
  *
  * @hidden Internal; not part of the API.
  */

@@ -45,7 +45,9 @@ public final class GuardedMethod implements Guarded {
     //   predicates. AlternateMethods and FallbackMethods have the rules for the first two.
     //
     // A method "returns later" if its result is a JDK future, or is "deferred": of a type that a DeferredResult
-    // adapts, such as a publisher or the result of a Kotlin suspend function.
+    // adapts, such as a publisher or the result of a Kotlin suspend function. It is "asynchronous" if it is also
+    // guarded until that result completes. Two variants guard less: blocking() treats a future as blocking code, and
+    // atOnce() treats a deferred result as a plain value.
 
     /** The prefix of the method that holds the original body. */
     public static final String BODY_PREFIX = "reknit$";
@@ -275,7 +277,10 @@ public final class GuardedMethod implements Guarded {
         return readsOnce;
     }
 
-    /** Returns whether the class declares a lambda within a method of this name. */
+    /**
+     * Returns whether the class declares a lambda within a method of this name. If so, the method may pass work to
+     * another thread, which {@link Repeats} must consider.
+     */
     boolean hasLambdas() {
         Boolean known = hasLambdas;
         if (known == null) {
@@ -416,9 +421,10 @@ public final class GuardedMethod implements Guarded {
         }
         Overrides configured = overrides(type, environment);
         try {
-            PlanBuilder.link(this, type, environment, configured); // Selects the named configuration.
+            // The trial plan is discarded. Building it selects the named configuration, which may set the option.
+            PlanBuilder.link(this, type, environment, configured);
             return !Boolean.TRUE.equals(configured
-                    .options(timeout, isOfMethod(Timeout.class), Set::of)
+                    .options(timeout, isOfMethod(Timeout.class), /* explicit= */ Set::of)
                     .get(PolicyOptions.DISCARD_LATE_RESULT));
         } catch (IllegalArgumentException invalid) {
             return true;

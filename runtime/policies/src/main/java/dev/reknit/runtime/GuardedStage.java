@@ -55,7 +55,7 @@ public final class GuardedStage extends DependentStage<Object> {
      * @param onAbandoned runs when an attempt or delay ends after this stage is done; at most once for each
      */
     GuardedStage(CapturedContext carried, Runnable onAbandoned) {
-        super(new Object());
+        super(/* origin= */ new Object());
         this.carried = carried;
         this.onAbandoned = onAbandoned;
     }
@@ -96,6 +96,7 @@ public final class GuardedStage extends DependentStage<Object> {
 
     /** Continues the call after a delay, on a thread of the scheduler. */
     void after(Scheduler scheduler, long nanos, Runnable next) {
+        // The timer and a cancellation race to end the delay. Only the one that sets this flag first acts.
         AtomicBoolean delayEnded = new AtomicBoolean();
         Cancellable wait;
         synchronized (this) {
@@ -114,14 +115,20 @@ public final class GuardedStage extends DependentStage<Object> {
                     onAbandoned.run();
                 }
             };
-            currentDelay = delayEnded.get() ? currentDelay : wait;
+            // If the task has already run, the delay is no longer the current step.
+            if (!delayEnded.get()) {
+                currentDelay = wait;
+            }
         }
         if (isCancelled()) {
             wait.cancel();
         }
     }
 
-    /** Records that an attempt returned a future whose {@code get} may throw failures unwrapped. */
+    /**
+     * Records the future that an attempt has returned. Some futures throw a failure from {@code get} without wrapping
+     * it, and the {@code get} of this stage then does the same.
+     */
     void watches(FutureStage attempt) {
         lastFuture = attempt;
     }

@@ -47,6 +47,7 @@ final class IdlePolicies {
                                     "parameter",
                                     "is used by no policy, so calls with different keys share their limits and locks; set scope = KEY, or remove @Key"));
         }
+        // Except for the key, the weaver has checked the annotations, and no setting has changed them.
         if (isCheckedByWeaver && !configured.isUsed()) {
             return;
         }
@@ -98,6 +99,7 @@ final class IdlePolicies {
      */
     private static List<Found> problems(List<Annotation> policies) {
         List<Found> found = new ArrayList<>();
+        // The durations of all policies are compared with the timeout, so they are checked only if there is one.
         for (Annotation each : policies) {
             if (isA("Timeout", each)) {
                 found.addAll(UnreachedDurations.among(

@@ -375,7 +375,10 @@ final class LayerChain {
         return earliest;
     }
 
-    /** Returns the time that is left of the retry's {@code callTimeout}, which must be set. Its layer supplies it. */
+    /**
+     * Returns the time that is left of the retry's {@code callTimeout}, which must be set. The retry's layer supplies
+     * it as a {@link LongSupplier}, because this package must not refer to the package of a policy.
+     */
     long callNanosLeft() {
         int retry = 0;
         while (!plan.isRetry(retry)) {
@@ -384,7 +387,7 @@ final class LayerChain {
         return ((LongSupplier) layers[retry]).getAsLong();
     }
 
-    /** Wraps an attempt in the {@link Layer#within} of all layers. */
+    /** Wraps an attempt in the {@link Layer#within} of all layers, and records that all have admitted it. */
     Invoker within(Invoker plain) {
         innermostEntered = layers.length - 1;
         Invoker attempt = plain;
@@ -445,9 +448,10 @@ final class LayerChain {
      */
     void cancelled() {
         run.cancelled();
-        int passed = admission == null ? innermostEntered : current;
+        int innermostAsked = admission == null ? innermostEntered : current;
         admission = null;
-        int from = abandonedBy == NO_LAYER ? passed : Math.min(passed, abandonedBy);
+        // The layers inside one that has abandoned the attempt have already been notified.
+        int from = abandonedBy == NO_LAYER ? innermostAsked : Math.min(innermostAsked, abandonedBy);
         innermostEntered = NO_LAYER;
         for (int i = from; i >= 0; i--) {
             leaveWithoutOutcome(layers[i]);

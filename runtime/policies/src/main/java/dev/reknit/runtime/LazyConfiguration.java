@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Creates the {@link Configuration} of an environment when it is requested, or when a source may have settings. Until
  * then, plans are built from annotations alone. Like the configuration, this class examines each source once.
  * Thread-safe.
+ *
+ * <p>It is itself the listener of the configuration and the task of the watching thread, because lambdas would slow
+ * down the first call.
  */
 final class LazyConfiguration implements Runnable, Consumer<Object> {
     /** The default of {@code reknit/config/poll}; setting that key creates the configuration. */
@@ -51,7 +54,8 @@ final class LazyConfiguration implements Runnable, Consumer<Object> {
     private synchronized Configuration create() {
         Configuration known = configuration;
         if (known == null) {
-            known = new Configuration(Inputs.ofProgram(), new ConfigurablePolicies(), this, this);
+            known = new Configuration(
+                    Inputs.ofProgram(), new ConfigurablePolicies(), /* events= */ this, /* listener= */ this);
             if (processHasNoSettings) {
                 known.assumeEmpty(loadersWithoutFile);
             }
@@ -93,14 +97,14 @@ final class LazyConfiguration implements Runnable, Consumer<Object> {
     }
 
     private boolean isUnneeded(@Nullable ClassLoader loader) {
-        return configuration == null && probe(loader);
+        return configuration == null && findsNoSettings(loader);
     }
 
     /**
      * Returns whether no source has settings for a class loader. Uses the same lock as {@link #create}, so that the
      * configuration knows of every loader that was found empty.
      */
-    private synchronized boolean probe(@Nullable ClassLoader loader) {
+    private synchronized boolean findsNoSettings(@Nullable ClassLoader loader) {
         if (configuration != null) {
             return false;
         }
@@ -118,7 +122,11 @@ final class LazyConfiguration implements Runnable, Consumer<Object> {
         return true;
     }
 
-    /** Waits for the first poll on a plain thread, which starts much faster than the scheduler. */
+    /**
+     * Waits for the first poll on a plain thread, which starts much faster than the scheduler.
+     *
+     * @param nanos the time until that poll; 0 if polling is off, or has begun
+     */
     private synchronized void watch(long nanos) {
         if (!watching && nanos > 0) {
             // A sleeping thread would retain an application that has been undeployed.
@@ -138,6 +146,7 @@ final class LazyConfiguration implements Runnable, Consumer<Object> {
             } catch (InterruptedException ignored) {
                 // Reloading must not end because an application interrupts all threads.
             }
+            // The runtime has been shut down, so this thread must end. The task runs once the runtime is used again.
             if (SystemTime.isPaused()) {
                 SystemTime.scheduleUpkeep(SystemTime.INSTANCE, 0, () -> get().watchNow());
                 return;

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>an {@code @AliasFor} of Spring or Micronaut names that attribute;
  *   <li>or else its name is that of the policy followed by that of the attribute, as in {@code retryDelay};
  *   <li>or else it has the same name and type, and only one carried annotation has such an attribute, which does not
- *       {@linkplain CarriedAttributes#needsPrefix need a prefix}.
+ *       {@linkplain CarriedAttributes#needsPrefix need a prefix}. Among several, some
+ *       {@linkplain CarriedAttributes#yields yield}: {@code name}, for example, refers to the circuit breaker.
  * </ul>
  *
  * <p>{@link Resilient} is a special case: it stands for several policy annotations, its <i>parts</i>, which

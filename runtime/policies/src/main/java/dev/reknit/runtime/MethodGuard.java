@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * {@link dev.reknit.Checkpointed} is not a call policy; {@code state.CheckpointGate} applies it within each attempt.
  * Thread-safe.
  *
- * <p>An aspect receives the call as an object, so the guarded class needs no gate. The alternatives are worse: calling
- * the body by the name that AspectJ gives it would depend on a detail of that compiler, and entering the method again
- * with a mark on the thread would slow down every call.
+ * <p>An aspect gets its guard from {@link #of}, and a proxy around a woven method from {@link #outside}. The engine
+ * passes each call as an object, so the guarded class needs no generated members. The object also runs the body,
+ * because the body's name would depend on AspectJ's compiler, and entering the method again would slow every call.
  *
  * @hidden Internal; not part of the API.
  */
@@ -142,24 +142,27 @@ public final class MethodGuard {
         Object self = call.self();
         Object result = guarded(call, self);
         if (returnsObject) {
-            gate.look(self, result);
+            gate.look(self, result); // Reports a result, such as a future, whose work the policies cannot guard.
         }
         return result;
     }
 
     private @Nullable Object guarded(Call call, @Nullable Object self) throws Throwable {
+        // The gate caches the policy chain of the declaring class separately from that of a subclass.
         Way way = self != null && self.getClass() == owner ? gate.ownWay(self) : gate.way(self);
         if (!way.isQuiet()) {
             return SharedPath.call(gate, way, returnsStage, self, key(way, call), call);
         }
+        // No policy needs to see a success, so the body runs without admissions.
         Object result;
         try {
             result = call.make();
         } catch (Throwable failure) {
-            return SharedPath.failed(gate, way, returnsStage, null, failure, self, null, call);
+            return SharedPath.failed(
+                    gate, way, returnsStage, /* tickets= */ null, failure, self, /* key= */ null, call);
         }
         return returnsStage && !Gate.succeededAlready(result)
-                ? SharedPath.returned(way, true, null, result, self, null, call)
+                ? SharedPath.returned(way, /* staged= */ true, /* tickets= */ null, result, self, /* key= */ null, call)
                 : result;
     }
 

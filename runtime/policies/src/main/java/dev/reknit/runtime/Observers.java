@@ -49,7 +49,8 @@ final class Observers implements Runnable {
                 return;
             }
             AWAITED.add(new WeakReference<>(owner.getClassLoader()));
-            if (AWAITED.size() > 1) {
+            boolean isSearchScheduled = AWAITED.size() > 1;
+            if (isSearchScheduled) {
                 return;
             }
         }
@@ -61,6 +62,7 @@ final class Observers implements Runnable {
     public void run() {
         try {
             TimeUnit.MILLISECONDS.sleep(DELAY_MILLIS);
+            // The runtime has been shut down, so the search is postponed until it is used again.
             if (SystemTime.isPaused()) {
                 SystemTime.scheduleUpkeep(SystemTime.INSTANCE, 0, this);
                 return;
@@ -70,7 +72,8 @@ final class Observers implements Runnable {
                 asked = List.copyOf(AWAITED);
                 AWAITED.clear();
             }
-            if (BEGUN.isEmpty()) {
+            boolean isFirstSearch = BEGUN.isEmpty();
+            if (isFirstSearch) {
                 List<Observer> builtIn = Parts.of(Observer.class, "jmx.JmxObserver");
                 builtIn.forEach(each -> BEGUN.add(each.getClass()));
                 begin(builtIn, Environment.system());

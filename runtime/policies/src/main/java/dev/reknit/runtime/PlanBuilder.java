@@ -102,8 +102,8 @@ final class PlanBuilder {
             selectConfiguration(configured);
         }
         // Create the policies, except those that are left to an overriding method of the receiver's class.
-        Set<String> leftToOverrides = method.leftToOverrides(receiverClass);
-        Map<String, Policy> byName = createAll(factories, leftToOverrides);
+        Set<String> leftToSubclass = method.leftToOverrides(receiverClass);
+        Map<String, Policy> byName = createAll(factories, leftToSubclass);
         // Sort them, outermost first.
         List<String> defaultOrder = method.order(List.copyOf(byName.keySet()));
         List<Policy> policies = new ArrayList<>();
@@ -124,7 +124,7 @@ final class PlanBuilder {
         }
         Classification classification = policies.isEmpty() ? Classification.DEFAULT : classification();
         addInnerPolicies(policies, classification);
-        boolean isRecordedHere = isWorkflow(method) ? !leftToOverrides.contains("Workflow") : isStep(method);
+        boolean isRecordedHere = isWorkflow(method) ? !leftToSubclass.contains("Workflow") : isStep(method);
         if (isRecordedHere) {
             addWorkflow(policies);
         }
@@ -190,7 +190,8 @@ final class PlanBuilder {
             return null;
         }
         String name = factory.annotation().getSimpleName();
-        // The first test keeps the class of guards from being loaded for a woven method.
+        // A guard may name the settings of another library that its policy takes. The first test keeps the class of
+        // guards from being loaded for a woven method.
         String imported = !(method instanceof GuardedMethod) && method instanceof GuardedLambda lambda
                 ? lambda.importedName(factory.annotation())
                 : null;
@@ -213,6 +214,7 @@ final class PlanBuilder {
         Map<String, Object> options = configured == null
                 ? Map.of()
                 : configured.options(written, method.isOfMethod(policy), new Explicit(method, written));
+        // The marker is no attribute. Among the explicit names, it shows that the policy is a part of @Resilient.
         if (method.mentions(MetaAnnotations.RESILIENT)
                 && new Explicit(method, written).get().contains(ResilientParts.MARKER)) {
             options = new HashMap<>(options);
@@ -361,8 +363,10 @@ final class PlanBuilder {
      * lambda) has no such check, and always has a key parameter.
      */
     private boolean needsIdleCheck() {
-        return method.keyParameter() >= 0
-                || (configured != null && (configured.isUsed() || !(method instanceof GuardedMethod)));
+        if (method.keyParameter() >= 0) {
+            return true; // A method with a key, or a guard.
+        }
+        return configured != null && (configured.isUsed() || !(method instanceof GuardedMethod));
     }
 
     /** Reports the attributes of {@link Resilient} that another retry drops. For woven code, the weaver does that. */

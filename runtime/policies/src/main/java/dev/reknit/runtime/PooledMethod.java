@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
  * @hidden Internal; not part of the API.
  */
 public final class PooledMethod implements Guarded {
-    /** The tickets of a call whose first attempt was made. */
+    /**
+     * The tickets of a call whose first attempt was made. The value only has to differ from the special tickets of
+     * {@link Admission}.
+     */
     private static final long[] ENTERED = {1};
 
     private final GuardedField field;
@@ -81,6 +84,7 @@ public final class PooledMethod implements Guarded {
         this.way = Way.ofPool(this, environment, new Plan(List.of(new PoolPolicy()), classification));
         this.firstAttempts = new FirstAttempts(Repeats.nameOf(this), classification.effect());
         if (classification.effect() != FirstAttempts.Effect.NONE) {
+            // Calls of this method may not be idempotent, so enclosing retries must track them from now on.
             FastPaths.useMarks();
         }
         this.faults = environment.faultsFor(this, field.type());
@@ -171,7 +175,10 @@ public final class PooledMethod implements Guarded {
         });
     }
 
-    /** Makes a call whose layer must act before the first attempt. */
+    /**
+     * Makes a call whose layer must act before the first attempt. As in woven code, a {@link Detour} takes the place of
+     * a failure, and leads to the layer.
+     */
     public @Nullable Object start(Call call) throws Throwable {
         return SharedPath.failed(
                 new Run(way, call.self(), call.arguments(), /* tickets= */ null, call, /* timedFor= */ 0),
@@ -191,7 +198,7 @@ public final class PooledMethod implements Guarded {
 
     /** Continues a call whose first attempt returned a pending stage or a failed result. */
     public @Nullable Object returned(Call call, @Nullable Object result) throws Throwable {
-        return SharedPath.returned(way, asynchronous(), ENTERED, result, call.self(), null, call);
+        return SharedPath.returned(way, asynchronous(), ENTERED, result, call.self(), /* key= */ null, call);
     }
 
     List<OutcomePredicate.Overload> predicates(String name) {

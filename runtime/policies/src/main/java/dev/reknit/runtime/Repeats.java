@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * conditions must hold: the call was not executed or is idempotent, and no non-idempotent call within it may have been
  * executed. Thread-safe.
  *
- * <p>The parameter {@code condition} is the {@link Repeat} of the outcome's verdict. {@code ALWAYS} claims that the call
- * was not executed, which is checked here against redirects and the client's retries. Where no declaration decides,
- * {@link UndeclaredCall} searches the code and the clients of the call.
+ * <p>The parameter {@code condition} is the {@link Repeat} of the outcome's verdict. {@code ALWAYS} claims that the
+ * call was not executed, which is checked here against redirects and the client's retries. Where no declaration
+ * decides, {@link UndeclaredCall} searches the code and the clients of the call.
  *
  * <p>The second condition rests on <i>marks</i> ({@link CallMarks}). If a retried {@code checkout} calls a
  * non-idempotent {@code charge}:
@@ -301,7 +301,7 @@ final class Repeats {
         if (refused || !mayBeUnsafe) {
             return;
         }
-        // A successful call was executed, so the decision that was made before the attempt stands if it was final.
+        // After a success, the decision that was made before the attempt stands, unless it was provisional.
         if (failure == null && !isMarkingProvisional && run.verdict().isAnswer()) {
             return;
         }

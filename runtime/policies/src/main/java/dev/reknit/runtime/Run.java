@@ -65,7 +65,7 @@ public final class Run {
     /** Whether a fallback was used; set by its layer, for meters and traces. */
     private boolean fallback;
 
-    /** Set by {@link #end}. */
+    /** Whether the outcome has passed all layers; see {@link #end}. A cancelled call may never get there. */
     private boolean over;
 
     // ---- results
@@ -73,8 +73,8 @@ public final class Run {
     /** The closeable results of this call; null until an attempt returns such a result. */
     private volatile @Nullable OpenResults closeableResults;
 
-    /** Whether the outcome is final, so that results that arrive from now on no longer reach the caller. */
-    private volatile boolean delivered;
+    /** Whether the caller has its outcome, so that results that arrive from now on must be closed at once. */
+    private volatile boolean closesLateResults;
 
     /** The stages of an asynchronous call; null until one is needed. */
     private @Nullable AttemptStages stages;
@@ -93,7 +93,7 @@ public final class Run {
     /** The sampling weight of this call's durations; 0 if it is not timed. */
     private final int timedFor;
 
-    /** Whether the meters have counted the end of this call. */
+    /** Whether the meters have counted this call, which they do once, at its end or its cancellation. */
     private boolean endCounted;
 
     // ---- values that one layer provides for another
@@ -132,7 +132,8 @@ public final class Run {
                 ? null
                 : CallTrace.begin(environment, method.site());
         // A call has begun on the fast path unless its way detours, or it is a pooled call without a first attempt.
-        this.repeats = new Repeats(this, way, /* entered= */ !way.detours() && (tickets != null || !method.isPooled()));
+        boolean entered = !way.detours() && (tickets != null || !method.isPooled());
+        this.repeats = new Repeats(this, way, entered);
         this.layers = new LayerChain(this, way, tickets, body);
         this.memory = new CallMemory(self, method.method());
     }
@@ -355,7 +356,7 @@ public final class Run {
             OpenResults results = openResults();
             results.add(result, resource);
             // A late result, such as that of an abandoned attempt, has nobody else to close it.
-            if (delivered) {
+            if (closesLateResults) {
                 results.closeExcept(value, failure);
             }
         }
@@ -393,7 +394,7 @@ public final class Run {
     }
 
     private void closeDiscarded() {
-        delivered = true;
+        closesLateResults = true;
         OpenResults results = closeableResults;
         if (results != null) {
             results.closeExcept(value, failure);
@@ -426,7 +427,7 @@ public final class Run {
     }
 
     /**
-     * Returns the work that continues after a value of any attempt; null if there is none.
+     * Returns the work that continues after the value of an attempt, such as the rest of a stream; null for none.
      *
      * @hidden Internal; not part of the API.
      */

@@ -108,10 +108,12 @@ final class SharedPath {
             @Nullable Object key,
             Attempt body)
             throws Throwable {
-        if (staged && (result == null && tickets == null || way.plan().isEmpty())) {
+        // A null stage counts as a success, and without tickets no admission is waiting for the outcome.
+        boolean isFinished = result == null && tickets == null;
+        if (staged && (isFinished || way.plan().isEmpty())) {
             return result;
         }
-        Run run = new Run(way, self, arguments(key, body), tickets, body, 0);
+        Run run = new Run(way, self, arguments(key, body), tickets, body, /* timedFor= */ 0);
         return staged
                 ? new StageDriver(run).follow(result)
                 : makeFurtherAttempts(CallDriver.returned(run, result), body);

@@ -84,16 +84,16 @@ public final class States {
     /**
      * Creates an empty instance.
      *
-     * @param isSystem whether it belongs to the system environment
+     * @param outlivesClasses true for the system environment, whose states must not keep classes from being unloaded
      */
-    States(boolean isSystem) {
-        ofFieldsAndStores = new Table(isSystem);
-        ofPolicies = new Table(isSystem);
-        methods = maps(isSystem);
+    States(boolean outlivesClasses) {
+        ofFieldsAndStores = new Table(outlivesClasses);
+        ofPolicies = new Table(outlivesClasses);
+        methods = maps(outlivesClasses);
     }
 
-    private static <K, V> PerClass<Map<K, V>> maps(boolean isSystem) {
-        return new PerClass<>(isSystem) {
+    private static <K, V> PerClass<Map<K, V>> maps(boolean outlivesClasses) {
+        return new PerClass<>(outlivesClasses) {
             @Override
             protected Map<K, V> computeValue(Class<?> type) {
                 return new ConcurrentHashMap<>();
@@ -126,7 +126,10 @@ public final class States {
         return type.cast(Objects.requireNonNullElse(states.putIfAbsent(new Key(name, type), initial), initial));
     }
 
-    /** Replaces the breakers, limits and budgets for future plans, and returns the previous ones. */
+    /**
+     * Replaces the breakers, limits and budgets for future plans, and returns the previous ones. Tests do that to keep
+     * their state apart; see {@link Environment#switchParts}.
+     */
     Table switchTo(Table next) {
         Table previous = ofPolicies;
         ofPolicies = next;
@@ -140,7 +143,7 @@ public final class States {
         return of(ofFieldsAndStores, field.owner(), field.member(), type, make);
     }
 
-    /** Replaces named state, such as that of a reopened store. */
+    /** Replaces the named state of a store or the like. It is separate from the {@link #named} state of policies. */
     public <S> void replaceNamed(String name, Class<S> type, S state) {
         ofFieldsAndStores.byName.put(new Key(name, type), state);
     }
@@ -242,8 +245,8 @@ public final class States {
     /** Returns the management beans of all states. The states of classes precede the named states. */
     public List<Entry<Managed>> managed() {
         return select((key, state) -> {
-            Object bean = state instanceof LazyBean lazy ? lazy.bean() : state;
-            return bean instanceof Managed managed ? managed : null;
+            Object resolved = state instanceof LazyBean lazy ? lazy.bean() : state;
+            return resolved instanceof Managed managed ? managed : null;
         });
     }
 

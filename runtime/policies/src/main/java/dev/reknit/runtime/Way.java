@@ -183,7 +183,10 @@ public final class Way {
                 /* firstAttempts= */ null);
     }
 
-    /** Returns a way without policies that sends every call on the detour. */
+    /**
+     * Returns a way without policies that sends every call on the detour. It is declared followed only because a
+     * followed way always detours.
+     */
     static Way ofBypass(Guarded method) {
         return new Way(
                 null,
@@ -305,7 +308,7 @@ public final class Way {
     private Way countedVariant(Guarded method, InvocationMeters invocations) {
         Way known = countedVariant;
         if (known == null) {
-            List<Counter> counters = plan.successes(0);
+            List<Counter> counters = plan.successes(/* from= */ 0);
             counters.add(invocations.returned());
             SuccessCount all = meters(type, method, environment).successes(counters);
             known = new Way(
@@ -409,7 +412,7 @@ public final class Way {
     long ticket(int policy, long @Nullable [] tickets) {
         int slot = plan.slot(policy);
         if (slot < 0) {
-            return Admission.QUIET;
+            return Admission.QUIET; // The policy has no admission, so the call holds nothing of it.
         }
         return detours || tickets == null || slot >= tickets.length ? Admission.NOT_ENTERED : ownTicket(tickets[slot]);
     }
@@ -426,7 +429,8 @@ public final class Way {
         Object key = parameter < 0 ? null : arguments[parameter];
         for (int i = Math.min(tickets.length, admissions.size()) - 1; i >= 0; i--) {
             long ticket = ownTicket(tickets[i]);
-            if (ticket != Admission.NOT_ENTERED && ticket != Admission.LEFT && ticket != Admission.QUIET) {
+            boolean isHeld = ticket != Admission.NOT_ENTERED && ticket != Admission.LEFT && ticket != Admission.QUIET;
+            if (isHeld) {
                 boolean ignored = admissions.get(i).leave(ticket, self, key);
             }
         }

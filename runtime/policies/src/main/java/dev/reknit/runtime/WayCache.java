@@ -28,7 +28,7 @@ final class WayCache {
     private static final Plan FAILED = new Plan(List.of(), Classification.DEFAULT);
 
     /** Finds the {@link #method} by reflection. */
-    private final GuardTarget guarded;
+    private final GuardTarget finder;
 
     /** The failures to set up the policies; null until a setup has failed. */
     @GuardedBy("this")
@@ -52,12 +52,12 @@ final class WayCache {
     /** The ways of an instance method. Reading an entry builds it. */
     private final PerClass<Way> byClass;
 
-    private WayCache(GuardTarget guarded, Optional<Guarded> method, Environment environment, int slots) {
-        this.guarded = guarded;
+    private WayCache(GuardTarget finder, Optional<Guarded> method, Environment environment, int slots) {
+        this.finder = finder;
         this.method = method;
         this.environment = environment;
         this.slots = slots;
-        this.byClass = new PerClass<>(environment == Environment.system()) {
+        this.byClass = new PerClass<>(/* outlivesClasses= */ environment == Environment.system()) {
             @Override
             protected Way computeValue(Class<?> type) {
                 StackReserve.require();
@@ -125,7 +125,8 @@ final class WayCache {
         try {
             if (method.isEmpty()) {
                 // Reflection fails for a class that mentions, in any method, a class that cannot be loaded.
-                Guarded found = guarded.find();
+                Guarded found = finder.find();
+                // Code without slots cannot defer a call, so a result such as a publisher counts as a plain value.
                 method = Optional.of(slots == 0 ? found.atOnce() : found);
             }
             Guarded target = method.get();
@@ -137,10 +138,11 @@ final class WayCache {
                     PlanBuilder.context(target, type, environment).status(), plan);
             return way;
         } catch (Exception | LinkageError failure) {
-            failures().add(method.map(Guarded::site).orElse(guarded.site()), failure);
+            // This rethrows a transient error, and that of an incomplete runtime.
+            failures().add(method.map(Guarded::site).orElse(finder.site()), failure);
             if (method.isPresent() && PlanBuilder.isRecorded(method.get())) {
                 throw new IncompleteRuntimeException(
-                        guarded.site() + " must not run unrecorded. Fix its policies: " + failure, failure);
+                        finder.site() + " must not run unrecorded. Fix its policies: " + failure, failure);
             }
             return new Way(type, method.orElse(null), environment, FAILED, slots);
         }
@@ -195,7 +197,7 @@ final class WayCache {
             return this;
         }
         Guarded target = method.get();
-        WayCache renewed = new WayCache(guarded, method, environment, slots);
+        WayCache renewed = new WayCache(finder, method, environment, slots);
         for (Class<?> each : known) {
             Overrides configured = configured(target, each, environment);
             try {

@@ -46,16 +46,16 @@ public final class HttpFailures implements Classifier, ReadsHttp {
      * @param retryAfter the value of the {@code Retry-After} header; null for none
      */
     public static Verdict ofStatus(int status, @Nullable String retryAfter) {
-        return ofStatus(status, retryAfter == null ? "" : retryAfter.strip(), "");
+        return ofStatusAndHeaders(status, retryAfter == null ? "" : retryAfter.strip(), "");
     }
 
-    private static Verdict ofStatus(int status, String retryAfter, String date) {
+    private static Verdict ofStatusAndHeaders(int status, String retryAfter, String date) {
         Verdict verdict =
-                status == CONTENT_TOO_LARGE && !retryAfter.isEmpty() ? Verdict.NOT_EXECUTED : ofStatus(status);
+                status == CONTENT_TOO_LARGE && !retryAfter.isEmpty() ? Verdict.NOT_EXECUTED : ofStatusAlone(status);
         return verdict.repeat() == Repeat.NEVER ? verdict : verdict.after(delay(retryAfter, date));
     }
 
-    private static Verdict ofStatus(int status) {
+    private static Verdict ofStatusAlone(int status) {
         return switch (status) {
             case 408, 429 -> Verdict.NOT_EXECUTED;
             case 501, 505 -> Verdict.PERMANENT;
@@ -86,10 +86,10 @@ public final class HttpFailures implements Classifier, ReadsHttp {
 
     private static Verdict ofResponse(Object response, int status) {
         // The headers matter only if the request may be repeated, which for 413 depends on Retry-After.
-        if (ofStatus(status).repeat() == Repeat.NEVER && status != CONTENT_TOO_LARGE) {
-            return ofStatus(status);
+        if (ofStatusAlone(status).repeat() == Repeat.NEVER && status != CONTENT_TOO_LARGE) {
+            return ofStatusAlone(status);
         }
-        Verdict verdict = ofStatus(status, header(response, "Retry-After"), header(response, "Date"));
+        Verdict verdict = ofStatusAndHeaders(status, header(response, "Retry-After"), header(response, "Date"));
         if (verdict.repeat() == Repeat.ALWAYS && followsOtherRequest(response)) {
             verdict = verdict.with(Repeat.IF_IDEMPOTENT);
         }
@@ -134,6 +134,8 @@ public final class HttpFailures implements Classifier, ReadsHttp {
 
     @Override
     public boolean inspects(Class<?> resultType) {
+        // A general type, such as Object or Closeable, may hold a response. A response type whose status cannot be read
+        // is inspected too, so that this is reported.
         return resultType.isAssignableFrom(Closeable.class)
                 || resultType.getName().equals("org.springframework.http.HttpEntity")
                 || HttpMessages.isReadable(resultType)

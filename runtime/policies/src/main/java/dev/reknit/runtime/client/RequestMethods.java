@@ -14,11 +14,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the HTTP method of a call from its arguments, and from the annotations of a client interface. */
 public final class RequestMethods {
+    /** The annotations whose attribute {@code method} has the HTTP method, and the reader of that attribute. */
     private static final Getter METHOD = Getter.of(
             "method",
             "org.springframework.web.service.annotation.HttpExchange",
             "org.springframework.web.bind.annotation.RequestMapping",
             "retrofit2.http.HTTP");
+
+    /** The annotations whose {@code value} begins with the HTTP method, and the reader of that attribute. */
     private static final Getter REQUEST_LINE =
             Getter.of("value", "feign.RequestLine", "jakarta.ws.rs.HttpMethod", "javax.ws.rs.HttpMethod");
 
@@ -50,6 +53,8 @@ public final class RequestMethods {
             }
         }
         boolean sends = Modifier.isAbstract(method.getModifiers());
+        // Spring's exchange annotations may also describe a client, so on a method with a body they count, but only
+        // against idempotency.
         return sends || (found == NOT_IDEMPOTENT && hasExchange(method)) ? found : NO_REQUEST;
     }
 

@@ -37,7 +37,7 @@ public final class Configuration {
     // Changing: set(), remove(), supply(), reload() and poll() all go through change(), which compares the values
     //   before and after, and notifies the listener of a difference.
     // Polling: watchedBy() provides the scheduler. The first call of overrides() schedules the first poll, unless
-    //   deferFirstPoll() has left that to watchNow().
+    //   deferFirstPoll() has left that to watchNow(), which spares the first call the start of the scheduler.
     // Reporting: inspect() finds the keys that have no effect on a class. A problem is published once, and again after
     //   one of its keys has changed.
 
@@ -203,7 +203,7 @@ public final class Configuration {
                 reportUnmatched(
                         loader,
                         each.key(),
-                        each + ": there is no " + property + Key.meantOr("; allowed: ", property, properties));
+                        each + ": there is no " + property + Key.suggestionOrList("; allowed: ", property, properties));
             }
         }
         return found;

@@ -164,7 +164,7 @@ final class Inspection {
                 .map(Method::getName)
                 .filter(each -> each.indexOf('$') < 0)
                 .forEach(known::add);
-        return Key.meant(key.method(), known);
+        return Key.suggestion(key.method(), known);
     }
 
     private static String overloads(List<Method> methods) {

@@ -46,6 +46,9 @@ public record Key(String type, String method, String parameters, String policy, 
     /** The prefix of {@code reknit.store.<name>.<property>}. The property is validated when the store opens. */
     static final String STORE = SourceProbe.STORE;
 
+    /** The index of the policy in {@code reknit/imported/<name>/Policy/attribute}, a setting of another library. */
+    private static final int IMPORTED_POLICY = 3;
+
     private static final String DEFAULTS_SYNTAX =
             Defaults.PREFIX + "Policy/attribute, " + Defaults.CONFIGS + "<name>/Policy/attribute";
 
@@ -88,7 +91,7 @@ public record Key(String type, String method, String parameters, String policy, 
         String[] parts = MaxAttempts.asRetries(text).split("/", -1);
         boolean hasConfigurationName = text.startsWith(Defaults.CONFIGS) || text.startsWith(Compatibility.IMPORTED);
         if (isImportedOption(text, parts)) {
-            return of("", "", parts[3], lastPart(text));
+            return of("", "", parts[IMPORTED_POLICY], lastPart(text));
         }
         if (hasConfigurationName || text.startsWith(Defaults.PREFIX)) {
             return ofDefaults(parts, hasConfigurationName, policies);
@@ -96,8 +99,8 @@ public record Key(String type, String method, String parameters, String policy, 
         if (parts[0].equals(PROGRAM)) {
             List<String> known =
                     Stream.concat(OWN.stream(), OF_PROCESS.stream()).toList();
-            throw new IllegalArgumentException(
-                    "not a key" + meant(text, known) + "; allowed: " + String.join(", ", OWN) + ", " + DEFAULTS_SYNTAX);
+            throw new IllegalArgumentException("not a key" + suggestion(text, known) + "; allowed: "
+                    + String.join(", ", OWN) + ", " + DEFAULTS_SYNTAX);
         }
         return ofOverride(text, parts, policies);
     }
@@ -108,8 +111,8 @@ public record Key(String type, String method, String parameters, String policy, 
      */
     private static boolean isImportedOption(String text, String[] parts) {
         return text.startsWith(Compatibility.IMPORTED)
-                && parts.length == 5
-                && PolicyOptions.of(parts[3]).stream()
+                && parts.length == IMPORTED_POLICY + 2
+                && PolicyOptions.of(parts[IMPORTED_POLICY]).stream()
                         .anyMatch(each -> each.name().equals(lastPart(text)));
     }
 
@@ -117,7 +120,7 @@ public record Key(String type, String method, String parameters, String policy, 
     private static Key ofOverride(String text, String[] parts, Policies policies) {
         if (parts.length < 2 || parts.length > 4 || hasBlank(parts)) {
             throw new IllegalArgumentException(
-                    "not a key" + meant(text, OWN)
+                    "not a key" + suggestion(text, OWN)
                             + "; allowed: Policy/attribute, com.acme.Foo/Policy/attribute, com.acme.Foo/method/Policy/attribute");
         }
         String attribute = parts[parts.length - 1];
@@ -152,6 +155,7 @@ public record Key(String type, String method, String parameters, String policy, 
                         checkedPolicy(beforeAttribute, policies),
                         checkedAttribute(beforeAttribute, attribute, policies));
             }
+            // reknit/configs/<name>/enabled, or reknit/configs/<name>/order
             if (hasConfigurationName && parts.length == 4 && (attribute.equals(ENABLED) || attribute.equals(ORDER))) {
                 return general(attribute);
             }
@@ -205,7 +209,7 @@ public record Key(String type, String method, String parameters, String policy, 
             return policy;
         }
         throw new IllegalArgumentException(
-                "there is no policy " + policy + meantOr("; policies: ", policy, policies.names()));
+                "there is no policy " + policy + suggestionOrList("; policies: ", policy, policies.names()));
     }
 
     private static String checkedAttribute(String policy, String attribute, Policies policies) {
@@ -224,17 +228,17 @@ public record Key(String type, String method, String parameters, String policy, 
                 .sorted()
                 .toList();
         throw new IllegalArgumentException(
-                "there is no " + attribute + " in " + policy + meantOr("; attributes: ", attribute, known));
+                "there is no " + attribute + " in " + policy + suggestionOrList("; attributes: ", attribute, known));
     }
 
     /** Returns a spelling suggestion, or else a list of all known names. */
-    static String meantOr(String introduction, String wrong, Collection<String> known) {
-        String question = meant(wrong, known);
+    static String suggestionOrList(String introduction, String wrong, Collection<String> known) {
+        String question = suggestion(wrong, known);
         return question.isEmpty() ? introduction + String.join(", ", known) : question;
     }
 
     /** Returns a spelling suggestion; empty if no known name is close. */
-    static String meant(String wrong, Collection<String> known) {
+    static String suggestion(String wrong, Collection<String> known) {
         return Spelling.nearest(wrong, known.stream())
                 .map(each -> ", was " + each + " meant?")
                 .orElse("");

@@ -19,7 +19,8 @@ final class Orders {
         for (String each : order) {
             if (!policies.has(each)) {
                 throw new SettingException(
-                        setting, "there is no policy " + each + Key.meantOr("; policies: ", each, policies.names()));
+                        setting,
+                        "there is no policy " + each + Key.suggestionOrList("; policies: ", each, policies.names()));
             }
             if (!seen.add(each)) {
                 throw new SettingException(setting, each + " is listed twice; allowed: each policy once");

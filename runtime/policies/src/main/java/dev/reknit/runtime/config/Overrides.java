@@ -144,7 +144,7 @@ public final class Overrides {
             return Optional.empty();
         }
         return Optional.of("\"" + configurationName + "\" has no settings; add keys such as " + prefix
-                + "Retry/maxRetries, or fix the name" + Key.meant(configurationName, configurationNames()));
+                + "Retry/maxRetries, or fix the name" + Key.suggestion(configurationName, configurationNames()));
     }
 
     private List<String> configurationNames() {

@@ -24,34 +24,40 @@ final class LogbackLayouts {
             return false;
         }
         try {
-            return allRepeatPairs(logger);
+            return allAppendersPrintPairs(logger);
         } catch (ReflectiveOperationException | RuntimeException | LinkageError unknown) {
             return false;
         }
     }
 
-    private static boolean allRepeatPairs(Logger first) throws ReflectiveOperationException {
-        boolean any = false;
+    private static boolean allAppendersPrintPairs(Logger first) throws ReflectiveOperationException {
+        boolean hasAppender = false;
         List<Logger> withoutAppenders = new ArrayList<>();
         for (Logger each = first; each != null; each = parent(each)) {
             Iterator<?> appenders = (Iterator<?>) get(each, "iteratorForAppenders");
             while (appenders != null && appenders.hasNext()) {
-                if (!repeatsPairs(appenders.next())) {
+                if (!printsPairs(appenders.next())) {
                     return false;
                 }
-                any = true;
+                hasAppender = true;
             }
-            if (!any) {
+            if (!hasAppender) {
                 withoutAppenders.add(each);
             } else if (!isAdditive(each)) {
                 break;
             }
         }
-        // These are asked last, which is mostly never: since JDK 18, the first such call generates classes.
-        for (Logger each : withoutAppenders) {
-            any = any && isAdditive(each);
+        if (!hasAppender) {
+            return false;
         }
-        return any;
+        // The appenders are reached only if the loggers below them are additive. That is checked last, and so is mostly
+        // avoided, because since JDK 18 the first reflective call of a method generates classes.
+        for (Logger each : withoutAppenders) {
+            if (!isAdditive(each)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static boolean isAdditive(Logger logger) throws ReflectiveOperationException {
@@ -67,7 +73,7 @@ final class LogbackLayouts {
         return LoggerFactory.getLogger(dot < 0 ? Logger.ROOT_LOGGER_NAME : name.substring(0, dot));
     }
 
-    private static boolean repeatsPairs(Object appender) throws ReflectiveOperationException {
+    private static boolean printsPairs(Object appender) throws ReflectiveOperationException {
         Object encoder = get(appender, "getEncoder");
         Object layout = encoder == null ? null : get(encoder, "getLayout");
         if (layout == null) {

@@ -10,8 +10,8 @@ import java.util.function.LongBinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The circuit breakers and bulkheads that have admitted the attempts that a thread is in, with one <i>frame</i> for each
- * admission. A call that finds its own breaker or bulkhead here is nested in the admitted attempt.
+ * The circuit breakers and bulkheads that have admitted the attempts that a thread is in, with one <i>frame</i> for
+ * each admission. A call that finds its own breaker or bulkhead here is nested in the admitted attempt.
  *
  * <p>The stack is a {@code long[]}, so that a first attempt allocates nothing. Two header words are followed by three
  * words for each frame. For example, in an attempt that a breaker and then a bulkhead have admitted:

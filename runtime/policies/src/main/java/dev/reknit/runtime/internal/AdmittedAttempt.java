@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An attempt that a circuit breaker or bulkhead has admitted, as the calls within that attempt see it on any thread.
- * They belong to the attempt until the tracking of its {@link #work()} has ended. Thread-safe.
+ * They belong to the attempt until the tracking of its {@link #work()} has ended. A breaker uses the ticket and the
+ * tally; a bulkhead lends its permit to one nested call at a time. Thread-safe.
  */
 public final class AdmittedAttempt {
     /** No attempts. */
@@ -89,6 +90,7 @@ public final class AdmittedAttempt {
             borrowers = borrowers == null ? new ArrayDeque<>() : borrowers;
             borrowers.add(borrower);
         }
+        // If the permit is free, take it and give it back, which passes it to the first borrower.
         if (borrow()) {
             giveBack();
         }

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * folder exists: its owner believes that the data is on another machine.
  *
  * <p>Throughout, {@code value} is the input as written, for messages; {@code text} is that without padding and quotes;
- * and {@code literal} is the path that the input names if nothing in it is interpreted.
+ * and {@code literal} is the path that the input names if nothing in it is interpreted. A value contains
+ * {@link LocationKeys#LOST_BACKSLASH} where a properties file has consumed a backslash, as in {@code data\store}.
  *
  * @param base the folder that relative paths start from
  * @param home the replacement of {@code ~}
@@ -71,7 +72,8 @@ record LocationParser(Path base, String home, boolean windows) {
                     "user@host:path is a remote address; write sftp://user@host/path to ship a store, "
                             + "or name a mounted folder" + localDataHint(value));
         }
-        if (URL.matcher(text).lookingAt() || (POSSIBLE_URL.matcher(text).lookingAt() && !nameExists(text, 1))) {
+        if (URL.matcher(text).lookingAt()
+                || (POSSIBLE_URL.matcher(text).lookingAt() && !nameExists(text, /* offset= */ 1))) {
             return remote(value, text);
         }
         return new Location.Local(local(value, text, literal(value)));
@@ -87,6 +89,7 @@ record LocationParser(Path base, String home, boolean windows) {
         return ((Location.Local) location).path();
     }
 
+    /** Parses {@code file:<path>}; returns null for a value of any other form. */
     @Nullable
     Path fileReference(String value) {
         String text = unquoted(value);
@@ -97,6 +100,7 @@ record LocationParser(Path base, String home, boolean windows) {
         return URL.matcher(text).lookingAt() || SCP.matcher(text).lookingAt();
     }
 
+    /** Returns whether a path may have been created from a URL or an unresolved setting. */
     static boolean isSuspectArgument(Path path) {
         String names = path.toString()
                 .substring(path.isAbsolute() ? path.getRoot().toString().length() - 1 : 0);

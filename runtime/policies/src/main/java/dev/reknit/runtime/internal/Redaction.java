@@ -84,6 +84,7 @@ public final class Redaction {
         String masked = value.contains("@") ? PASSWORD.matcher(value).replaceAll("$1***@") : value;
         masked = masked.contains("=") ? PARAMETER.matcher(masked).replaceAll("$1***") : masked;
         masked = masked.contains("@") ? OTHER_LOGIN.matcher(masked).replaceAll("$1***@") : masked;
+        // Restore the backslashes that a properties file has consumed. Before whitespace, the mark is only dropped.
         return masked.replaceAll(LocationKeys.LOST_BACKSLASH + "(?=\\s)", "")
                 .replace(LocationKeys.LOST_BACKSLASH, "\\")
                 .replace("\t", "\\t")

@@ -56,7 +56,11 @@ public final class Unloading {
      */
     @SuppressWarnings("unchecked") // A cell holds only values that were passed to set.
     private static final class WeakLocal<T extends @Nullable Object> extends ThreadLocal<T> {
-        /** All links, with the cells of the weak ones. The class's monitor guards both static fields. */
+        /**
+         * All links. A link refers to its cell, an array of one element, directly or through a {@link WeakReference}.
+         * The value in this map is the cell of a weak link, and null for a strong one. The class's monitor guards both
+         * static fields.
+         */
         private static final Map<AtomicReference<Object>, @Nullable Object> LINKS = new WeakHashMap<>();
 
         private static boolean stopped;

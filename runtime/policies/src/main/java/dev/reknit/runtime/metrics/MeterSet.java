@@ -109,7 +109,7 @@ public final class MeterSet {
 
     /**
      * Runs a task that adds gauges just before the set is first read, or immediately if the set has already been read.
-     * The task replaces any pending task of the same class.
+     * The task replaces any pending task of the same class, such as the one that an earlier plan has added.
      */
     public void whenRead(Consumer<MeterSet> gauges) {
         synchronized (metrics) {
@@ -187,7 +187,10 @@ public final class MeterSet {
         return watched;
     }
 
-    /** Records the outages of the subject since a time. The record is created on first use. */
+    /**
+     * Records the outages of a method since a time. Unlike {@link #watchOutages}, it creates the record only on first
+     * use.
+     */
     public void watchOutagesSince(long nanos, LongSupplier nanoTime) {
         watchedSinceNanos = nanos;
         outageClock = nanoTime;

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The marks of the attempts that one thread is in, the innermost on top. A <i>mark</i> counts the non-idempotent calls
  * that have started within an attempt. The bottom mark stands for all calls that began before marks were {@linkplain
- * AttemptMark#isUsed used}. Any other mark arrives in one of two ways:
+ * AttemptMark#isUsed used}.
  *
  * <p>A first attempt on the fast path {@linkplain #push pushes} a mark. It {@linkplain #pop pops} the mark if it
  * succeeds, and otherwise its {@link CallMarks} {@linkplain #take take} the mark over. Any other attempt already has a
  * mark, which it {@linkplain #bind binds} while it runs on this thread.
  *
- * <p>A mark is <i>shared</i> once anything but this stack may refer to it. An unshared mark stays in the array after it
- * is popped, as a spare for the next push, so the fast path allocates nothing.
+ * <p>A mark is <i>shared</i> once anything outside this stack may refer to it. An unshared mark stays in the array
+ * after it is popped, as a spare for the next push, so the fast path allocates nothing.
  */
 final class MarkStack {
     /**

@@ -69,24 +69,26 @@ final class RequestUses {
     /** Returns the idempotency that some code shows through its library calls and the fields that it reads. */
     static Idempotency of(Collection<Use> uses) {
         Idempotency found = NO_REQUEST;
-        boolean needsConstant = false;
-        boolean hasConstant = false;
+        boolean passesMethodAsArgument = false;
+        boolean showsMethod = false;
         for (Use each : uses) {
             boolean isField = each.kind() == Kind.FIELD || each.kind() == Kind.STATIC_FIELD;
             if (isField && each.owner().equals(SPRING_METHOD)) {
                 found = found.and(Idempotency.ofMethod(each.name()));
-                hasConstant = true;
+                showsMethod = true;
             } else if (isField) {
                 found = found.and(HELD.matcher(each.descriptor()).matches() ? UNKNOWN : NO_REQUEST);
             } else {
                 String call = each.owner() + "#" + each.name();
                 Idempotency ofCall = ofLibraryCall(call, each.descriptor());
                 found = found.and(ofCall);
-                needsConstant |= BY_ARGUMENT.matcher(call).matches();
-                hasConstant |= ofCall != NO_REQUEST && each.owner().endsWith(".RequestEntity");
+                passesMethodAsArgument |= BY_ARGUMENT.matcher(call).matches();
+                // A RequestEntity that is built with get() or the like carries the method to such a call.
+                showsMethod |= ofCall != NO_REQUEST && each.owner().endsWith(".RequestEntity");
             }
         }
-        return needsConstant && !hasConstant ? found.and(UNKNOWN) : found;
+        // An argument that no constant or RequestEntity in the code explains may be any method.
+        return passesMethodAsArgument && !showsMethod ? found.and(UNKNOWN) : found;
     }
 
     private static Idempotency ofLibraryCall(String call, String descriptor) {
@@ -98,6 +100,7 @@ final class RequestUses {
             }
             return Idempotency.ofMethod(named.group(group).toUpperCase(Locale.ROOT));
         }
+        // These patterns are special cases of HIDDEN, and so are tested first.
         if (GET_BY_DEFAULT.matcher(call + descriptor).matches()
                 || AWS_READ.matcher(call).matches()) {
             return IDEMPOTENT;
