@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * and its trials then close or reopen it. An operator can make a manual transition from any state.
  *
  * <p>A call gets a {@link Ticket} from {@link #enter} or one of its {@code tryEnter} shortcuts, and returns it to
- * {@link #ended}. Three cases end otherwise: {@link #outerEnded} if its inner calls count in its place,
+ * {@link #ended}. Three cases end otherwise: {@link #replacedOuterEnded} if its inner calls count in its place,
  * {@link #cancelled} if its caller has given up, and {@link #forget} if it says nothing about the callee. The terms
  * are:
  *
@@ -109,22 +109,26 @@ public final class Breaker implements Viewed {
 
     /** Admits a call and returns its ticket, or returns {@link #REJECTED}. */
     long enter(Clock clock) {
+        // Most states treat all calls alike. The others have UNDECIDED in place of a ticket.
         long ticket = phase.sharedTicket;
         return ticket == CircuitState.UNDECIDED ? decideAdmission(clock) : ticket;
     }
 
-    /** Returns a ticket if admission needs no clock. A negative result means that {@link #enter} must decide. */
+    /**
+     * Returns the ticket that all calls share in the current state. If the result is negative, there is no such ticket,
+     * and {@link #enter} must decide.
+     */
     long tryEnter() {
         return phase.sharedTicket;
     }
 
     /**
-     * Like {@link #tryEnter}, but succeeds only while the window is clean. The ticket is {@linkplain Ticket#quiet
-     * quiet}: the call's success need not be reported if the window is still clean by then.
+     * Like {@link #tryEnter}, but succeeds only while the window is clean. The ticket is {@linkplain Ticket#frameless
+     * frameless}: the call's success need not be reported if the window is still clean by then.
      */
-    long tryEnterQuietly() {
+    long tryEnterFrameless() {
         CircuitState current = phase;
-        return current.isClean() ? Ticket.quiet(current.sharedTicket) : CircuitState.UNDECIDED;
+        return current.isClean() ? Ticket.frameless(current.sharedTicket) : CircuitState.UNDECIDED;
     }
 
     /** Like {@link #tryEnter}, for an inner call. If the outer call is a running trial, the inner call shares it. */
@@ -262,8 +266,8 @@ public final class Breaker implements Viewed {
         if (!failed) {
             closed.endSeries();
         }
-        String failureReason = closed.recordFailed(failed, now);
-        String slowReason = closed.recordSlow(slow, now);
+        String failureReason = closed.recordInFailureWindow(failed, now);
+        String slowReason = closed.recordInSlowWindow(slow, now);
         boolean opensForFailures = confirmFailures(closed, failed, /* ratioReached= */ failureReason != null, now);
         String reason = opensForFailures ? failureReason : slowReason;
         if (reason != null) {
@@ -340,7 +344,7 @@ public final class Breaker implements Viewed {
                 break; // Further successes would change nothing.
             }
             count(failed, /* slow= */ false);
-            reason = closed.recordFailed(failed, now);
+            reason = closed.recordInFailureWindow(failed, now);
         }
         if (reason != null) {
             open(closed, reason, clock.nanoTime());
@@ -353,9 +357,9 @@ public final class Breaker implements Viewed {
      * that it hides. Its failure extends the {@link FailureSeries}, which opens the breaker once it would fill the
      * window.
      *
-     * @param outermost false if the call may be one of many levels that pass on a single failure
+     * @param isSurelyOutermost false if the call may be one of many levels that pass on a single failure
      */
-    void outerEnded(long ticket, boolean failed, boolean outermost, Clock clock) {
+    void replacedOuterEnded(long ticket, boolean failed, boolean isSurelyOutermost, Clock clock) {
         if (!(phase instanceof Closed closed) || !closed.issued(ticket)) {
             return;
         }
@@ -363,10 +367,11 @@ public final class Breaker implements Viewed {
         boolean slow = closed.end(ticket, now);
         count(/* failed= */ false, slow);
         boolean successCounts = !failed && PackedCounts.total(closed.failures(now)) < closed.settings.minimumCalls();
-        String reason = successCounts ? closed.record(/* failed= */ false, slow, now) : closed.recordSlow(slow, now);
+        String reason =
+                successCounts ? closed.record(/* failed= */ false, slow, now) : closed.recordInSlowWindow(slow, now);
         if (!failed) {
             closed.endSeries();
-        } else if (outermost && reason == null) {
+        } else if (isSurelyOutermost && reason == null) {
             reason = closed.extendSeries(now);
         }
         if (reason != null) {

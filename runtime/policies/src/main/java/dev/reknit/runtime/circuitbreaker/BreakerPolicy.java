@@ -30,20 +30,35 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rejects calls that would most likely fail. The decisions are made by {@link Breaker}, which also defines the terms.
+ * Rejects calls that would most likely fail. It connects one method to its {@link Breaker}, which makes the decisions.
  *
  * <p>On the fast path, an attempt passes {@link #enterFirst} and {@link #succeeded}. Otherwise its {@link BreakerLayer}
- * calls {@link #judge}, and {@link #enter} for each further attempt. A <i>frame</i> is the attempt's entry in the
- * {@link AdmissionStack}, by which inner calls find it; its <i>tally</i> holds their outcomes.
+ * calls {@link #judge}, and {@link #enter} for each further attempt.
+ *
+ * <p>A <i>frame</i> is an attempt's entry in the {@link AdmissionStack}. <i>Inner</i> calls, those within the attempt
+ * on the same breaker, find it there and add their outcomes to its <i>tally</i>. Only {@link #enterWithFrame} pushes a
+ * frame. {@link #succeededWithFrame} pops it, or else the constructor of the layer takes it. The attempt's
+ * {@link Ticket} is one of these:
+ *
+ * <ul>
+ *   <li><i>Frameless</i>: the breaker was <i>quiet</i>, which means that a success would not have changed its window.
+ *   <li><i>Unwatched</i>: the breaker is forced closed or disabled. There is no frame, and no call of
+ *       {@code succeeded}.
+ *   <li>Any other ticket, such as that of an inner call (<i>nested</i>) or of a half-open breaker's test call
+ *       (<i>trial</i>). The attempt has a frame if the method {@link #nests}.
+ * </ul>
  */
 final class BreakerPolicy implements Policy {
     /** The source of {@link #number()}. */
     private static final AtomicInteger NUMBERS = new AtomicInteger();
 
+    /** The result of {@link AdmissionStack#enclosingTicket} for a call that is not an inner call. */
+    private static final long NO_ENCLOSING_ATTEMPT = 0;
+
     private final int number = Math.max(1, NUMBERS.incrementAndGet() & Integer.MAX_VALUE);
     private final BreakerSettings settings;
     private final BreakerFailures failures;
-    private final boolean awaitsRunning;
+    private final boolean weighsRunningAttempts;
     private final String name;
     private final Guarded method;
     private final Site site;
@@ -58,11 +73,14 @@ final class BreakerPolicy implements Policy {
     /** Whether a call may belong to an enclosing attempt. MicroProfile specifies that every call counts. */
     private final boolean nests;
 
+    /** Whether a failed trial may be excused, so that it does not reopen the breaker. MicroProfile excuses none. */
+    private final boolean excusesTrials;
+
     /**
-     * Whether calls need no frame in the {@link AdmissionStack} while the window is clean. The inner calls of a stage
-     * end on any thread.
+     * Whether a call may be frameless. Its inner calls are then recognized by their thread, so an asynchronous method,
+     * whose inner calls end on any thread, always needs a frame.
      */
-    private final boolean passesQuietly;
+    private final boolean allowsFrameless;
 
     /**
      * Creates the policy of a method.
@@ -73,11 +91,12 @@ final class BreakerPolicy implements Policy {
     BreakerPolicy(CircuitBreaker breaker, PlanContext context, Map<String, Object> options) {
         settings = BreakerSettings.of(breaker, Boolean.TRUE.equals(options.get(PolicyOptions.TRIALS_BY_RATIO)));
         failures = new BreakerFailures(breaker, context.method(), options);
-        awaitsRunning = options.containsKey(ResilientParts.MARKER);
+        weighsRunningAttempts = options.containsKey(ResilientParts.MARKER);
         name = breaker.name();
         method = context.method();
         nests = !method.isIntercepted();
-        passesQuietly = nests && !method.asynchronous();
+        excusesTrials = !method.isIntercepted();
+        allowsFrameless = nests && !method.asynchronous();
         site = method.site();
         environment = context.environment();
         meters = new BreakerMeters(context.meters());
@@ -103,9 +122,12 @@ final class BreakerPolicy implements Policy {
         }
     }
 
-    /** Returns whether {@link EarlyFailures} applies, as it does to the breaker of {@code @Resilient}. */
-    boolean awaitsRunning() {
-        return awaitsRunning;
+    /**
+     * Returns whether the breaker stays closed while running attempts could still outweigh its failures. Only the
+     * breaker of {@code @Resilient} does; see {@link EarlyFailures}.
+     */
+    boolean weighsRunningAttempts() {
+        return weighsRunningAttempts;
     }
 
     @Override
@@ -162,10 +184,12 @@ final class BreakerPolicy implements Policy {
 
     /** Admits a first attempt and returns its ticket, or throws the rejection. */
     long enterFirst(Breaker breaker) {
-        long ticket = breaker.tryEnterQuietly();
-        return ticket > 0 && passesQuietly ? ticket : enterWithFrame(breaker);
+        // The result is positive if the breaker is quiet. Asking changes nothing, so the ticket may go unused.
+        long frameless = breaker.tryEnterFrameless();
+        return frameless > 0 && allowsFrameless ? frameless : enterWithFrame(breaker);
     }
 
+    /** Admits a first attempt, and pushes its frame if it can have inner calls. */
     private long enterWithFrame(Breaker breaker) {
         long[] stack = AdmissionStack.ofThread();
         long ticket = enter(breaker, stack);
@@ -179,12 +203,14 @@ final class BreakerPolicy implements Policy {
 
     /** Admits an attempt on the thread of a stack and returns its ticket, or throws the rejection. */
     long enter(Breaker breaker, long[] stack) {
-        long enclosing = nests ? AdmissionStack.enclosingTicket(stack, breaker.id) : 0;
-        long ticket = enclosing == 0 ? breaker.tryEnter() : breaker.tryEnterWithin(enclosing);
-        // A negative result is not a ticket: the breaker needs the clock to decide, or rejects all calls.
+        long enclosingTicket = nests ? AdmissionStack.enclosingTicket(stack, breaker.id) : NO_ENCLOSING_ATTEMPT;
+        long ticket =
+                enclosingTicket == NO_ENCLOSING_ATTEMPT ? breaker.tryEnter() : breaker.tryEnterWithin(enclosingTicket);
+        // Both methods are shortcuts that read no clock. A negative result means that they could not admit the call.
         return ticket >= 0 ? ticket : enterOrReject(breaker);
     }
 
+    /** Lets the breaker make its full decision, which may need the time. */
     private long enterOrReject(Breaker breaker) {
         long ticket = breaker.enter(clock());
         if (ticket == Breaker.REJECTED) {
@@ -215,17 +241,18 @@ final class BreakerPolicy implements Policy {
 
     /** Records a success on the fast path. */
     void succeeded(Breaker breaker, long ticket) {
-        // A quiet call has no frame, and counts only if the window has stopped being clean meanwhile.
-        if (!Ticket.isQuiet(ticket)) {
+        if (!Ticket.isFrameless(ticket)) {
             succeededWithFrame(breaker, ticket);
         } else if (!breaker.isQuiet()) {
-            breaker.counting().quietSucceeded(ticket, number, clock());
+            // The breaker has ceased to be quiet during the call, so the success matters after all.
+            breaker.counting().framelessSucceeded(ticket, number, clock());
         }
     }
 
     private void succeededWithFrame(Breaker breaker, long ticket) {
         long tally = nests ? AdmissionStack.popTally(breaker.id, ticket) : 0;
-        if (tally != 0 || Ticket.isNested(ticket)) {
+        boolean hadInnerCalls = tally != 0;
+        if (hadInnerCalls || Ticket.isNested(ticket)) {
             breaker.counting().succeeded(ticket, tally, number, clock());
         } else if (!breaker.isQuiet()) {
             breaker.ended(ticket, /* failed= */ false, clock());
@@ -235,7 +262,7 @@ final class BreakerPolicy implements Policy {
     /** Classifies and meters the outcome of an attempt that has a layer. */
     Ending judge(Breaker breaker, long ticket, Run run) {
         Throwable failure = run.failure();
-        // A trial does not fail because of a rejection by its own breaker, or an interrupt that is excused.
+        // Two failures of a trial are excused: a rejection by its own breaker, and certain interrupts.
         if (failure != null && breaker.isOnTrial(ticket)) {
             if (isOwnRejection(breaker, failure)) {
                 return Ending.SUCCESS;
@@ -255,7 +282,10 @@ final class BreakerPolicy implements Policy {
         return failed ? Ending.FAILURE : Ending.SUCCESS;
     }
 
-    /** Returns whether an interrupted trial counts as cancelled: its failure is neutral, or the breaker excuses it. */
+    /**
+     * Returns whether an interrupted trial counts as cancelled: its failure says nothing about the callee, or a
+     * rejection of another call may have caused the interrupt.
+     */
     private boolean cancelsTrial(Breaker breaker, long ticket, Run run) {
         return failures.isNeutral(run) || (failures.isFailure(run) && breaker.excusesInterrupt(ticket));
     }
@@ -265,7 +295,7 @@ final class BreakerPolicy implements Policy {
      * breaker counts the failure, since the interrupt may come from a time limit of the application.
      */
     private boolean isInterruptedByCaller(Throwable failure) {
-        return nests
+        return excusesTrials
                 && (Interrupts.isReportedBy(failure) || Thread.currentThread().isInterrupted())
                 && Deadline.remainingNanos(environment) > 0;
     }
@@ -286,7 +316,7 @@ final class BreakerPolicy implements Policy {
      * so the breaker can learn the callee's state only by closing.
      */
     private boolean isOwnRejection(Breaker breaker, Throwable failure) {
-        return nests
+        return excusesTrials
                 && FailureMatcher.hasCause(
                         failure,
                         each -> each instanceof CircuitBreakerOpenException open

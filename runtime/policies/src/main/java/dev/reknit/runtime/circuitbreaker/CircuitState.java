@@ -12,9 +12,16 @@ import org.jspecify.annotations.Nullable;
  * of an earlier state write to discarded windows. Immutable except for the windows and counts.
  *
  * <p>The states are {@link Closed}, {@link Open}, {@link HalfOpen} and {@link Forced}. They compute their successors
- * and the reasons to open; {@link Breaker} makes the transitions, and defines <i>trial</i>, <i>inner</i> and
- * <i>clean</i>. Times are nanoseconds of the clock, except for <i>steps</i>, the coarser unit that fits into a
- * {@link Ticket}.
+ * and the reasons to open; {@link Breaker} makes the transitions.
+ *
+ * <ul>
+ *   <li>A <i>window</i> holds the recent outcomes of a closed breaker. It is <i>clean</i> while a further success would
+ *       not change it. Successful calls are then not recorded at all.
+ *   <li>A <i>trial</i> is a call that a half-open breaker admits to test whether the callee has recovered.
+ *   <li>An <i>inner</i> call is made within an <i>outer</i> call of the same breaker.
+ *   <li>A {@link Ticket} identifies an admitted call, and the state that has admitted it.
+ *   <li>Times are nanoseconds of the clock, except for <i>steps</i>, the coarser unit that fits into a ticket.
+ * </ul>
  */
 abstract sealed class CircuitState {
     /** Used instead of a ticket if admission depends on the time or on other calls. */
@@ -23,7 +30,7 @@ abstract sealed class CircuitState {
     /** Used instead of a ticket if the call is rejected. */
     static final long REJECTED = -2;
 
-    /** A window that is never clean, because nothing is recorded in it. */
+    /** A placeholder that lets {@link #isClean} return false without a branch. Nothing is recorded in it. */
     private static final Window NEVER_CLEAN = new BitWindow(1);
 
     /**
@@ -32,8 +39,11 @@ abstract sealed class CircuitState {
      */
     final long sharedTicket;
 
-    /** The window that {@link #isClean} checks; {@link #NEVER_CLEAN} in a state that must see every success. */
-    private final Window watched;
+    /**
+     * The window of failures if this state is closed and does not time its calls. Every other state must see each
+     * success, and has {@link #NEVER_CLEAN}.
+     */
+    private final Window windowToCheck;
 
     final BreakerState state;
     final BreakerSettings settings;
@@ -41,9 +51,10 @@ abstract sealed class CircuitState {
     /** When this state began. A change of the settings does not restart it. */
     final long since;
 
-    private CircuitState(long sharedTicket, Window watched, BreakerState state, BreakerSettings settings, long since) {
+    private CircuitState(
+            long sharedTicket, Window windowToCheck, BreakerState state, BreakerSettings settings, long since) {
         this.sharedTicket = sharedTicket;
-        this.watched = watched;
+        this.windowToCheck = windowToCheck;
         this.state = state;
         this.settings = settings;
         this.since = since;
@@ -51,7 +62,7 @@ abstract sealed class CircuitState {
 
     /** Returns whether a success would change nothing, and need not be recorded, whichever state admitted the call. */
     final boolean isClean() {
-        return watched.isClean();
+        return windowToCheck.isClean();
     }
 
     /** Returns the {@link PackedCounts} of failures in the window; 0 in a state that has no window. */
@@ -83,7 +94,11 @@ abstract sealed class CircuitState {
         /** Null unless slow calls are detected. */
         private final @Nullable Timing timing;
 
-        /** The current series of failures; holds null if there is none. */
+        /**
+         * The outer calls that have failed in a row while their inner calls were recorded in their place; holds null if
+         * there are none. Successful inner calls can outnumber those failures in the window, so a long series opens the
+         * breaker by itself. {@link #extendSeries} adds a call, and any successful outer call ends the series.
+         */
         private final AtomicReference<@Nullable FailureSeries> series = new AtomicReference<>();
 
         /** The state for detecting slow calls: their window, the running calls, and the time of step 0. */
@@ -135,7 +150,10 @@ abstract sealed class CircuitState {
             return timing == null ? 0 : timing.slow.tally(timing.running.slow(timing.step(now)), now);
         }
 
-        /** Returns whether this generation issued a ticket, perhaps under other settings. */
+        /**
+         * Returns whether this generation issued the ticket of an outer call, perhaps under other settings. That ticket
+         * is {@code COUNTED}, or {@code TIMED} if slow calls are detected. The result is false for every other ticket.
+         */
         boolean issued(long ticket) {
             return Ticket.kind(ticket) == Ticket.COUNTED
                     ? ticket == sharedTicket
@@ -171,16 +189,17 @@ abstract sealed class CircuitState {
         /** Records an outcome, and returns the reason to open, or null. */
         @Nullable
         String record(boolean failed, boolean slow, long now) {
-            String failureReason = recordFailed(failed, now);
-            String slowReason = recordSlow(slow, now);
+            String failureReason = recordInFailureWindow(failed, now);
+            String slowReason = recordInSlowWindow(slow, now);
             return failureReason == null ? slowReason : failureReason;
         }
 
         /** Like {@link #record}, for the window of failures alone. */
         @Nullable
-        String recordFailed(boolean failed, long now) {
+        String recordInFailureWindow(boolean failed, long now) {
             if (failed && isClean()) {
-                endSeries(); // Calls may have succeeded without being recorded.
+                // While the window was clean, successes that would have ended the series were not recorded.
+                endSeries();
             }
             return settings.failedTooOften(failures.record(failed, now));
         }
@@ -206,7 +225,7 @@ abstract sealed class CircuitState {
 
         /** Like {@link #record}, for the window of slow calls alone. */
         @Nullable
-        String recordSlow(boolean slow, long now) {
+        String recordInSlowWindow(boolean slow, long now) {
             if (timing != null) {
                 timing.slow.record(slow, now);
             }
@@ -259,6 +278,9 @@ abstract sealed class CircuitState {
      * Admits a limited number of trial calls, whose outcomes decide whether the breaker closes. The running and the
      * ended trials together may not exceed {@code successThreshold}. Each trial that begins or ends yields a new
      * instance.
+     *
+     * <p>A caller of parallel calls often cancels or interrupts all of them when one is rejected, so that no trial ever
+     * finishes. {@link #isInconclusive} and {@link #excusesInterrupt} let the breaker recover in that case.
      */
     static final class HalfOpen extends CircuitState {
         /** How often trials have reopened the breaker since it was last closed. */
@@ -299,6 +321,8 @@ abstract sealed class CircuitState {
             final long ticket;
             final long began;
             final AtomicInteger innerFailures = new AtomicInteger();
+
+            /** Whether an inner call has succeeded. A trial that handles inner failures needs that to succeed. */
             volatile boolean innerSucceeded;
 
             /** Whether another call was rejected while this one ran. */
@@ -403,14 +427,20 @@ abstract sealed class CircuitState {
             return without(ticket, cancelled + 1, outcomes);
         }
 
-        /** Returns whether trials have stayed without an outcome for longer than the delay, or for a whole window. */
+        /**
+         * Returns whether the breaker should close when a trial is cancelled, instead of admitting another. It should
+         * once it has been half-open for longer than {@code delay}, or {@code minimumCalls} trials were cancelled
+         * before.
+         */
         boolean isInconclusive(long now) {
             return now - since > settings.delayNanos() || cancelled >= settings.minimumCalls();
         }
 
         /**
-         * Returns whether a rejection may have made the caller interrupt a trial. The rejections of other breakers are
-         * unknown here, so they are assumed after a whole window of failed trials.
+         * Returns whether an interrupted trial counts as cancelled instead of failed, because a rejection may have made
+         * its caller interrupt it. This holds if the breaker has rejected a call during the trial. Rejections by other
+         * breakers are unknown here, so they are assumed once trials have reopened the breaker {@code minimumCalls}
+         * times.
          */
         boolean excusesInterrupt(long ticket) {
             return failedTrials >= settings.minimumCalls()
@@ -425,7 +455,10 @@ abstract sealed class CircuitState {
             return trials.stream().anyMatch(each -> each.ticket == ticket && each.innerSucceeded);
         }
 
-        /** Counts a failed inner call of a trial, and returns whether the trial has had a whole window of them. */
+        /**
+         * Counts a failed inner call, and returns whether the trial has had {@code minimumCalls} of them, which ends
+         * it.
+         */
         boolean countInnerFailure(long ticket) {
             for (Trial each : trials) {
                 if (each.ticket == ticket) {

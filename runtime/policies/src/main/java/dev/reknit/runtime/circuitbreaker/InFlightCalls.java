@@ -108,6 +108,7 @@ final class InFlightCalls {
 
     /** Returns the difference between a part and the part that the packed counter {@code found} belongs to. */
     private static long partsAhead(long part, long found) {
-        return (part << COUNT_BITS) - (found & ~COUNT_MASK) >> COUNT_BITS;
+        // A counter has only the lower bits of its part, so subtract before the shift, where the result wraps around.
+        return ((part << COUNT_BITS) - (found & ~COUNT_MASK)) >> COUNT_BITS;
     }
 }

@@ -3,11 +3,24 @@ package dev.reknit.runtime.circuitbreaker;
 import dev.reknit.runtime.internal.AdmittedAttempt;
 
 /**
- * Encodes the outcomes of an attempt's inner calls in one {@code long}, so that nested calls allocate nothing. The
- * lower half has flags and the number of held successes. The upper half has the method of the latest held success.
+ * Encodes a <i>tally</i>: the outcomes of the <i>inner</i> calls, those made within one attempt on the same breaker. It
+ * is one {@code long}, so that nested calls allocate nothing.
+ *
+ * <p>An attempt and its inner calls count as one call, unless the attempt survives an inner failure; then the inner
+ * calls count instead. Until that is known, their successes are <i>held</i>: counted here, but not in the breaker.
+ *
+ * <pre>
+ * bits 63 to 32   the number of the method that had the latest held success
+ * bit  31         {@link AdmittedAttempt#ENDED}
+ * bit  24         FRAMELESS
+ * bits 23 to 4    the number of held successes, which stops at its maximum
+ * bits 3 to 0     ENDED_IN_FAILURE, RESUMED, FAILED, COUNTED
+ * </pre>
+ *
+ * <p>An <i>outcome</i>, the argument of {@link #add}, has the same layout but describes a single inner call.
  */
 final class InnerTally {
-    /** An inner call counts by itself. */
+    /** The success of an inner call is recorded in the breaker directly, instead of being held. */
     static final long COUNTED = 1;
 
     /** An inner call has failed, at any depth. */
@@ -23,15 +36,17 @@ final class InnerTally {
     private static final long HELD = ((1L << 20) - 1) * ONE_HELD;
     private static final long METHOD = -1L << 32;
 
-    /** The attempt had no frame, so it may be within other such attempts. */
-    static final long QUIET = HELD + ONE_HELD;
+    /** The attempt was not registered on its thread, so it may be within other such attempts without knowing. */
+    static final long FRAMELESS = 1L << 24;
 
     private InnerTally() {}
 
+    /** Returns the outcome of an inner call whose success is to be held. */
     static long success(int method) {
         return (long) method << 32 | ONE_HELD;
     }
 
+    /** Returns the outcome of an inner call that has failed, or within which a call has failed. */
     static long failure(int method) {
         return (long) method << 32 | FAILED;
     }
@@ -41,7 +56,7 @@ final class InnerTally {
         return AdmittedAttempt.ENDED | (failed ? ENDED_IN_FAILURE : 0);
     }
 
-    /** Returns a tally after a {@link #success}, a {@link #failure} or {@link #COUNTED}. */
+    /** Adds an outcome to a tally: a {@link #success}, a {@link #failure} or {@link #COUNTED}. */
     static long add(long tally, long outcome) {
         if (hasEnded(tally)) {
             return tally;
@@ -50,22 +65,29 @@ final class InnerTally {
             return tally | COUNTED;
         }
         if (hasFailure(outcome)) {
-            return ((tally - releasedByFailure(tally, method(outcome)) * ONE_HELD) & ~RESUMED) | FAILED;
+            long withoutReleased = tally - releasedByFailure(tally, method(outcome)) * ONE_HELD;
+            return (withoutReleased & ~RESUMED) | FAILED;
         }
-        long more = (tally & HELD) == HELD ? tally : tally + ONE_HELD;
-        return (more & ~METHOD) | (outcome & METHOD) | RESUMED;
+        long withOneMoreHeld = (tally & HELD) == HELD ? tally : tally + ONE_HELD;
+        return (withOneMoreHeld & ~METHOD) | (outcome & METHOD) | RESUMED;
     }
 
     /**
-     * Returns the held successes that count before a further failure. They stay held during a series of failures of a
-     * method that has not succeeded, such as its retries, because the attempt may still fail as a whole.
+     * Returns how many held successes the breaker must record now, because an inner call of a method has failed.
+     *
+     * <p>All are released if the attempt has evidently survived an earlier failure: a success has followed that
+     * failure, or the failing method is the one that succeeded last, as in a loop over items. Otherwise the failures
+     * may be the retries of one call, after which the attempt fails as a whole, so none are released.
      */
     static int releasedByFailure(long tally, int method) {
-        boolean survives = hasFailure(tally) && ((tally & RESUMED) != 0 || method(tally) == method);
-        return survives && !hasEnded(tally) ? held(tally) : 0;
+        boolean hasSurvivedFailure = hasFailure(tally) && ((tally & RESUMED) != 0 || method(tally) == method);
+        return hasSurvivedFailure && !hasEnded(tally) ? held(tally) : 0;
     }
 
-    /** Returns whether the inner calls count in place of the attempt's success. */
+    /**
+     * Returns whether the inner calls count in place of the attempt's success. They do after an inner failure, and if
+     * all their successes are recorded directly. If one is held, the attempt's own success has to stand for it.
+     */
     static boolean replacesSuccess(long tally) {
         return hasFailure(tally) || (tally & (COUNTED | HELD)) == COUNTED;
     }

@@ -10,23 +10,26 @@ import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which outcomes of nested calls one breaker counts. A call counts once, together with its inner calls, unless
- * it survives the failure of one of them; then these count in its place. Counting every call would let successful
- * helpers hide an outage, and multiply a failure by the depth of a recursion. Counting only the outermost call would
- * hide the failures that it handles. Thread-safe.
+ * Decides which outcomes of nested calls one breaker counts. An <i>inner</i> call is made within another call of the
+ * same breaker. A call counts once, together with its inner calls, unless it survives the failure of one of them; then
+ * these count in its place. If {@code page()} calls {@code fetch()} three times:
  *
- * <p>An attempt's <i>frame</i> is its entry in the {@link AdmissionStack}, by which inner calls find it. Its
- * <i>tally</i> sums up their outcomes, in the form of an {@link InnerTally}. A <i>method</i> is given by its positive
- * {@linkplain BreakerPolicy#number number}.
+ * <pre>
+ * all succeed                             one success
+ * the third fails, and so does page()     one failure
+ * the third fails, and page() catches it  two successes and one failure
+ * </pre>
  *
- * <p>A failure counts in both cases, so it is recorded at once, and the enclosing attempts do not record it again.
- * Successes are held in the {@link InnerTally} of the enclosing attempt until that attempt is known to have survived.
- * The exception is the inner method at which the latest failure has stopped. Its successes are recorded at once too,
- * since the window would otherwise see only the failures of many concurrent loops.
+ * <p>Counting every call would let successful helpers hide an outage, and multiply a failure by the depth of a
+ * recursion. Counting only the outermost call would hide the failures that it handles.
  *
- * <p>While the window is clean, successes change nothing, so a blocking call gets a {@linkplain Ticket#quiet quiet}
- * ticket and no frame in the {@link AdmissionStack}. If the window is not clean when that call ends, every outcome that
- * its thread has had since the window was last clean is that of an inner call. These outcomes replace its tally.
+ * <p>An inner failure counts in either case, so it is recorded at once. An inner success is <i>held</i> in the
+ * enclosing attempt's <i>tally</i> ({@link InnerTally}) until that attempt is known to have survived a failure. Inner
+ * calls find the tally through the attempt's <i>frame</i>, its entry in the {@link AdmissionStack}.
+ *
+ * <p>The breaker is <i>quiet</i> while a success would not change its window. A blocking call that begins then is
+ * <i>frameless</i>, and uses {@link #talliesByThread} instead. A <i>method</i> is given by its positive number.
+ * Thread-safe.
  */
 final class NestedCounting {
     /** The outcome of an attempt. */
@@ -41,46 +44,55 @@ final class NestedCounting {
 
     private final Breaker breaker;
 
-    /** The tallies of quiet calls, by thread; null until a failure is recorded in a clean window. */
-    private volatile @Nullable Map<Thread, Long> quietTallies;
+    /**
+     * The tallies of frameless calls. Such a call began while the breaker was quiet, so every outcome that its thread
+     * has had since the breaker was last quiet is that of an inner call. {@link #noteFailure} starts a new map with
+     * each failure that finds the breaker quiet; null before the first.
+     */
+    private volatile @Nullable Map<Thread, Long> talliesByThread;
 
-    /** The number of the method that has failed last; negated unless that was an inner call. */
-    private volatile int lastFailed;
+    /**
+     * The method that has failed last: its number if that was an inner call, and otherwise the negated number. A
+     * failure overwrites it at each level that it passes, so it stays positive only if an enclosing call handles the
+     * failure.
+     */
+    private volatile int lastFailedMethod;
 
     NestedCounting(Breaker breaker) {
         this.breaker = breaker;
     }
 
-    /** Returns the ticket that a quiet call on this thread would have got with a frame. */
-    long resolve(long quiet) {
-        long generation = Ticket.number(quiet);
+    /** Returns the ticket that a frameless call on this thread would have got with a frame. */
+    long ticketWithFrame(long frameless) {
+        long generation = Ticket.number(frameless);
         return AdmissionStack.contains(AdmissionStack.ofThread(), breaker.id)
                 ? Ticket.nested(generation)
                 : Ticket.counted(generation);
     }
 
-    /** Returns the tally of a quiet call on this thread. */
-    long quietTally() {
-        Map<Thread, Long> tallies = quietTallies;
+    /** Returns the tally of a frameless call on this thread. */
+    long framelessTally() {
+        Map<Thread, Long> tallies = talliesByThread;
         return tallies == null || breaker.isQuiet() ? 0 : tallies.getOrDefault(Thread.currentThread(), 0L);
     }
 
     /**
-     * Returns whether the failure of a quiet call is caused by the failure that another method has just had, perhaps on
-     * the application's executor.
+     * Returns whether the failure of a frameless call is caused by the failure that another method has just had,
+     * perhaps on the application's executor. That failure has already been counted.
      */
-    boolean passesOn(Throwable failure, int method) {
+    boolean isCausedByOtherMethod(Throwable failure, int method) {
         Throwable last = breaker.lastFailure();
         return !breaker.isQuiet()
-                && Math.abs(lastFailed) != method
+                && Math.abs(lastFailedMethod) != method
                 && FailureMatcher.hasCause(failure, each -> each == last);
     }
 
-    /** Records a success of a quiet call on this thread, after the window has ceased to be clean. */
-    void quietSucceeded(long ticket, int method, Clock clock) {
-        succeeded(resolve(ticket), quietTally(), method, clock);
-        Map<Thread, Long> tallies = quietTallies;
+    /** Records the success of a frameless call on this thread, after the breaker has ceased to be quiet. */
+    void framelessSucceeded(long ticket, int method, Clock clock) {
+        succeeded(ticketWithFrame(ticket), framelessTally(), method, clock);
+        Map<Thread, Long> tallies = talliesByThread;
         if (tallies != null) {
+            // The frameless calls around this one must not add their successes to the one that was just handled.
             tallies.putIfAbsent(Thread.currentThread(), InnerTally.COUNTED);
         }
     }
@@ -90,10 +102,13 @@ final class NestedCounting {
         ended(ticket, tally, Ending.SUCCESS, method, /* enclosing= */ null, Thread.currentThread(), clock);
     }
 
-    /** Notes an inner attempt that may outlive the enclosing one, or end without an outcome. */
-    void began(long ticket, int method, AdmittedAttempt enclosing) {
+    /**
+     * Notes the start of an inner attempt that may outlive the enclosing one, or end without an outcome. If its success
+     * would be recorded at once, the enclosing attempt must know now, so that it does not add its own success.
+     */
+    void innerBegan(long ticket, int method, AdmittedAttempt enclosing) {
         if (countsAtOnce(ticket, method)) {
-            long unused = report(enclosing, InnerTally.COUNTED);
+            long unused = addToEnclosing(enclosing, InnerTally.COUNTED);
         }
     }
 
@@ -116,7 +131,7 @@ final class NestedCounting {
         boolean failed = ending == Ending.FAILURE;
         boolean innerFailed = InnerTally.hasFailure(tally);
         if (failed) {
-            lastFailed = Ticket.isNested(ticket) ? method : -method;
+            lastFailedMethod = Ticket.isNested(ticket) ? method : -method;
         } else if (innerFailed && ending == Ending.SUCCESS) {
             // The attempt has survived a failure, so the successes that it holds count.
             breaker.innerEnded(ticket, /* failed= */ false, InnerTally.held(tally), clock);
@@ -125,7 +140,7 @@ final class NestedCounting {
             if (failed || innerFailed) {
                 noteFailure(caller);
             }
-            outermostEnded(ticket, tally, ending, clock);
+            unnestedEnded(ticket, tally, ending, clock);
         } else if (failed || innerFailed) {
             innerHadFailure(ticket, tally, method, enclosing, caller, clock);
         } else if (ending == Ending.SUCCESS) {
@@ -133,23 +148,27 @@ final class NestedCounting {
         }
     }
 
-    /** Ends an attempt that is not nested in another. */
-    private void outermostEnded(long ticket, long tally, Ending ending, Clock clock) {
+    /** Ends an attempt that has found no frame of an enclosing attempt. */
+    private void unnestedEnded(long ticket, long tally, Ending ending, Clock clock) {
         boolean failed = ending == Ending.FAILURE;
         boolean trial = Ticket.isTrial(ticket);
         if (trial && InnerTally.hasFailure(tally)) {
+            // A trial that has handled inner failures succeeds only if an inner call has succeeded too.
             breaker.ended(ticket, failed || !breaker.hasInnerSuccess(ticket), clock);
         } else if (ending == Ending.CANCELLED) {
             breaker.cancelled(ticket, clock);
         } else if (ending == Ending.NEUTRAL) {
             breaker.forget(ticket, clock);
         } else if (!trial && innerCallsCountInstead(tally, failed)) {
-            breaker.outerEnded(ticket, failed, /* outermost= */ (tally & InnerTally.QUIET) == 0, clock);
+            // A frameless call may be within other frameless calls, which it cannot see.
+            boolean isSurelyOutermost = (tally & InnerTally.FRAMELESS) == 0;
+            breaker.replacedOuterEnded(ticket, failed, isSurelyOutermost, clock);
         } else {
             breaker.ended(ticket, failed, clock);
         }
     }
 
+    /** Returns whether what was recorded for the inner calls already stands for the attempt's own outcome. */
     private static boolean innerCallsCountInstead(long tally, boolean failed) {
         return failed ? InnerTally.hasFailure(tally) : InnerTally.replacesSuccess(tally);
     }
@@ -157,10 +176,12 @@ final class NestedCounting {
     /** Ends an inner attempt that has failed, or within which a call has failed. */
     private void innerHadFailure(
             long ticket, long tally, int method, @Nullable AdmittedAttempt enclosing, Thread caller, Clock clock) {
-        long enclosingTally = report(enclosing, InnerTally.failure(method));
+        long enclosingTally = addToEnclosing(enclosing, InnerTally.failure(method));
+        // If the enclosing attempt has evidently survived an earlier failure, the successes that it holds count now.
         breaker.innerEnded(ticket, /* failed= */ false, InnerTally.releasedByFailure(enclosingTally, method), clock);
         noteFailure(caller);
-        // A failure counts once: not if a deeper call, or the enclosing attempt, has already failed.
+        // A failure counts once. It has been counted if a deeper call has failed, or if the enclosing attempt has ended
+        // in a failure while this one was still running.
         if (!InnerTally.hasFailure(tally) && !InnerTally.hasEndedInFailure(enclosingTally)) {
             breaker.innerEnded(ticket, /* failed= */ true, /* calls= */ 1, clock);
         }
@@ -170,7 +191,8 @@ final class NestedCounting {
     private void innerSucceeded(long ticket, long tally, int method, @Nullable AdmittedAttempt enclosing, Clock clock) {
         boolean replaced = InnerTally.replacesSuccess(tally);
         boolean atOnce = countsAtOnce(ticket, method);
-        long enclosingTally = report(enclosing, replaced || atOnce ? InnerTally.COUNTED : InnerTally.success(method));
+        long enclosingTally =
+                addToEnclosing(enclosing, replaced || atOnce ? InnerTally.COUNTED : InnerTally.success(method));
         if (replaced || InnerTally.hasEndedInFailure(enclosingTally)) {
             return; // Its own inner calls, or the failure of the enclosing attempt, count in its place.
         }
@@ -180,30 +202,35 @@ final class NestedCounting {
         }
     }
 
-    /** Returns whether the successes of an inner method are not held, because the latest failure has stopped there. */
+    /**
+     * Returns whether the successes of an inner method are recorded at once instead of being held. They are if the
+     * latest failure was a handled one of this method. The window would otherwise see only the failures of many
+     * concurrent loops that call it.
+     */
     private boolean countsAtOnce(long ticket, int method) {
-        return method == lastFailed && !breaker.isOnTrial(ticket);
+        return method == lastFailedMethod && !breaker.isOnTrial(ticket);
     }
 
     /** Adds an outcome to the tally of the enclosing attempt, and returns the previous tally. */
-    private long report(@Nullable AdmittedAttempt enclosing, long outcome) {
+    private long addToEnclosing(@Nullable AdmittedAttempt enclosing, long outcome) {
         return enclosing == null
                 ? AdmissionStack.accumulate(breaker.id, outcome, InnerTally::add)
                 : enclosing.tally().getAndAccumulate(outcome, InnerTally::add);
     }
 
     /**
-     * Notes a failure for the quiet calls of a thread, before it is recorded. If two threads find the window clean, one
-     * note may be lost, and that failure then counts at most twice.
+     * Notes a failure for the frameless calls of a thread, before it is recorded. If two threads find the breaker
+     * quiet, one note may be lost, and that failure then counts at most twice.
      */
     private void noteFailure(Thread caller) {
         if (breaker.isQuiet()) {
-            quietTallies = Collections.synchronizedMap(new WeakHashMap<>(2));
+            talliesByThread = Collections.synchronizedMap(new WeakHashMap<>(2));
         }
-        Map<Thread, Long> tallies = quietTallies;
+        Map<Thread, Long> tallies = talliesByThread;
         if (tallies != null) {
             tallies.put(caller, InnerTally.FAILED);
             if (caller == Thread.currentThread()) {
+                // If this is a worker thread, the thread for which it works may be in a frameless call too.
                 tallies.put(AdmissionStack.origin(), InnerTally.FAILED);
             }
         }

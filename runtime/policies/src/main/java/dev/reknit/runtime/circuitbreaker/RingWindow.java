@@ -7,6 +7,8 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
  * the next index, the number of marked outcomes, and the latest outcome. The next thread that records copies the latest
  * outcome into the ring, so one compare-and-set both adds an outcome and removes the outcome that it displaces.
  *
+ * <p>An outcome is <i>marked</i> if the call has failed or, in a window of slow calls, was slow.
+ *
  * <p>Each entry holds an outcome and its lap around the ring. If another thread has already written a delayed thread's
  * entry, the delayed thread finds an unexpected lap, and leaves the entry alone. Laps are counted modulo 2^21, so only
  * a thread that pauses for exactly that many laps could do harm.
@@ -83,9 +85,9 @@ final class RingWindow extends Window {
     private void writeLast(long word) {
         int index = index(word);
         int at = index == 0 ? size - 1 : index - 1;
-        int lap = index == 0 ? lap(word) - 1 & LAP_MASK : lap(word);
+        int lap = index == 0 ? (lap(word) - 1) & LAP_MASK : lap(word);
         int found = ring.get(at);
-        if (found >>> 1 == (lap - 1 & LAP_MASK)) {
+        if ((found >>> 1) == ((lap - 1) & LAP_MASK)) {
             ring.compareAndSet(at, found, lap << 1 | (int) (word & LAST));
         }
     }
