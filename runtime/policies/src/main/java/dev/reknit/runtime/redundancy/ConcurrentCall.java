@@ -320,6 +320,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
             succeed(value);
             endAndCancelAttempts();
         } else if (!failover.failed(attempt.choice, failed, /* callerWaits= */ false)) {
+            // No failover is allowed. Unless the outcome is a result, deliver throws it.
             succeed(failover.deliver(failed));
             endAndCancelAttempts();
         } else {
@@ -416,6 +417,7 @@ final class ConcurrentCall extends CompletableFuture<@Nullable Object> {
 
         /** Starts the timers and calls the instance. Runs outside decisions. */
         private void begin() {
+            // A member that the failover has chosen is already acquired; a voter is not. Both calls are idempotent.
             if (cancelled) {
                 choice.release();
                 return;

@@ -82,7 +82,7 @@ final class Consumables {
     }
 
     /** Notes that an abandoned attempt is still running. */
-    void leave() {
+    void leaveToHungAttempt() {
         spent = "an instance that hangs may still use a stream or buffer of the call";
     }
 

@@ -197,7 +197,7 @@ final class Election {
             return;
         }
         // An exception that would be passed straight to the caller counts as a vote, just like a result.
-        if (failed == null || plan.rule().passesOn(failover.target().classification(), failed)) {
+        if (failed == null || plan.rule().goesStraightToCaller(failover.target().classification(), failed)) {
             Vote vote =
                     new Vote(choice, failover.weight(choice.index()), value, failed == null ? null : failed.failure());
             if (winner != null) {
@@ -206,9 +206,11 @@ final class Election {
             }
             votes.add(vote);
         } else {
+            // An instance that threw is taken not to have executed the call; one that hung or answered wrongly may
+            // have.
             mayHaveExecuted.set(choice.index(), failed.fault() != Fault.THREW);
             if (winner == null) {
-                failover.record(choice, failed);
+                failover.classifyAndRecord(choice, failed);
             } else {
                 failover.recordFault(choice, failed.fault(), failed.failure());
             }
@@ -230,6 +232,7 @@ final class Election {
         }
         // The running voters cannot make a majority. Only stateless instances can still join the vote.
         boolean stateless = turnEnded == null;
+        // The fit instances have been tried, so nextAll now returns the ejected ones.
         List<Choice> ejected = stateless ? failover.nextAll() : List.of();
         ejected.forEach(call::schedule);
         if (!ejected.isEmpty()) {

@@ -37,9 +37,19 @@ import org.jspecify.annotations.Nullable;
  *       member, and the steps repeat. If no member is left, {@link #giveUp} ends the call.
  * </ol>
  *
- * <p>To <i>credit</i> or <i>blame</i> a member is to record a success or a failure in the {@link GroupHealth}. A
- * <i>possible answer</i> is an exception that may be the regular response to the call: its member is blamed if another
- * member succeeds, and otherwise credited.
+ * <p>A member that keeps failing is <i>ejected</i> for a while, and then gets one <i>trial</i> call. For that purpose,
+ * the {@link GroupHealth} records an attempt in one of four ways:
+ *
+ * <ul>
+ *   <li>{@link #credit}: a success, which clears the member's failures.
+ *   <li>{@link #blame}: a failure, which counts towards ejection.
+ *   <li>{@link #recordResponded}: a sign of life, which clears the consecutive failures but decides no trial.
+ *   <li>{@link #recordUndecided}: no evidence. If the attempt was a trial, the next call takes it over.
+ * </ul>
+ *
+ * <p>An <i>answer</i> is a regular response of a healthy member, such as HTTP 404. A <i>possible answer</i> is a
+ * declared exception, such as {@code NoSuchCustomer}: its member is blamed if another member succeeds, and otherwise
+ * credited.
  */
 final class Failover {
     private final Group group;
@@ -57,7 +67,7 @@ final class Failover {
     /** Exceptions that count against their members only if another member succeeds. */
     private Map<Choice, FailedAttempt> possibleAnswers = Map.of();
 
-    /** The outcome that the caller receives if no member is left to try. */
+    /** The outcome that {@link #giveUp} delivers if the pool rethrows; set by {@link #classifyAndRecord}. */
     private @Nullable FailedAttempt outcomeToDeliver;
 
     /**
@@ -66,19 +76,21 @@ final class Failover {
      */
     private boolean hadTime = deadline.leftNanos() > 0;
 
-    /** The position of this call in the round-robin order. */
+    /** The position of this call in the round-robin order; set by {@link #first} or {@link #resume}. */
     private int turn;
 
-    /** The state of the call on the slow path. Null during a first attempt that does not need it. */
+    /** The state of the call on the slow path; null until {@link #continueIn}, which a quick success never reaches. */
     private volatile @Nullable Run run;
 
-    /** Why the remaining members cannot be tried; null if they can. */
+    /** Why {@link #next} could not try the remaining members, for the message of {@link #exhausted}; otherwise null. */
     private @Nullable String whyNoFailover;
 
     /** The value of the field or method that supplies the members; null until this call has read it. */
     private @Nullable Object sourceValue;
 
+    /** The members as this call sees them; null until {@link #roster()} or {@link #resume} has read them. */
     private @Nullable Roster roster;
+
     /** The weight of each member of {@link #roster}; null if all are the same. */
     private double @Nullable [] weights;
 
@@ -90,13 +102,17 @@ final class Failover {
         this.arguments = consumables == null ? arguments : consumables.given();
     }
 
-    /** Continues a call that began as a direct call, and returns the member that was called. */
+    /**
+     * Continues a <i>direct call</i>, which the proxy has made without this object, and returns the member that was
+     * called.
+     */
     Choice resume(Slot slot, int ownTurn) {
         // Refresh the roster, because a direct call checks only its own member against the source.
         roster = Objects.requireNonNullElse(group.present(), slot.roster());
         turn = ownTurn;
+        // This object is created after the attempt, so the time left now does not show what was left at the start.
         hadTime = true;
-        Choice first = new Choice(slot.roster(), slot.index(), slot.counted());
+        Choice first = new Choice(slot.roster(), slot.index(), /* held= */ slot.counted());
         tried.add(first);
         return first;
     }
@@ -127,12 +143,13 @@ final class Failover {
         return group.owner();
     }
 
+    /** Returns the object that keeps the stateful members of a vote in the same state. */
     Lockstep lockstep() {
         return group.lockstep();
     }
 
     private GroupHealth health() {
-        return group.health(plan);
+        return group.ensureHealth(plan);
     }
 
     private long now() {
@@ -222,16 +239,19 @@ final class Failover {
     Choice first() {
         plan.countCall();
         turn = group.turn(plan.strategy());
-        Rotation rotation = group.rotation(plan, roster(), sourceValue());
+        // The rotation caches the healthy members, each in a slot, so that most first attempts need no lock.
+        Rotation rotation = group.refreshRotation(plan, roster(), sourceValue());
         boolean needsSelector = weights != null || target.key() >= 0 || plan.strategy() == Strategy.FASTEST;
         Slot slot = needsSelector ? rotation.pick(selector()) : rotation.pick(turn);
-        if (slot != null && rotation.claim(slot)) {
+        // The claim fails if the member is on trial and another call was first. Acquiring counts the member as busy and
+        // keeps it open, and fails if it has been closed.
+        if (slot != null && rotation.claimTrial(slot)) {
             Choice offered = markTried(slot.index());
             if (offered.acquire()) {
                 return offered;
             }
         }
-        // The rotation offers no member, or that member is closed, so choose among all.
+        // The rotation has no member that this call can use, so choose among all.
         Choice choice = choose();
         if (choice == null) {
             throw exhausted();
@@ -261,11 +281,12 @@ final class Failover {
             Selector selector = selector();
             int index = health().ejections()
                     .choose(all.instances(), excluded(), all.down(), selector::pick, selector.now());
+            // If too few members were healthy, the choice has begun panic mode, in which ejected members are tried too.
             health().reportPanic(all);
             if (!plan.failsBack()) {
                 // Update the rotation now to switch the primary, because the ejection of the old primary may be over by
                 // the next call.
-                var unused = group.rotation(plan, all, sourceValue());
+                var unused = group.refreshRotation(plan, all, sourceValue());
             }
             if (index < 0) {
                 return null;
@@ -376,39 +397,44 @@ final class Failover {
     boolean failed(Choice choice, FailedAttempt attempt, boolean callerWaits) {
         Classification classification = target.classification();
         Throwable failure = attempt.failure();
-        if (FailoverRule.stops(failure, callerWaits) || isOverdue()) {
+        if (FailoverRule.isInterruption(failure, callerWaits) || isOverdue()) {
+            // The caller has stopped waiting.
             abandoned(choice);
             return false;
         }
-        if (classification.isNeutral(owner(), null, failure)) {
-            health().ejections().undecided(choice.instance(), now());
+        if (classification.isNeutral(owner(), /* result= */ null, failure)) {
+            // The failure arose in this process, and says nothing about the member.
+            recordUndecided(choice);
             return false;
         }
-        if (plan.rule().passesOn(classification, attempt)) {
-            recordPassedOn(choice, attempt);
+        if (plan.rule().goesStraightToCaller(classification, attempt)) {
+            recordExceptionForCaller(choice, attempt);
             return false;
         }
-        record(choice, attempt);
-        boolean skippedTimeout = attempt.fault() == Fault.HUNG
+        classifyAndRecord(choice, attempt);
+        // If skipOn lists the exception of the pool's own timeout, the member is blamed, but no other one is tried.
+        boolean isTimeoutInSkipOn = attempt.fault() == Fault.HUNG
                 && classification.excludes(plan.rule().matcher(), failure);
-        return !skippedTimeout && permits(attempt.verdict().repeat(), choice, failure);
+        return !isTimeoutInSkipOn && permits(attempt.verdict().repeat(), choice, failure);
     }
 
-    /** Records what an exception that goes straight to the caller shows about the health of the member. */
-    private void recordPassedOn(Choice choice, FailedAttempt attempt) {
+    /** Records what an exception that causes no failover shows about the health of the member. */
+    private void recordExceptionForCaller(Choice choice, FailedAttempt attempt) {
         Throwable failure = attempt.failure();
-        boolean skipped = target.classification().excludes(plan.rule().matcher(), failure);
-        if (attempt.verdict().isAnswer() || (skipped && !FailoverRule.isOfTransport(failure))) {
+        boolean isInSkipOn = target.classification().excludes(plan.rule().matcher(), failure);
+        // An exception in skipOn is expected, and so is an answer too, unless the transport may have thrown it.
+        if (attempt.verdict().isAnswer() || (isInSkipOn && !FailoverRule.mayBeFromTransport(failure))) {
             credit(choice);
-        } else if (FailoverRule.isSilence(failure)) {
-            health().ejections().undecided(choice.instance(), now());
+        } else if (FailoverRule.showsNoResponse(failure)) {
+            recordUndecided(choice);
         } else {
-            health().ejections().responded(choice.instance(), now());
+            recordResponded(choice);
         }
     }
 
     /** Records a failure that does not end the call, as a member's fault, a possible answer, or neither. */
-    void record(Choice choice, FailedAttempt attempt) {
+    void classifyAndRecord(Choice choice, FailedAttempt attempt) {
+        // If a classifier recognizes the exception, its verdict leaves no doubt.
         boolean mayBeAnswer = plan.rule().mayBeAnswer(target.method(), attempt.failure())
                 && !target.classification().recognizes(owner(), attempt.failure());
         // An exception that may be a regular answer is not replaced by the failure of a later member.
@@ -422,6 +448,7 @@ final class Failover {
         } else if (attempt.verdict().failure()) {
             recordFault(choice, attempt.fault(), attempt.failure());
         } else {
+            // The verdict calls for another attempt, but does not count the outcome against the member.
             failures.add(choice.name(), attempt.failure());
             credit(choice);
         }
@@ -430,7 +457,7 @@ final class Failover {
     /** Adds a failure to those that the call reports, and blames the member. */
     void recordFault(Choice choice, Fault fault, Throwable failure) {
         if (consumables != null && fault == Fault.HUNG) {
-            consumables.leave();
+            consumables.leaveToHungAttempt();
         }
         failures.add(choice.name(), failure);
         blame(choice, fault, failure);
@@ -467,7 +494,7 @@ final class Failover {
     /** Records that the caller no longer waits for an attempt. Thread-safe. */
     void abandoned(Choice choice) {
         if (!blameIfOverdue(choice)) {
-            health().ejections().undecided(choice.instance(), now());
+            recordUndecided(choice);
         }
     }
 
@@ -508,11 +535,22 @@ final class Failover {
 
     private void blame(Choice choice, Fault fault, Throwable failure) {
         if (choice.markJudged()) {
+            // The share of members that may be ejected refers to this call's roster, which may be newer than the
+            // choice.
             health().failed(roster(), choice.record(), fault, failure);
             requestEarlyRefresh();
         }
     }
 
+    private void recordResponded(Choice choice) {
+        health().ejections().responded(choice.instance(), now());
+    }
+
+    private void recordUndecided(Choice choice) {
+        health().ejections().undecided(choice.instance(), now());
+    }
+
+    /** Lets a discovery source read its members again soon, since the failed member may have been replaced. */
     private void requestEarlyRefresh() {
         Members<?> discovery = group.discovery();
         if (discovery != null) {

@@ -27,16 +27,16 @@ record FailoverRule(FailureMatcher matcher) {
      *
      * @param callerWaits whether this thread made the call, rather than completing a stage
      */
-    boolean leadsOn(Classification classification, Throwable failure, boolean callerWaits) {
+    boolean causesFailover(Classification classification, Throwable failure, boolean callerWaits) {
         return classification.matches(matcher, failure)
                 && !FailureMatcher.isCausedBy(failure, OutcomeUnknownException.class)
-                && !stops(failure, callerWaits);
+                && !isInterruption(failure, callerWaits);
     }
 
     /** Returns whether an exception goes straight to the caller: it is a regular answer, or causes no failover. */
-    boolean passesOn(Classification classification, FailedAttempt attempt) {
+    boolean goesStraightToCaller(Classification classification, FailedAttempt attempt) {
         return attempt.fault() == Fault.THREW
-                && (attempt.verdict().isAnswer() || !leadsOn(classification, attempt.failure(), false));
+                && (attempt.verdict().isAnswer() || !causesFailover(classification, attempt.failure(), false));
     }
 
     /**
@@ -46,7 +46,7 @@ record FailoverRule(FailureMatcher matcher) {
      */
     boolean mayBeAnswer(Method method, Throwable failure) {
         return !(failure instanceof RuntimeException)
-                && !isOfTransport(failure)
+                && !mayBeFromTransport(failure)
                 && matcher.lists(Exception.class)
                 && Arrays.stream(method.getExceptionTypes())
                         .anyMatch(each -> each.isInstance(failure)
@@ -55,7 +55,7 @@ record FailoverRule(FailureMatcher matcher) {
     }
 
     /** Returns whether an exception may come from the transport, so that the member may not have responded at all. */
-    static boolean isOfTransport(Throwable failure) {
+    static boolean mayBeFromTransport(Throwable failure) {
         return failure instanceof Error
                 || FailureMatcher.isCausedBy(failure, IOException.class)
                 || FailureMatcher.isCausedBy(failure, FaultToleranceException.class)
@@ -63,14 +63,14 @@ record FailoverRule(FailureMatcher matcher) {
     }
 
     /** Returns whether an exception shows that the member has not responded. */
-    static boolean isSilence(Throwable failure) {
+    static boolean showsNoResponse(Throwable failure) {
         return failure instanceof OutcomeUnknownException
                 || failure.getClass().getName().endsWith("TimeoutException")
                 || failure instanceof SocketException;
     }
 
     /** Returns whether a failure is an interrupt, or occurred while the waiting caller's thread is interrupted. */
-    static boolean stops(Throwable failure, boolean callerWaits) {
+    static boolean isInterruption(Throwable failure, boolean callerWaits) {
         return failure instanceof InterruptedException
                 || (callerWaits && Thread.currentThread().isInterrupted());
     }

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The {@link Roster} lists the <i>members</i>: the instances that the field's {@link Source} has supplied.
  *   <li>The {@link GroupHealth} knows which members are fit, from calls and from the {@link Prober}.
  *   <li>The {@link Routing} has the operator's drains and preference.
- *   <li>The {@link Rotation} is computed from these three, and caches the members that first attempts go to.
+ *   <li>The {@link Rotation} is computed from these three. It has a {@link Slot} for each member that first attempts
+ *       go to, and is <i>valid</i> until the health, the routing or the settings change.
  * </ul>
  *
  * <p>A <i>direct call</i> is made by the generated proxy, {@link Front}, without allocation. It takes a member from
@@ -44,6 +45,7 @@ final class Group implements InvocationHandler {
     /** The discovery source of the members; null unless the roster comes from discovery. */
     private volatile @Nullable Members<?> discovery;
 
+    /** Keeps the stateful members of a vote in the same state; null until a vote needs it. */
     private @Nullable Lockstep lockstep;
 
     /**
@@ -79,7 +81,7 @@ final class Group implements InvocationHandler {
     Object call(Method method, @Nullable Object[] arguments) throws Throwable {
         FieldPlan plan = plan();
         FieldPlan.Target target = plan.target(method);
-        SystemTime.resume();
+        SystemTime.resume(); // The runtime's threads may have been paused, and a call shows that it is in use again.
         if (target.path().deferred() == null) {
             return new PoolCall(new Failover(this, plan, target, arguments)).call();
         }
@@ -96,9 +98,11 @@ final class Group implements InvocationHandler {
     Slot first() {
         SystemTime.resume();
         Rotation known = rotation;
-        if (known == null || !known.isFixed()) {
+        if (known == null || !known.hasConstantSource()) {
             return firstOfSource();
         }
+        // The members cannot change, so the source need not be read. A simple rotation is valid, and has no member on
+        // trial, no counted member and no budget, which leaves nothing for acquireForDirectCall to do.
         if (known.isSimple()) {
             return known.next(turns);
         }
@@ -109,29 +113,38 @@ final class Group implements InvocationHandler {
     private @Nullable Slot firstOfSource() {
         FieldPlan plan = plan();
         if (!plan.isDirect()) {
+            // The settings need more than a plain call of one member, such as a timeout or weights.
             return null;
         }
         Object sourceValue = plan.source().read(owner);
         int turn = turn(plan.strategy());
         Rotation known = rotation;
         // While all members are healthy, it suffices to check that the source still has the one that is picked.
-        if (known != null && (known.isSimple() || known.isValid()) && known.isComplete()) {
+        // A simple rotation is valid too; that test is merely the shortcut.
+        if (known != null && (known.isSimple() || known.isValid()) && known.hasAllMembersHealthy()) {
             Slot slot = known.pick(turn);
             if (slot != null && known.roster().holdsAt(sourceValue, slot.index())) {
                 return acquireForDirectCall(known, slot);
             }
         }
-        Roster all = roster(plan, sourceValue);
-        Prober.awaitReady(plan, all);
-        known = rotation(plan, all, sourceValue);
+        Roster current = roster(plan, sourceValue);
+        Prober.awaitReady(plan, current);
+        known = refreshRotation(plan, current, sourceValue);
         return acquireForDirectCall(known, known.pick(turn));
     }
 
-    /** Claims the picked member and counts the call; returns null if none was picked, or it is not available. */
+    /**
+     * Prepares the call of the picked member; returns null if none was picked, or it is not available.
+     *
+     * <p>A member that returns from an ejection is <i>on trial</i>, and only one call can claim it. A <i>counted</i>
+     * member must be acquired and released, because the strategy compares loads, or the pool closes members that leave.
+     * Acquiring fails once the member is closed.
+     */
     private @Nullable Slot acquireForDirectCall(Rotation from, @Nullable Slot slot) {
         if (slot != null
-                && from.claim(slot)
+                && from.claimTrial(slot)
                 && (!slot.counted() || slot.record().acquire())) {
+            // Count the call for the budget of failovers.
             slot.plan().countCall();
             return slot;
         }
@@ -148,9 +161,10 @@ final class Group implements InvocationHandler {
             slot.record().release();
         }
         if (isOverdue()) {
-            health(slot.plan()).overdue(slot.roster(), slot.record());
+            ensureHealth(slot.plan()).overdue(slot.roster(), slot.record());
         } else if (slot.record().troubled) {
-            health(slot.plan()).succeeded(slot.roster(), slot.record());
+            // Only the success of a member that is new or has failed needs to be recorded.
+            ensureHealth(slot.plan()).succeeded(slot.roster(), slot.record());
         }
     }
 
@@ -165,6 +179,7 @@ final class Group implements InvocationHandler {
     /** Takes over a direct call that has failed. */
     PoolCall resume(Slot slot, Method method, @Nullable Object[] arguments) {
         Failover failover = new Failover(this, slot.plan(), slot.plan().target(method), arguments);
+        // A direct call does not keep its turn. The latest turn is its own, unless another call has begun meanwhile.
         return new PoolCall(failover, failover.resume(slot, turns.get() - 1));
     }
 
@@ -175,18 +190,22 @@ final class Group implements InvocationHandler {
         return strategy == Strategy.ROUND_ROBIN ? turns.getAndIncrement() : 0;
     }
 
-    /** Returns the cached rotation, or computes a new one if the roster has changed or the cached one is invalid. */
-    Rotation rotation(FieldPlan plan, Roster all, Object sourceValue) {
+    /**
+     * Returns the cached rotation, or computes a new one if the roster has changed or the cached one is invalid.
+     * Reports if that computation has begun <i>panic mode</i>, in which ejected members are tried for lack of healthy
+     * ones.
+     */
+    Rotation refreshRotation(FieldPlan plan, Roster current, Object sourceValue) {
         Rotation known = rotation;
-        if (known == null || known.roster() != all || !known.isValid()) {
+        if (known == null || known.roster() != current || !known.isValid()) {
             known = new Rotation(
                     plan,
-                    all,
-                    health(plan),
+                    current,
+                    ensureHealth(plan),
                     routing,
                     plan.isDirect() && plan.source().isConstant(sourceValue));
             rotation = known;
-            health(plan).reportPanic(all);
+            ensureHealth(plan).reportPanic(current);
         }
         return known;
     }
@@ -197,38 +216,42 @@ final class Group implements InvocationHandler {
      * @throws IllegalStateException if the value does not consist of instances of the interface
      */
     Roster roster(FieldPlan plan, Object sourceValue) {
+        Object toRead = sourceValue;
         while (true) {
             Roster before = roster;
             // The source either is a Members object, which discovers the instances, or lists them itself.
-            Members<?> members = sourceValue instanceof Members<?> source ? source : null;
-            Members.Listing listing = members == null ? null : members.listing();
-            Object listed = listing == null ? sourceValue : listing.instances();
-            if (before != null && before.holds(listed)) {
+            Members<?> discoverer = toRead instanceof Members<?> members ? members : null;
+            Members.Listing discovered = discoverer == null ? null : discoverer.listing();
+            Object supplied = discovered == null ? toRead : discovered.instances();
+            // Arrays and indexed lists can be compared in place. Other values must be copied to an array first.
+            if (before != null && before.holds(supplied)) {
                 return before;
             }
-            Object[] all = plan.reader().all(listed);
-            if (before != null && before.holds(all)) {
+            Object[] instances = plan.reader().all(supplied);
+            if (before != null && before.holds(instances)) {
                 return before;
             }
-            GroupHealth groupHealth = health(plan);
+            GroupHealth groupHealth = ensureHealth(plan);
             // Build the roster outside the lock, because doing so calls application code to get the ids.
             Roster made = Roster.of(
-                    all,
-                    listing,
+                    instances,
+                    discovered,
                     before,
                     plan,
                     owner,
                     Environment.current().clock().nanoTime());
             prober.markNewMembers(plan, made);
-            if (replace(before, made, members)) {
+            if (replace(before, made, discoverer)) {
                 groupHealth.ejections().invalidate();
-                groupHealth.numbers().watch(this, made, before);
+                groupHealth.fieldMetrics().watch(this, made, before);
                 plan.warnings().check(made, before, Environment.current());
                 prober.probeNewMembers(plan, made, before);
                 return made;
             }
-            // Reuse the instances already read, because the source may be a stream, which cannot be read again.
-            sourceValue = members != null ? members : all;
+            // Another thread was first. Retry with the instances already read, because the source may be a stream,
+            // which
+            // cannot be read again.
+            toRead = discoverer != null ? discoverer : instances;
         }
     }
 
@@ -262,12 +285,12 @@ final class Group implements InvocationHandler {
     /**
      * Returns the health records. Creates them or switches them to a newer plan if necessary, and then starts probes.
      */
-    GroupHealth health(FieldPlan plan) {
+    GroupHealth ensureHealth(FieldPlan plan) {
         GroupHealth known = health;
         if (known == null) {
             known = createHealth(plan);
             // Report outside the lock, because an observer may query this group.
-            known.numbers().reportOnce(plan.site().owner(), Environment.current());
+            known.fieldMetrics().reportOnce(plan.site().owner(), Environment.current());
             prober.start(plan);
         } else if (known.adopt(plan)) {
             prober.start(plan);
@@ -312,16 +335,16 @@ final class Group implements InvocationHandler {
 
     /** Applies and reports a change of the routing. */
     void rerouted() {
-        health(plan()).ejections().invalidate();
+        ensureHealth(plan()).ejections().invalidate();
         Environment.current().publish(routing.notice(plan().site()));
     }
 
     PoolView view(long now) {
         FieldPlan plan = plan();
-        Roster all = present();
+        Roster current = present();
         List<PoolView.Member> members = new ArrayList<>();
-        if (all != null) {
-            for (MemberRecord each : all.records()) {
+        if (current != null) {
+            for (MemberRecord each : current.records()) {
                 members.add(view(plan, each, now));
             }
         }
@@ -330,7 +353,7 @@ final class Group implements InvocationHandler {
 
     /** Returns the state of a member. The verdicts of the operator and of probes take precedence over an ejection. */
     private PoolView.Member view(FieldPlan plan, MemberRecord record, long now) {
-        PoolView.Member member = health(plan).ejections().view(record.instance(), record.name(), now);
+        PoolView.Member member = ensureHealth(plan).ejections().view(record.instance(), record.name(), now);
         if (routing.isDrained(record) || (record.starting && !record.down)) {
             PoolView.State state = routing.isDrained(record) ? PoolView.State.DRAINED : PoolView.State.STARTING;
             return new PoolView.Member(record.name(), state, member.failures(), member.ejections(), 0);

@@ -19,10 +19,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Records the outcomes of a group's calls and probes, ejects members, and reports both. Thread-safe.
  *
- * <p>Calls report through {@link #succeeded}, {@link #failed} and {@link #overdue}, which decide whether a member is
- * <i>ejected</i>. Probes report through {@link #up} and {@link #down}, which decide whether it is <i>down</i>. A member
- * is marked {@code troubled} if its next success must be recorded; other successes are mostly skipped. A {@link
- * Lifeline} records failures and recoveries for the availability metrics.
+ * <p>A member's health has three independent parts:
+ *
+ * <ul>
+ *   <li>Calls report through {@link #succeeded}, {@link #failed} and {@link #overdue}. The {@link OutlierDetector} then
+ *       <i>ejects</i> a failing member for a while. If too many are ejected already, it <i>demotes</i> the member,
+ *       which is then tried after the healthy ones.
+ *   <li>Probes report through {@link #up} and {@link #down}. A probed member is <i>starting</i> until it first passes,
+ *       and later <i>up</i> or <i>down</i>.
+ *   <li>Its {@link Lifeline} records the failures and recoveries of both, for the availability metrics only.
+ * </ul>
+ *
+ * <p>A member is marked {@code troubled} if its next success must be recorded; other successes are mostly skipped.
  */
 final class GroupHealth {
     /** The consecutive failures after which a member that is never ejected counts as failing in the log. */
@@ -31,18 +39,20 @@ final class GroupHealth {
     private final OutlierDetector ejections;
     private final Routing routing;
     /** The metrics of the field, which all its groups share. */
-    private final Pools numbers;
-    /** The failures and recoveries of the pool as a whole. {@link #line} adds them to the totals of the field. */
-    private final Lifeline whole;
+    private final Pools fieldMetrics;
+    /** The failures and recoveries of the pool as a whole, for the availability metrics. */
+    private final Lifeline poolLifeline;
 
-    private final PoolLifelines.Line line;
+    /** Adds {@link #poolLifeline} to the totals of the field. Its meters are published at the first failure. */
+    private final PoolLifelines.Line poolLine;
+
     private volatile FieldPlan plan;
     /** Finds the members that fail more often than the others; null if such members are not ejected. */
     private volatile @Nullable SuccessRates rates;
 
     /**
-     * Whether the pool was last reported as failed. Unlike {@link #whole}, this changes neither with one call that every
-     * member refuses, nor with a successful probe of a member that fails its calls.
+     * Whether the pool was last reported as failed. Unlike {@link #poolLifeline}, this changes neither with one call
+     * that every member refuses, nor with a successful probe of a member that fails its calls.
      */
     @GuardedBy("this")
     private boolean reportedAsFailed;
@@ -52,9 +62,9 @@ final class GroupHealth {
         routing = group.routing();
         ejections = new OutlierDetector(plan.health());
         rates = rates(plan);
-        numbers = Pools.show(group, plan, Environment.current());
-        whole = new Lifeline(now());
-        line = numbers.watch(group, whole);
+        fieldMetrics = Pools.show(group, plan, Environment.current());
+        poolLifeline = new Lifeline(now());
+        poolLine = fieldMetrics.watch(group, poolLifeline);
     }
 
     private static @Nullable SuccessRates rates(FieldPlan plan) {
@@ -82,12 +92,12 @@ final class GroupHealth {
         return ejections;
     }
 
-    Pools numbers() {
-        return numbers;
+    Pools fieldMetrics() {
+        return fieldMetrics;
     }
 
-    Lifeline whole() {
-        return whole;
+    Lifeline poolLifeline() {
+        return poolLifeline;
     }
 
     // ---- Outcomes of calls
@@ -97,8 +107,8 @@ final class GroupHealth {
             record.successes.incrementAndGet();
             ejectOutliers(roster);
         }
-        if (whole.isDown()) {
-            whole.works(now());
+        if (poolLifeline.isDown()) {
+            poolLifeline.works(now());
         }
         if (!record.troubled) {
             return;
@@ -118,8 +128,8 @@ final class GroupHealth {
 
     void failed(Roster roster, MemberRecord record, Fault fault, Throwable failure) {
         long now = now();
-        numbers.count(fault);
-        record.fails(now);
+        fieldMetrics.count(fault);
+        record.recordOutage(now);
         OutlierDetector.Ejection ejection = fault == Fault.DISSENTED
                 ? ejections.eject(record.instance(), roster.instances(), now)
                 : ejections.failed(record.instance(), roster.instances(), now);
@@ -127,7 +137,7 @@ final class GroupHealth {
         reportEjection(roster, record, ejection, failure);
         reportOutage(roster);
         if (rates != null) {
-            record.failed(failure);
+            record.countFailure(failure);
             ejectOutliers(roster);
         }
     }
@@ -146,9 +156,9 @@ final class GroupHealth {
 
     /** Records that the pool could not serve a call, or that probes have found too few members up. */
     void failedAsAWhole(Roster roster) {
-        whole.fails(now());
+        poolLifeline.fails(now());
         roster.records().forEach(each -> each.troubled = true);
-        line.show();
+        poolLine.publishMeters();
         reportOutage(roster);
     }
 
@@ -177,19 +187,22 @@ final class GroupHealth {
 
     // ---- Results of probes
 
-    /** Records a successful probe of a member that is up, which ends any outage. */
+    /** Records that a member counts as up: it has passed its probes, or probing has stopped. This ends its outage. */
     void up(Roster roster, MemberRecord record) {
         record.lifeline.works(now());
         if (!record.isUp()) {
+            // The member was down or starting. It begins with a reduced share of calls, unless this was its first
+            // probe.
             if (record.probed) {
                 record.warmUp(now());
             }
             record.down = false;
             record.starting = false;
-            ejections.invalidate();
+            ejections.invalidate(); // Makes calls compute their cached choice of members again.
         }
-        if (whole.isDown() && enoughMembers(roster, each -> each.isUp() && !each.lifeline.isDown())) {
-            whole.works(now());
+        // The pool's outage ends when enough members are up and have no outage of their own.
+        if (poolLifeline.isDown() && enoughMembers(roster, each -> each.isUp() && !each.lifeline.isDown())) {
+            poolLifeline.works(now());
         }
         reportRecovery(roster, record);
     }
@@ -199,19 +212,24 @@ final class GroupHealth {
      * ejected. It is not ended sooner, because a server may pass its probes before it can serve.
      */
     void offerTrialIfNeeded(Roster roster, MemberRecord record) {
-        if (!enoughMembers(roster, each -> isAvailable(each) && view(each).state() != PoolView.State.EJECTED)) {
+        if (!enoughMembers(roster, this::mayGetCalls)) {
             ejections.offerTrial(record.instance(), now());
         }
     }
 
+    private boolean mayGetCalls(MemberRecord record) {
+        return isUpAndNotDrained(record) && view(record).state() != PoolView.State.EJECTED;
+    }
+
     /** Records that probes have found a member down. */
     void down(Roster roster, MemberRecord record) {
-        record.fails(now());
+        record.recordOutage(now());
         record.troubled = true;
         if (!record.down) {
             record.down = true;
             ejections.invalidate();
         }
+        // Here only the probes decide whether the pool has failed. Ejected and starting members do not count as down.
         if (!enoughMembers(roster, each -> !each.down)) {
             failedAsAWhole(roster);
         }
@@ -219,10 +237,10 @@ final class GroupHealth {
     }
 
     /** Returns whether enough members pass a test to serve a call: a majority for a vote, and otherwise one. */
-    private boolean enoughMembers(Roster roster, Predicate<MemberRecord> works) {
+    private boolean enoughMembers(Roster roster, Predicate<MemberRecord> qualifies) {
         int needed = plan.strategy() == Strategy.VOTE ? roster.size() / 2 + 1 : 1;
         for (int i = 0; i < roster.size() && needed > 0; i++) {
-            needed -= works.test(roster.record(i)) ? 1 : 0;
+            needed -= qualifies.test(roster.record(i)) ? 1 : 0;
         }
         return needed == 0;
     }
@@ -248,7 +266,7 @@ final class GroupHealth {
         if (reportedAsFailed == failed) {
             return false;
         }
-        boolean hasFailed = !enoughMembers(roster, this::works);
+        boolean hasFailed = !enoughMembers(roster, this::isHealthyForReports);
         if (hasFailed != failed) {
             return false;
         }
@@ -256,8 +274,11 @@ final class GroupHealth {
         return true;
     }
 
-    /** Returns whether a member counts as healthy for the reports of the pool's outage and recovery. */
-    private boolean works(MemberRecord record) {
+    /**
+     * Returns whether a member counts as healthy for the reports of the pool's outage and recovery. Its consecutive
+     * failures are checked too, because the settings may keep a failing member from being ejected.
+     */
+    private boolean isHealthyForReports(MemberRecord record) {
         PoolView.Member member = view(record);
         int ejectAfter = plan.health().ejectAfter();
         boolean ejects = ejectAfter > 0 && plan.health().maxEjectedPercent() > 0;
@@ -269,11 +290,11 @@ final class GroupHealth {
 
     private int inUse(Roster roster) {
         return (int) roster.records().stream()
-                .filter(each -> isAvailable(each) && view(each).state() == PoolView.State.IN_USE)
+                .filter(each -> isUpAndNotDrained(each) && view(each).state() == PoolView.State.IN_USE)
                 .count();
     }
 
-    private boolean isAvailable(MemberRecord record) {
+    private boolean isUpAndNotDrained(MemberRecord record) {
         return record.isUp() && !routing.isDrained(record);
     }
 
@@ -281,6 +302,9 @@ final class GroupHealth {
         return ejections.view(record.instance(), record.name(), now());
     }
 
+    /**
+     * Reports the start of <i>panic mode</i>, in which so few members are in use that ejected ones are tried anyway.
+     */
     void reportPanic(Roster roster) {
         if (plan.health().panicPercent() > 0 && ejections.isNewPanic()) {
             Environment.current()

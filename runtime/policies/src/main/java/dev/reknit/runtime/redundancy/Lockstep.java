@@ -68,7 +68,10 @@ final class Lockstep {
         return disputed;
     }
 
-    /** Returns an instance that has the state of the majority, or null if there is none. */
+    /**
+     * Returns an instance that has the state of the majority, or null if there is none. If all instances are behind and
+     * there is no {@link #witness} to copy from, first marks them all as up to date.
+     */
     @Nullable
     MemberRecord donor(Roster roster) {
         if (witness == null && roster.records().stream().allMatch(each -> each.behind)) {

@@ -41,7 +41,10 @@ final class MemberRecord {
     /** Whether the instance is still waiting for its first successful probe. */
     volatile boolean starting;
 
-    /** Whether the instance was part of an earlier roster. */
+    /**
+     * Whether the instance was part of an earlier roster, so that the {@link Prober} does not mark it as starting
+     * again.
+     */
     volatile boolean listed;
 
     /** Whether at least one probe of the instance has completed. */
@@ -128,12 +131,12 @@ final class MemberRecord {
         return discovered == member;
     }
 
-    /** Records that a call or the probes have failed. */
-    void fails(long now) {
+    /** Records in the lifeline that a call or the probes have failed, and publishes the meters that show this. */
+    void recordOutage(long now) {
         lifeline.fails(now);
         PoolLifelines.Line counted = line;
         if (counted != null) {
-            counted.show();
+            counted.publishMeters();
         }
     }
 
@@ -149,7 +152,7 @@ final class MemberRecord {
     }
 
     /** Counts a failed call, in a group that ejects by success rate. */
-    void failed(Throwable failure) {
+    void countFailure(Throwable failure) {
         failures.incrementAndGet();
         lastFailure = failure;
     }

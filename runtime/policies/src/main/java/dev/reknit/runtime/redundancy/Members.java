@@ -271,6 +271,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
             try {
                 Daemons.schedule(environment.scheduler(), 0, () -> refreshWithTimeout(environment, own));
             } catch (Error unscheduled) {
+                // No read has begun, so a later call must be able to start one.
                 reading.set(null);
                 throw unscheduled;
             }
@@ -313,6 +314,7 @@ public final class Members<T> implements Iterable<T>, AutoCloseable {
                 }
                 result.completeExceptionally(readFailure(failure));
             } catch (Error undescribed) {
+                // The failure could not be reported or wrapped, but the waiting calls must still end.
                 result.completeExceptionally(failure);
             }
             if (failure instanceof InterruptedException) {

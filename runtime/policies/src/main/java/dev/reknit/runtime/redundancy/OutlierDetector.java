@@ -119,6 +119,11 @@ final class OutlierDetector {
             return demoted && demotedUntil - now > 0;
         }
 
+        /** Stops keeping calls away from the instance. Its record of failures and ejections stays. */
+        void stopKeepingAway(long now) {
+            until = now;
+        }
+
         /** Returns whether calls avoid the instance, because it is ejected or another call has its trial. */
         boolean keptAway(long now) {
             return ejections > 0 && until - now > 0;
@@ -384,7 +389,7 @@ final class OutlierDetector {
             return null;
         }
         entry.onTrial = false;
-        entry.until = now;
+        entry.stopKeepingAway(now);
         int away = countKeptAway(group, now);
         if (away >= settings.share(group.length)) {
             entry.demoted = settings.maxEjectedPercent() > 0;
@@ -407,7 +412,7 @@ final class OutlierDetector {
         if (entry != null && entry.onTrial) {
             invalidate();
             entry.onTrial = false;
-            entry.until = now;
+            entry.stopKeepingAway(now);
         }
     }
 
@@ -425,7 +430,7 @@ final class OutlierDetector {
     synchronized void offerTrial(Object instance, long now) {
         Entry entry = entries.get(instance);
         if (entry != null) {
-            entry.until = now;
+            entry.stopKeepingAway(now);
             invalidateFor(entry);
         }
     }
@@ -483,7 +488,7 @@ final class OutlierDetector {
         for (int i = 0; i < excess; i++) {
             Entry next = nextToReturn(group, now);
             if (next != null) {
-                next.until = now;
+                next.stopKeepingAway(now);
             }
         }
     }

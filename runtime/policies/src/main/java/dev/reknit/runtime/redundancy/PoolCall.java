@@ -109,7 +109,8 @@ final class PoolCall implements PooledMethod.Call, Layer {
 
     /** Credits a member, unless it has returned only after the caller's deadline. */
     private void succeeded(Choice choice) {
-        if (!Group.isOverdue() || !failover.blameIfOverdue(choice)) {
+        boolean wasBlamed = Group.isOverdue() && failover.blameIfOverdue(choice);
+        if (!wasBlamed) {
             failover.succeeded(choice);
         }
     }
@@ -174,12 +175,14 @@ final class PoolCall implements PooledMethod.Call, Layer {
             return PASS;
         }
         if (!failover.failed(choice, attempt, /* callerWaits= */ !path.asynchronous())) {
+            // No failover is allowed. Unless the outcome is a result, deliver throws it.
             call.succeed(failover.deliver(attempt));
             return PASS;
         }
         call.fail(attempt.failure());
         current = failover.next();
         if (current == null) {
+            // Likewise, giveUp throws unless it has a result to deliver.
             call.succeed(failover.giveUp());
             return PASS;
         }

@@ -41,7 +41,7 @@ final class PoolLifelines {
          * Publishes the meters to which this lifeline contributes. Must not be called under a lock, because exporters
          * are notified.
          */
-        void show() {
+        void publishMeters() {
             if (!shown) {
                 shown = true;
                 environment.metrics().show(subject.meters);

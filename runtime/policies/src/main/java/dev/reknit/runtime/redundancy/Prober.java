@@ -193,7 +193,7 @@ final class Prober {
             String whyDown =
                     record.pulse(probe).judge(plan.environment().clock().nanoTime(), late);
             if (whyDown != null) {
-                group.health(plan).down(roster, record);
+                group.ensureHealth(plan).down(roster, record);
                 plan.environment().publish(new InstanceEvent.Down(plan.site(), record.name(), whyDown));
             }
             probe(plan, record);
@@ -223,7 +223,7 @@ final class Prober {
         if (roster != null) {
             roster.records().stream()
                     .filter(each -> !each.isUp())
-                    .forEach(each -> group.health(group.plan()).up(roster, each));
+                    .forEach(each -> group.ensureHealth(group.plan()).up(roster, each));
             roster.ready.complete(null);
         }
     }
@@ -320,10 +320,11 @@ final class Prober {
     private void succeeded(FieldPlan plan, Roster roster, MemberRecord record, Pulse pulse) {
         boolean cameUp = pulse.succeeded(plan.environment().clock().nanoTime());
         if (cameUp) {
-            group.health(plan).offerTrialIfNeeded(roster, record);
+            group.ensureHealth(plan).offerTrialIfNeeded(roster, record);
         }
+        // A member that is down needs enough successes in a row to come up. A starting member needs only this one.
         if (cameUp || !record.down) {
-            group.health(plan).up(roster, record);
+            group.ensureHealth(plan).up(roster, record);
         }
         record.probed = true;
         if (cameUp) {
@@ -334,7 +335,7 @@ final class Prober {
     private void failed(FieldPlan plan, Roster roster, MemberRecord record, Pulse pulse, String problem) {
         boolean wentDown = pulse.failed();
         if (wentDown || record.down) {
-            group.health(plan).down(roster, record);
+            group.ensureHealth(plan).down(roster, record);
         }
         record.probed = true;
         if (wentDown) {

@@ -137,7 +137,7 @@ final class RecoveryBlock implements Policy {
      * Returns whether a failure causes the next alternate to be tried. A rejected result always does, unless the thread
      * has been asked to stop.
      */
-    boolean leadsOn(FailedAttempt attempt, Run run) {
+    boolean causesFailover(FailedAttempt attempt, Run run) {
         // An alternate works differently, so it may succeed after a permanent failure.
         Repeat condition = attempt.verdict().repeat();
         if (attempt.verdict().isAnswer()
@@ -147,7 +147,7 @@ final class RecoveryBlock implements Policy {
         Throwable failure = attempt.failure();
         boolean callerWaits = !run.method().asynchronous();
         return failure instanceof ResultRejectedException
-                ? !FailoverRule.stops(failure, callerWaits)
-                : rule.leadsOn(run.classification(), failure, callerWaits);
+                ? !FailoverRule.isInterruption(failure, callerWaits)
+                : rule.causesFailover(run.classification(), failure, callerWaits);
     }
 }

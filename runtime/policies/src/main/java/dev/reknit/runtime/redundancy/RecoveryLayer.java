@@ -6,11 +6,16 @@ import dev.reknit.runtime.event.Event.FailedOver;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The attempts of one call of a method with alternates. */
+/** The attempts of one call of a method with <i>alternates</i>: other methods that are tried in turn if it fails. */
 final class RecoveryLayer implements Layer {
+    /** The result of {@link #after} that starts another attempt without a delay. */
+    private static final long RETRY_AT_ONCE = 0;
+
     private final RecoveryBlock block;
     private final Run run;
     private final Failures failures = new Failures();
+
+    /** The name of the method or alternate of the current attempt. */
     private String attempted;
 
     /** The index of the alternate that is tried next. */
@@ -28,7 +33,7 @@ final class RecoveryLayer implements Layer {
         failures.clear();
         attempted = run.method().name();
         next = 0;
-        run.attempt(null);
+        run.attempt(/* target= */ null);
         return null;
     }
 
@@ -36,40 +41,50 @@ final class RecoveryLayer implements Layer {
     public long after() throws Throwable {
         FailedAttempt attempt = block.assess(run, attempted);
         if (attempt == null) {
-            block.meters().ended(true, next == 0);
+            countEnd(/* success= */ true);
             return PASS;
         }
         run.fail(attempt.failure());
-        String end = null;
-        if (block.leadsOn(attempt, run)) {
-            failures.add(attempted, attempt.failure());
-            end = obstacle();
-            if (end == null) {
-                goOver(block.alternates().get(next++), attempt.failure());
-                return 0;
-            }
+        if (!block.causesFailover(attempt, run)) {
+            countEnd(/* success= */ false);
+            endWith(attempt);
+            return PASS;
         }
-        block.meters().ended(false, next == 0);
-        if (end == null || block.rethrows()) {
-            run.succeed(attempt.deliver(failures));
+        failures.add(attempted, attempt.failure());
+        String whyNoAlternate = prepareAlternate();
+        if (whyNoAlternate == null) {
+            switchTo(block.alternates().get(next++), attempt.failure());
+            return RETRY_AT_ONCE;
+        }
+        countEnd(/* success= */ false);
+        if (block.rethrows()) {
+            endWith(attempt);
         } else {
-            run.fail(failures.allFailed(run.method().site() + ": " + end));
+            run.fail(failures.allFailed(run.method().site() + ": " + whyNoAlternate));
         }
         return PASS;
     }
 
-    /** Prepares the next alternate; returns the reason if there can be none, and otherwise null. */
-    private @Nullable String obstacle() {
+    /**
+     * Gives the caller the outcome of a failed attempt. A result that was classified as a failure, such as an HTTP 503,
+     * is returned as it is. In every other case, {@code deliver} throws the failure.
+     */
+    private void endWith(FailedAttempt attempt) throws Throwable {
+        run.succeed(attempt.deliver(failures));
+    }
+
+    /** Rewinds the stream arguments for the next alternate. Returns why none can be tried, or null if one can. */
+    private @Nullable String prepareAlternate() {
         if (next == block.alternates().size()) {
             return "the method and every alternate failed";
         }
-        String unread = run.rewind();
-        return unread == null ? null : "the method failed, and no alternate can be tried: " + unread;
+        String whyNotRewound = run.rewind();
+        return whyNotRewound == null ? null : "the method failed, and no alternate can be tried: " + whyNotRewound;
     }
 
     @Override
     public @Nullable Runnable abandoned() {
-        block.meters().ended(false, next == 0);
+        countEnd(/* success= */ false);
         return null;
     }
 
@@ -80,10 +95,14 @@ final class RecoveryLayer implements Layer {
         if (last != null) {
             failures.attachTo(last);
         }
-        block.meters().ended(false, next == 0);
+        countEnd(/* success= */ false);
     }
 
-    private void goOver(RecoveryBlock.Alternate to, Throwable failure) {
+    private void countEnd(boolean success) {
+        block.meters().ended(success, /* first= */ next == 0);
+    }
+
+    private void switchTo(RecoveryBlock.Alternate to, Throwable failure) {
         if (run.wants(FailedOver.class)) {
             run.publish(
                     new FailedOver(run.method().site(), run.method().site().member(), attempted, to.name(), failure));

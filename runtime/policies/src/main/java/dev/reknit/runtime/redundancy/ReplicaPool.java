@@ -80,7 +80,7 @@ public final class ReplicaPool {
 
         /** Whether a replica is not ejected. */
         public boolean isFit(int replica) {
-            if (group.health(plan).ejections().clean()) {
+            if (group.ensureHealth(plan).ejections().clean()) {
                 return true;
             }
             BitSet known = fit;
@@ -101,12 +101,12 @@ public final class ReplicaPool {
 
         /** Returns whether a failure causes a failover to the next replica. */
         public boolean leadsOn(Throwable failure) {
-            return plan.rule().leadsOn(Classification.DEFAULT, failure, true);
+            return plan.rule().causesFailover(Classification.DEFAULT, failure, /* callerWaits= */ true);
         }
 
         /** Returns whether a failure is an interrupt, or occurred while the current thread is interrupted. */
         public boolean stops(Throwable failure) {
-            return FailoverRule.stops(failure, true);
+            return FailoverRule.isInterruption(failure, /* callerWaits= */ true);
         }
 
         /** Returns why {@code accept} rejects a result, or null. An exception of that method is propagated. */
@@ -129,7 +129,7 @@ public final class ReplicaPool {
 
         /** Records how long it took to make another replica the primary. */
         public void failedOver(long nanos) {
-            group.health(plan).numbers().failedOver(nanos);
+            group.ensureHealth(plan).fieldMetrics().failedOver(nanos);
         }
 
         /** Creates the exception for a call that has failed on all replicas. */

@@ -103,7 +103,7 @@ final class Rotation {
         return slots[strategy == Strategy.ROUND_ROBIN ? Math.floorMod(turns.getAndIncrement(), slots.length) : 0];
     }
 
-    boolean isFixed() {
+    boolean hasConstantSource() {
         return fixed;
     }
 
@@ -114,7 +114,7 @@ final class Rotation {
     }
 
     /** Returns whether every member is a candidate, and none has failed. */
-    boolean isComplete() {
+    boolean hasAllMembersHealthy() {
         return slots.length == roster.size() && ejections.clean();
     }
 
@@ -155,7 +155,7 @@ final class Rotation {
     }
 
     /** Returns whether a call may use a slot; false if another call has taken its trial. */
-    boolean claim(Slot slot) {
+    boolean claimTrial(Slot slot) {
         return !slot.trial
                 || ejections.claim(
                         roster.instances(),
