@@ -527,8 +527,12 @@ public final class BackupRepository implements AutoCloseable {
         /** Describes a backup that has no place in the history of a store. */
         public Details(
                 Backup backup, String path, String sourceId, String host, String key, long storeId, boolean isNested) {
-            this(backup, path, sourceId, host, key, storeId, isNested, new CopyInfo(History.ORIGINAL, 0, null, false));
+            this(backup, path, sourceId, host, key, storeId, isNested, withoutHistory());
         }
+    }
+
+    private static CopyInfo withoutHistory() {
+        return new CopyInfo(History.ORIGINAL, /* lastRecord= */ 0, /* copyId= */ null, /* isRecorded= */ false);
     }
 
     /**
@@ -540,7 +544,7 @@ public final class BackupRepository implements AutoCloseable {
         List<Details> all = new ArrayList<>();
         catalog().finished().forEach(each -> {
             if (!each.origin().hasStoreAt("")) {
-                all.add(toDetails(each, each.backup(), 0, new CopyInfo(History.ORIGINAL, 0, null, false)));
+                all.add(toDetails(each, each.backup(), 0, withoutHistory()));
             }
             each.stores()
                     .forEach(store ->

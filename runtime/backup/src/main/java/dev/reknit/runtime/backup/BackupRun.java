@@ -72,6 +72,7 @@ final class BackupRun {
         this.options = options;
         begun = now();
         repository = catalog.repository() != 0 ? catalog.repository() : new SplittableRandom().nextLong() | 1;
+        // The backup of a replaced store has an abandoned state, so it is no base for later backups.
         earlierBackups = catalog.all().stream()
                 .filter(each -> each.backup().source().equals(source.name))
                 .filter(each -> !each.isFinished() || !each.backup().isOfReplacedStore())
@@ -140,8 +141,8 @@ final class BackupRun {
     }
 
     /**
-     * Selects the chunks to read back: all for a full backup, and otherwise one random slice. A chunk of length 0 is
-     * always included, since the index does not have it.
+     * Selects the chunks to read back: all for a full backup, and otherwise one random slice. A chunk that is missing
+     * from the index has the length 0, and is always selected.
      */
     private List<ChunkId> sample(Set<ChunkId> pieces, ChunkReader reader) {
         long total = pieces.stream().mapToLong(reader::length).sum();
@@ -184,6 +185,7 @@ final class BackupRun {
 
     /** Saves the final manifest, and deletes the manifests of interrupted backups of the source. */
     private Backup finish(Manifest done) throws IOException {
+        // Savepoints and replaced stores are not a regular part of the series, so they are not checked for lost data.
         if (!source.isSavepoint && !done.backup().isOfReplacedStore()) {
             SuddenLoss.check(catalog, done, options.problems());
         }

@@ -140,6 +140,7 @@ final class BackupWriter {
         audited &= isAudited;
     }
 
+    /** Returns the origin for the manifest, with the stores and sizes that have been added so far. */
     Origin origin(long repository, String id, String host, long lastPack) {
         long otherBytes = sawFolder ? bytes - storeBytes : Origin.STORE_ONLY;
         return new Origin(repository, id, host, lastPack, audited, otherBytes, List.copyOf(stores));

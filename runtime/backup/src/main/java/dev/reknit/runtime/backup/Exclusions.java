@@ -34,12 +34,14 @@ final class Exclusions {
         for (String each : patterns) {
             String pattern = OperatingSystem.portableGlob(each).replaceFirst("/$", "");
             String plain = pattern.replaceFirst("^\\./", "");
+            // "./logs" becomes "/logs", which is anchored at the source folder.
             all.add(plain.equals(pattern) ? pattern : "/" + plain);
-            // This variant is recorded as a separate pattern, so that the patterns in existing backups keep their
-            // meaning.
+            // "**/tmp" must also match at the top, as "/tmp". This variant is recorded as a separate pattern, so that
+            // the patterns in existing backups keep their meaning.
             if (plain.matches("/?\\*\\*/.+")) {
                 all.add("/" + plain.replaceFirst("^/?(\\*\\*/)+", ""));
             }
+            // For the source "/srv/shop", the pattern "/srv/shop/logs" also yields "/logs".
             String within = pattern.contains("/") ? within(root, plain) : null;
             if (within != null) {
                 all.add("/" + within);

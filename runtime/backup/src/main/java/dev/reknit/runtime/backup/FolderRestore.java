@@ -249,6 +249,8 @@ final class FolderRestore {
      */
     private void tolerateOnlyAtVolumeRoot(Path folder, Entry entry, FileSystemException refused) throws IOException {
         FileAttributes.Found now = FileAttributes.read(folder, "");
+        // Only the target can be such a root. It would expose files if other users may enter it now, but could not
+        // enter the folder that was backed up.
         if (!folder.equals(target) || now == null || (now.entry().mode() & ~entry.mode() & OTHERS_EXECUTE) != 0) {
             throw new IOException(
                     "the permissions of " + folder + " cannot be set. Restore as its owner, or into a new folder",

@@ -61,7 +61,10 @@ record Manifest(Backup backup, Origin origin, boolean isFinished, List<ChunkId> 
 
     /** One store of a backup, wherever in the source it lies. */
     record StorePart(Backup backup, Manifest manifest, Origin.StoreMark mark) {
-        /** Returns its place in the store's history. Before that was recorded, the source's id reveals an original. */
+        /**
+         * Returns its place in the store's history. Earlier releases did not record the copy id. Their backup is then
+         * known to be of the original if its source has no id, or the id that a store without a copy id gets.
+         */
         CopyInfo info() {
             CopyInfo info = mark.info();
             String source = manifest.origin.sourceId();

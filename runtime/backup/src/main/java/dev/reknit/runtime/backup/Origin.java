@@ -15,11 +15,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The repository, source and stores of a backup, with the figures by which {@link SuddenLoss} recognizes lost data. The
- * <i>source</i> is the folder or store that was backed up; {@link Sources} describes its identity.
+ * The repository, source and stores of a backup, with the figures by which {@link SuddenLoss} recognizes lost data.
+ *
+ * <p>The <i>source</i> is the folder or store that was backed up. A <i>place id</i> is a hash, in 12 hexadecimal
+ * digits, of a path and the owner of the data there. The <i>source id</i> is the place id at which the source was first
+ * backed up. The two differ only after a store has moved. A source's <i>name</i> is its first path, followed by
+ * {@code #} and the source id if another source already had that name.
  *
  * @param repository the random id of the repository; 0 in backups that predate ids
- * @param id the {@link #sourceId}, followed by the {@link #placeId} if that differs; empty in backups that predate ids
+ * @param id the source id, followed by the place id of this backup if that differs, so 12 or 24 digits; empty in
+ *     backups that predate ids
  * @param lastPack the highest pack number so far, which is not reused even if that pack is lost
  * @param audited false if a store could not be checked for missing files, for lack of its keys
  * @param otherBytes the size of the files that belong to no store, or {@link #STORE_ONLY}
@@ -39,8 +44,12 @@ record Origin(
     private static final Pattern SUFFIX = Pattern.compile("#\\p{XDigit}{" + ID_DIGITS + "}$");
 
     /**
-     * A store in a backup, by its path from the source.
+     * A store in a backup.
      *
+     * @param path the path from the source; empty if the store is the source itself
+     * @param id the random id in the store's own files, which its copies share
+     * @param position the last position of the store's journal that the backup has
+     * @param info the place of the backup in the store's {@link History} of restores and takeovers
      * @param keys the ids of the keys of its files; null in the backups of earlier releases
      */
     record StoreMark(
@@ -49,8 +58,15 @@ record Origin(
             long position,
             CopyInfo info,
             @Nullable List<String> keys) {
+        /** Returns the mark of a backup that predates histories. */
         static StoreMark legacy(String path, long id, long position) {
-            return new StoreMark(path, id, position, new CopyInfo(History.ORIGINAL, position, null, false), null);
+            CopyInfo info = new CopyInfo(History.ORIGINAL, position, /* copyId= */ null, /* isRecorded= */ false);
+            return new StoreMark(path, id, position, info, /* keys= */ null);
+        }
+
+        /** Returns whether the store is the source itself, and not in a folder within the source. */
+        boolean isSourceItself() {
+            return path.isEmpty();
         }
 
         StoreMark withKeys(Collection<String> other) {
@@ -76,16 +92,18 @@ record Origin(
         }
 
         private static StoreMark read(DataInputStream in, boolean withHistory) throws IOException {
-            StoreMark mark = legacy(Entry.text(in), in.readLong(), in.readLong());
+            String path = Entry.text(in);
+            long id = in.readLong();
+            long position = in.readLong();
             if (!withHistory) {
-                return mark;
+                return legacy(path, id, position);
             }
             History history = History.read(in);
             long lastRecord = in.readLong();
             boolean isRecorded = in.readBoolean();
             List<String> copyId = readTexts(in);
             CopyInfo info = new CopyInfo(history, lastRecord, copyId == null ? null : copyId.get(0), isRecorded);
-            return new StoreMark(mark.path, mark.id, mark.position, info, readTexts(in));
+            return new StoreMark(path, id, position, info, readTexts(in));
         }
 
         private static @Nullable List<String> readTexts(DataInputStream in) throws IOException {
@@ -100,24 +118,32 @@ record Origin(
 
     /** Returns the origin of a backup that predates ids. */
     static Origin legacy(Backup backup) {
-        return backup.isStore()
-                ? new Origin(0, "", "", 0, true, STORE_ONLY, List.of(StoreMark.legacy("", 0, backup.position())))
-                : new Origin(0, "", "", 0, true, backup.bytes(), List.of());
+        boolean isStore = backup.isStore();
+        return new Origin(
+                /* repository= */ 0,
+                /* id= */ "",
+                /* host= */ "",
+                /* lastPack= */ 0,
+                /* audited= */ true,
+                isStore ? STORE_ONLY : backup.bytes(),
+                isStore ? List.of(StoreMark.legacy(/* path= */ "", /* id= */ 0, backup.position())) : List.of());
     }
 
-    /** Derives the id of a source from its path and from whatever distinguishes sources with that path. */
+    /**
+     * Computes a place id. The owner is whatever distinguishes the sources with one path; see {@link Sources#owner}.
+     */
     static String id(String path, String owner) {
         return ChunkId.of(ByteBuffer.wrap(FileNames.encode(path + "\0" + owner)))
                 .toString()
                 .substring(0, ID_DIGITS);
     }
 
-    /** Returns the id that the source got at its first path. */
+    /** Returns the source id: the first 12 digits of {@link #id}. */
     String sourceId() {
         return id.substring(0, Math.min(ID_DIGITS, id.length()));
     }
 
-    /** Returns the id that is derived from the path at which this backup found the source. */
+    /** Returns the place id at which this backup found the source: the last 12 digits of {@link #id}. */
     String placeId() {
         return id.substring(Math.max(0, id.length() - ID_DIGITS));
     }
@@ -127,18 +153,19 @@ record Origin(
         return host + " " + placeId();
     }
 
-    /** Strips the id from a {@link Backup#source}. */
+    /** Returns the path in the name of a source, without any {@code #} suffix. */
     static String path(String source) {
         return SUFFIX.matcher(source).replaceFirst("");
     }
 
-    /** Names a folder within a source. */
+    /** Names a folder within a source. The suffix stays at the end: {@code /data#id} becomes {@code /data/shop#id}. */
     static String below(String source, String path) {
         String root = path(source);
+        String suffix = source.substring(root.length());
         return root
                 + (root.endsWith(File.separator) ? "" : File.separator)
                 + path.replace('/', File.separatorChar)
-                + source.substring(root.length());
+                + suffix;
     }
 
     /** Returns whether the backup covers a whole folder, and not only the files of a store. */

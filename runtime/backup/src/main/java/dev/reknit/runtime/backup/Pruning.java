@@ -57,7 +57,7 @@ final class Pruning {
         BiPredicate<Backup, Backup> isRestore = (before, after) -> {
             Origin earlier = origins.get(before);
             Origin later = origins.get(after);
-            return earlier != null && later != null && later.supersedes(earlier, "");
+            return earlier != null && later != null && later.supersedes(earlier, /* path= */ "");
         };
         List<Backup> all = Stream.concat(ofSource.stream().map(Manifest::backup), upcoming.stream())
                 .toList();

@@ -13,11 +13,19 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Backs up a store that a restore is about to replace. Such a backup has an abandoned state. So retention neither
- * counts nor deletes it, later backups are not compared with it, and it is not the newest backup of its source.
+ * Backs up a store that a restore is about to replace, so that the restore can be undone. Such a backup has an
+ * abandoned state. So retention neither counts nor deletes it, later backups are not compared with it, and it is not
+ * the newest backup of its source.
+ *
+ * <p>A <i>source</i> is the series of backups of one store or folder. If the store continues the journal of a source,
+ * the backup is listed in that source, and can reuse the snapshots of its backups. Otherwise, and if the end of the
+ * journal is damaged, it gets a source of its own.
  */
 final class ReplacedStoreBackup {
     static final String NAME = "replaced-store";
+
+    /** The journal position of a backup that holds ordinary files. */
+    private static final long NO_POSITION = 0;
 
     private static final BackupOptions OPTIONS = BackupOptions.DEFAULTS.withName(NAME);
 
@@ -34,19 +42,21 @@ final class ReplacedStoreBackup {
     /**
      * Writes the backup.
      *
-     * @param source the source whose journal the store continues; null if there is none
-     * @param info describes a state at a site, whose files lack the history; otherwise null
+     * @param source the name of the source whose journal the store continues; null if there is none
+     * @param info the store's place in its history of restores and takeovers; null to read it from the store. It is
+     *     given for a copy at a remote site, whose files lack the history
      */
     Backup run(@Nullable String source, @Nullable CopyInfo info) throws IOException {
         storage.recover();
         Catalog catalog = storage.catalog();
         if (!hasReadableEnd()) {
-            return new BackupRun(storage, catalog, clock, separate(/* isStore= */ false), OPTIONS)
+            return new BackupRun(storage, catalog, clock, newSource(/* isStore= */ false), OPTIONS)
                     .run((known, writer) -> addAsFiles(writer));
         }
-        BackupRun.Source subject = source == null ? separate(/* isStore= */ true) : continuing(catalog, source);
+        BackupRun.Source subject = source == null ? newSource(/* isStore= */ true) : existingSource(catalog, source);
         return new BackupRun(storage, catalog, clock, subject, OPTIONS).run((known, writer) -> {
-            StoreBackup backup = known.store(store, "", writer).ofReplaced(info);
+            // The store may have diverged from its backups, so ofReplaced makes it read every journal segment again.
+            StoreBackup backup = known.store(store, /* path= */ "", writer).ofReplaced(info);
             for (Entry each : backup.run().values()) {
                 writer.add(each);
             }
@@ -63,25 +73,28 @@ final class ReplacedStoreBackup {
         }
     }
 
-    private BackupRun.Source continuing(Catalog catalog, String source) throws IOException {
+    private BackupRun.Source existingSource(Catalog catalog, String source) throws IOException {
         List<Manifest> same = catalog.of(source);
-        // A store that was only backed up within a folder has no manifest of its own.
+        // Take the id from the source's newest backup. A store that was only backed up within a folder has no backup of
+        // its own, so it gets the id that an unlabelled backup at that path would compute.
         String id = same.isEmpty()
-                ? Origin.id(Origin.path(source), Sources.owner("", store))
+                ? Origin.id(Origin.path(source), Sources.owner(/* label= */ "", store))
                 : same.get(same.size() - 1).origin().id();
-        return new BackupRun.Source(source, id, true, false);
+        return new BackupRun.Source(source, id, /* isStore= */ true, /* isSavepoint= */ false);
     }
 
     /** Returns a new source, to which no earlier backup belongs. */
-    private BackupRun.Source separate(boolean isStore) throws IOException {
+    private BackupRun.Source newSource(boolean isStore) throws IOException {
         String path = Sources.location(store);
+        // The id is a hash of the path and an owner. The number of the latest backup makes this owner unique, and the
+        // id in turn makes the name of the source unique.
         String id = Origin.id(path, NAME + " " + BackupNumbers.last(storage.folder()));
-        return new BackupRun.Source(path + "#" + id, id, isStore, false);
+        return new BackupRun.Source(path + "#" + id, id, isStore, /* isSavepoint= */ false);
     }
 
     /** Adds a store whose last segment is damaged as ordinary files, so that a repair gets every byte. */
     private long addAsFiles(BackupWriter writer) throws IOException {
-        writer.add(entry("", Entry.Kind.FOLDER, 0));
+        writer.add(entry(/* name= */ "", Entry.Kind.FOLDER, /* size= */ 0));
         for (String each : new TreeSet<>(store.list())) {
             if (StoreLayout.isData(each) || StoreLayout.isBounds(each) || StoreLayout.HISTORY.contains(each)) {
                 try (DataFile file = store.open(each)) {
@@ -90,10 +103,22 @@ final class ReplacedStoreBackup {
                 }
             }
         }
-        return 0;
+        return NO_POSITION;
     }
 
+    /** Creates an entry without permissions, owners or times. */
     private static Entry entry(String name, Entry.Kind kind, long size) {
-        return new Entry(name, kind, -1, 0, 0, 0, 0, 0, size, "", List.of());
+        return new Entry(
+                name,
+                kind,
+                Entry.NO_MODE,
+                /* user= */ 0,
+                /* group= */ 0,
+                /* modified= */ 0,
+                /* changed= */ 0,
+                /* file= */ 0,
+                size,
+                /* target= */ "",
+                /* pieces= */ List.of());
     }
 }

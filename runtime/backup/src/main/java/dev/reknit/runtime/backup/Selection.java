@@ -11,13 +11,17 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
- * The part of a backup that a restore covers, and its destination.
+ * The part of a backup that a restore covers, and its destination. A restore deletes the files at the destination that
+ * the backup lacks, unless it <i>spares</i> them.
+ *
+ * <p>A <i>store file</i> belongs to a store. It is either <i>data</i> (a journal segment or a snapshot) or bookkeeping,
+ * such as the lock file.
  *
  * @param wanted a path from the source; empty for everything
  * @param besideStore whether the source is a store that is restored separately, so that only its other files count
- * @param others matches further files that are kept although the backup lacks them
+ * @param spared matches the files that the caller wants to be spared
  */
-record Selection(Manifest manifest, String wanted, Path target, boolean besideStore, Predicate<Path> others) {
+record Selection(Manifest manifest, String wanted, Path target, boolean besideStore, Predicate<Path> spared) {
     /** Creates a selection that also spares the files that the backup excluded or could not read. */
     static Selection of(Manifest manifest, String wanted, Path target, boolean besideStore, Predicate<Path> spared) {
         Predicate<String> unknown = manifest.backup().unknown();
@@ -30,24 +34,34 @@ record Selection(Manifest manifest, String wanted, Path target, boolean besideSt
                         !each.equals(target) && unknown.test(FileNames.join(wanted, FileNames.between(target, each)))));
     }
 
+    /** Returns whether the restore covers an entry of the backup. */
     boolean includes(Entry entry) throws IOException {
         String path = entry.path();
-        return FileNames.isWithin(path, wanted)
-                && !(besideStore && StoreLayout.isOwn(path))
-                && !(path.endsWith(StoreLayout.LOST_AND_FOUND)
-                        && Files.isDirectory(place(path))
-                        && !Files.isReadable(place(path)));
+        if (!FileNames.isWithin(path, wanted)) {
+            return false;
+        }
+        boolean isStoreFileRestoredSeparately = besideStore && StoreLayout.isOwn(path);
+        return !isStoreFileRestoredSeparately && !isUnreadableLostAndFound(path);
     }
 
-    /** Returns whether a restore leaves a file in place although the backup lacks it. */
+    /** Returns whether a path would be restored to a file system's own {@code lost+found}, which only root can read. */
+    private boolean isUnreadableLostAndFound(String path) throws IOException {
+        return path.endsWith(StoreLayout.LOST_AND_FOUND)
+                && Files.isDirectory(place(path))
+                && !Files.isReadable(place(path));
+    }
+
+    /** Returns whether a file is spared. A folder {@code lost+found} always is, since it belongs to the file system. */
     boolean spares(Path file) {
-        return others.test(file) || (file.endsWith(StoreLayout.LOST_AND_FOUND) && Files.isDirectory(file));
+        return spared.test(file) || (file.endsWith(StoreLayout.LOST_AND_FOUND) && Files.isDirectory(file));
     }
 
+    /** Returns whether a path is a store file of one of the stores in the backup. */
     boolean isStoreFile(String path) {
         return manifest.origin().isStoreFile(path);
     }
 
+    /** Returns whether this restore replaces the store at a path. It does unless that store is restored separately. */
     boolean restoresStoreAt(String path) {
         return !(besideStore && path.isEmpty());
     }
@@ -91,7 +105,7 @@ record Selection(Manifest manifest, String wanted, Path target, boolean besideSt
     }
 
     private boolean differs(Path place, Entry entry, ChunkReader reader) throws IOException {
-        FileAttributes.Found now = FileAttributes.read(place, "");
+        FileAttributes.Found now = FileAttributes.read(place, /* name= */ "");
         return now == null
                 || now.entry().kind() != entry.kind()
                 || !now.entry().target().equals(entry.target())
@@ -102,7 +116,7 @@ record Selection(Manifest manifest, String wanted, Path target, boolean besideSt
     private boolean previewDeletions(Path place, Set<Path> restored, BiConsumer<String, String> changes)
             throws IOException {
         boolean isDeleted = !restored.contains(place);
-        if (isDeleted && stays(place)) {
+        if (isDeleted && isKept(place)) {
             return false;
         }
         if (Files.isDirectory(place, LinkOption.NOFOLLOW_LINKS)) {
@@ -116,10 +130,18 @@ record Selection(Manifest manifest, String wanted, Path target, boolean besideSt
         return isDeleted;
     }
 
-    private boolean stays(Path place) throws IOException {
+    /** Returns whether a file that the backup lacks would survive the restore. */
+    private boolean isKept(Path place) throws IOException {
         String path = FileNames.join(wanted, FileNames.between(target, place));
-        return isStoreFile(path)
-                ? !StoreLayout.isData(FileNames.last(path)) || !restoresStoreAt(FileNames.parent(path))
-                : spares(place) || FileAttributes.read(place, "") == null;
+        if (isStoreFile(path)) {
+            // A restore deletes only the former data of the stores that it replaces, and leaves their bookkeeping.
+            return !(StoreLayout.isData(FileNames.last(path)) && restoresStoreAt(FileNames.parent(path)));
+        }
+        return spares(place) || isSpecialFile(place);
+    }
+
+    /** Returns whether a file is of a type that backups do not hold, such as a socket. */
+    private static boolean isSpecialFile(Path place) throws IOException {
+        return FileAttributes.read(place, /* name= */ "") == null;
     }
 }

@@ -22,16 +22,20 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides to which source of a repository a folder or store belongs. Retention applies to each source separately, so
- * two stores in one source would delete each other's backups. In case of doubt, a store therefore begins a new source.
+ * Decides to which <i>source</i>, or series of backups, a folder or store belongs. Retention applies to each source
+ * separately, so two stores in one source would delete each other's backups. In case of doubt, a store therefore begins
+ * a new source.
  *
- * <p>A source is identified by its path and its owner: a label, the id of a store, or else the host. A restored copy
- * has a different owner than its original. A store that appears at another path continues its source if its
- * {@link History} supersedes that of the newest backup. Otherwise it may be a copy of the files, so its journal must
- * continue the newest backup, and no other copy of the store may remain at the former path.
+ * <ul>
+ *   <li>The <i>owner</i> of the data is a label, the random <i>store id</i> in a store's files, or else the host. A
+ *       restored copy shares the store id of its original, so its owner also includes a <i>copy id</i>.
+ *   <li>A <i>place id</i> is a hash of a path and an owner. The <i>source id</i> is the place id of the first backup.
+ *   <li>The <i>name</i> of a source is its first path, with the source id appended if that name was taken.
+ *   <li>A <i>legacy</i> backup predates these ids, and belongs to a source only by the name.
+ * </ul>
  */
 final class Sources {
-    /** Stands for the id of a source that is a plain folder, or is identified by a label. */
+    /** Stands for the store id of a plain folder or a labelled source, which any legacy backup of its path matches. */
     private static final long ANY_STORE = 0;
 
     private final Catalog catalog;
@@ -48,7 +52,7 @@ final class Sources {
      * A source of the repository.
      *
      * @param name as in {@link Backup#source}; no other source has it
-     * @param id as in {@link Origin#id}
+     * @param id the source id, followed by the place id if the source has moved
      */
     record Match(String name, String id) {}
 
@@ -74,11 +78,12 @@ final class Sources {
      */
     Match of(String path, @Nullable Folder store) throws IOException {
         String owner = owner(label, store);
-        String here = Origin.id(path, owner);
+        String placeId = Origin.id(path, owner);
         // First, a source that began at this path with this owner, or that has been backed up from here since.
         for (Manifest each : catalog.all()) {
-            if (each.origin().placeId().equals(here) || each.origin().sourceId().equals(here)) {
-                return match(each, here);
+            if (each.origin().placeId().equals(placeId)
+                    || each.origin().sourceId().equals(placeId)) {
+                return match(each, placeId);
             }
         }
         // Second, the source of a store that has moved here.
@@ -87,14 +92,15 @@ final class Sources {
                 String formerPath = Origin.path(each.backup().source());
                 if (each.origin().sourceId().equals(Origin.id(formerPath, owner))
                         && hasMoved(store, formerPath, each)) {
-                    return match(each, here);
+                    return match(each, placeId);
                 }
             }
         }
-        // Otherwise the source is named after the path, with the id appended if another source has that name.
+        // Otherwise the source gets its id now. If it takes the plain path as its name, it thereby continues the legacy
+        // backups of that name.
         long storeId = store == null || !label.isEmpty() ? ANY_STORE : StoreLayout.id(store);
         boolean isCopy = store != null && !StoreLayout.copyId(store).isEmpty();
-        return new Match(isTaken(path, storeId, isCopy) ? path + "#" + here : path, here);
+        return new Match(isNameOfOtherSource(path, storeId, isCopy) ? path + "#" + placeId : path, placeId);
     }
 
     /** Returns the text that distinguishes the sources with one path. {@code store} is null for a plain folder. */
@@ -107,7 +113,10 @@ final class Sources {
                 + (copy.isEmpty() ? "" : " copy " + copy);
     }
 
-    /** Continues the source of an earlier backup. Away from its first place, the id of the new place is appended. */
+    /**
+     * Continues the source of an earlier backup. If the source has moved, the new place id is recorded too, so that the
+     * next backup from this place finds the source at once.
+     */
     private static Match match(Manifest earlier, String placeId) {
         String sourceId = earlier.origin().sourceId();
         return new Match(earlier.backup().source(), sourceId.equals(placeId) ? sourceId : sourceId + placeId);
@@ -129,7 +138,7 @@ final class Sources {
             return true;
         }
         Manifest.StorePart part = newest.stores()
-                .filter(each -> each.mark().path().isEmpty())
+                .filter(each -> each.mark().isSourceItself())
                 .findFirst()
                 .orElse(null);
         long id = StoreLayout.id(store);
@@ -137,9 +146,12 @@ final class Sources {
             return false;
         }
         History history = History.of(store);
+        // A restore or a takeover has deliberately put this store in the place of the one that was backed up.
         if (history.supersedes(part.info().history())) {
             return true;
         }
+        // Otherwise the files may have been copied. They count as moved only if the store's history includes all of the
+        // backup, no store with this id is left at the former path, and the journal continues that of the backup.
         return part.info().leadsTo(history) && !mayHoldStore(there, id) && continuesJournal(store, part);
     }
 
@@ -174,31 +186,33 @@ final class Sources {
     }
 
     /**
-     * Returns whether another source has a path as its name.
-     *
-     * @param storeId the store id that backups which predate ids must have in order to be continued, or
-     *     {@link #ANY_STORE}
+     * Returns whether a path is already the name of backups that a source without an id of its own must not continue. A
+     * restored copy continues none.
      */
-    private boolean isTaken(String path, long storeId, boolean isCopy) throws IOException {
+    private boolean isNameOfOtherSource(String path, long storeId, boolean isCopy) throws IOException {
         for (Manifest each : catalog.all()) {
-            if (each.backup().source().equals(path) && (isCopy || !predatesIds(each, storeId))) {
-                return true;
+            if (each.backup().source().equals(path)) {
+                boolean mayContinue = !isCopy && isLegacy(each) && matchesStore(each, storeId);
+                if (!mayContinue) {
+                    return true;
+                }
             }
         }
-        // The name may also be that of a store within a folder that was backed up.
+        // The name may also be that of a store within a folder that was backed up. Only that store may continue it.
         return catalog.stores(path).stream()
                 .anyMatch(each ->
-                        !each.mark().path().isEmpty() && (isCopy || each.mark().id() != storeId));
+                        !each.mark().isSourceItself() && (isCopy || each.mark().id() != storeId));
+    }
+
+    private static boolean isLegacy(Manifest manifest) {
+        return manifest.origin().id().isEmpty();
     }
 
     /**
-     * Returns whether a backup has no source id, and may be continued by the store with the given id. A named backup
-     * qualifies even if it is of a former store, because retention never deletes it.
+     * Returns whether a legacy backup may be continued by the store with an id. Its files must show that id, with two
+     * exceptions: an unfinished backup may lack these files, and a named backup is never deleted by retention.
      */
-    private boolean predatesIds(Manifest manifest, long storeId) throws IOException {
-        if (!manifest.origin().id().isEmpty()) {
-            return false;
-        }
+    private boolean matchesStore(Manifest manifest, long storeId) throws IOException {
         if (storeId == ANY_STORE
                 || !manifest.isFinished()
                 || !manifest.backup().name().isEmpty()) {

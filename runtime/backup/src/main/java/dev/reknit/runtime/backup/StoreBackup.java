@@ -150,6 +150,7 @@ final class StoreBackup {
     }
 
     private CopyInfo info(Folder copy) throws IOException {
+        // The final mark of a clean close is not shipped to sites, so it does not count as the last record.
         return givenInfo != null
                 ? givenInfo
                 : new CopyInfo(
