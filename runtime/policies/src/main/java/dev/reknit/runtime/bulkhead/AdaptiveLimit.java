@@ -109,7 +109,7 @@ final class AdaptiveLimit {
         return avoidSpecialTickets(now);
     }
 
-    /** Avoids the values at which a ticket could have a special meaning. */
+    /** Avoids the starts at which a ticket could equal {@code QUIET} (0), {@code NOT_ENTERED} or {@code LEFT}. */
     private static long avoidSpecialTickets(long start) {
         return start == 0 || start == Long.MIN_VALUE ? start + STEP : start;
     }

@@ -15,22 +15,17 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Acquires and releases a permit for each attempt of one call. An attempt within an attempt that has a permit of the
- * same bulkhead uses that permit, as unfinished work of the enclosing attempt. Attempts that are asynchronous or can
- * be abandoned borrow it one at a time; the others take a free permit, or wait for whichever permit comes first.
+ * Acquires and releases a permit for each attempt of one call. An attempt begins in the constructor, if the fast path
+ * has admitted it, or else in {@link #before}. It ends in {@link #after} or {@link #abandoned}.
  *
- * <p>An attempt is in one of four states, which {@link #endAttempt} resets:
+ * <p>A <i>nested</i> attempt, one within an attempt that has a permit of the same bulkhead, uses that permit. If it may
+ * run beside other nested attempts, because it is asynchronous or can be abandoned, it must <i>borrow</i> the permit,
+ * which one attempt can do at a time. While the permit is lent, the others take a free permit, or wait for whichever
+ * permit comes first.
  *
- * <ul>
- *   <li>It has its own permit: {@link #ticket} is set.
- *   <li>It is in the queue: {@link #queued} is set, until {@link #settleTicket} collects what it was granted.
- *   <li>It has borrowed the enclosing permit: {@link #endNested} is set.
- *   <li>It uses the enclosing permit without borrowing it: {@link #endNested} and {@link #sharesWithoutLoan} are set.
- * </ul>
- *
- * <p>The attempt ends in {@link #after} or {@link #abandoned}. Its permit then <i>lingers</i> until its
- * {@link UnfinishedWork} has ended, at most for the <i>grace period</i>. For a stream, that period begins when the
- * stream ends.
+ * <p>When an attempt has ended, its permit <i>lingers</i> until the attempt's {@link UnfinishedWork}, such as a nested
+ * attempt, has ended too, but at most for the <i>grace period</i>. For a stream, that period begins when the stream
+ * ends.
  */
 final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier {
     private static final long NO_TICKET = Admission.QUIET;
@@ -43,48 +38,52 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
     private final Deadline enclosingDeadline;
 
     /** Runs after each permit is released, and after each nested attempt. */
-    private final Runnable released;
+    private final Runnable afterRelease;
 
-    /** The ticket of the attempt's permit; {@link #NO_TICKET} if it has none. */
+    /** When the latest attempt got its permit. */
+    private long sinceNanos;
+
+    /** When the latest attempt began to wait for a permit. */
+    private long waitsSinceNanos;
+
+    // The current attempt; endAttempt resets these fields. At most one of the first three is set.
+
+    /** The ticket of the attempt's own permit; {@link #NO_TICKET} if it has none. */
     private long ticket = NO_TICKET;
 
-    /** The attempt's entry in the queue, which also holds the permit once it is granted; null if it was not queued. */
+    /** The attempt's entry in the queue, which keeps a granted permit until {@link #collectGrant}. */
     private @Nullable QueuedCall queued;
 
-    /** Tells the enclosing attempt that the work of this attempt has ended; null unless this attempt is nested. */
-    private @Nullable Runnable endNested;
+    /** Ends the attempt's use of the enclosing attempt's permit; null unless it uses that permit. */
+    private @Nullable Runnable leaveEnclosing;
 
     /** Whether the attempt uses the enclosing permit without having borrowed it, and so cannot lend it. */
-    private boolean sharesWithoutLoan;
+    private boolean usesWithoutBorrowing;
 
     /** The release of the attempt's permit after an enclosing deadline; null if none is scheduled. */
     private @Nullable OverduePermit overdue;
 
-    /** When the attempt got its permit. */
-    private long sinceNanos;
-
-    /** When the attempt began to wait for a permit. */
-    private long waitsSinceNanos;
-
     /** The attempt that has the permit, waits for it, or is nested; null between attempts. */
     private @Nullable AdmittedAttempt attempt;
 
-    BulkheadLayer(BulkheadPolicy policy, Permits permits, Run run, long ticket, Runnable released) {
-        this.released = released;
+    BulkheadLayer(BulkheadPolicy policy, Permits permits, Run run, long ticket, Runnable afterRelease) {
+        this.afterRelease = afterRelease;
         this.permits = permits;
         this.policy = policy;
         this.run = run;
         this.enclosingDeadline = run.method().asynchronous() ? Deadline.current() : Deadline.NONE;
-        // The ticket is that of the first attempt. A nested attempt has taken no permit, so its ticket is QUIET.
-        if (ticket == Admission.QUIET) {
+        // The ticket tells how the fast path has treated the first attempt.
+        boolean isNested = ticket == Admission.QUIET;
+        boolean isAdmitted = ticket != Admission.NOT_ENTERED && ticket != Admission.LEFT;
+        if (isNested) {
             AdmittedAttempt enclosing = policy.enclosing(permits);
             if (enclosing != null) {
-                join(enclosing, /* borrowed= */ false);
+                beginNested(enclosing, /* borrowed= */ false);
             }
-        } else if (ticket != Admission.NOT_ENTERED && ticket != Admission.LEFT) {
+        } else if (isAdmitted) {
             this.ticket = ticket;
-            begin(AdmissionStack.take(permits.id, 0));
-            recordAccepted(0);
+            begin(AdmissionStack.take(permits.id, /* ticket= */ 0));
+            recordAccepted(/* waitedNanos= */ 0);
         }
     }
 
@@ -97,27 +96,30 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
             // A nested attempt uses the enclosing permit, unless it must borrow it and it is already lent.
             boolean borrows = policy.borrows(AdmissionStack.ofThread(), permits);
             if (!borrows || enclosing.borrow()) {
-                join(enclosing, borrows);
+                beginNested(enclosing, borrows);
                 return null;
             }
         }
         waitsSinceNanos = now();
         int cell = permits.take();
         if (cell != StripedPermits.NONE) {
-            accept(cell, enclosing);
+            recordPermit(cell, enclosing);
         } else if (policy.queues()) {
             enqueue(enclosing);
         } else {
-            accept(policy.park(permits, enclosing), enclosing);
+            recordPermit(policy.park(permits, enclosing), enclosing);
         }
-        begin(new AdmittedAttempt(permits.id, 0, 0));
+        begin(newAttempt());
         return queued;
     }
 
-    /** Records the permit that an attempt has got: its own from a cell, or else {@link ParkedCall#BORROWED}. */
-    private void accept(int cell, @Nullable AdmittedAttempt enclosing) {
+    /**
+     * Records the permit that an attempt has got: its own from a cell of the {@link Permits}, or else the enclosing
+     * one, for which the cell is {@link ParkedCall#BORROWED}.
+     */
+    private void recordPermit(int cell, @Nullable AdmittedAttempt enclosing) {
         if (enclosing != null && cell == ParkedCall.BORROWED) {
-            endNested = share(enclosing, /* borrowed= */ true);
+            leaveEnclosing = holdEnclosingPermit(enclosing, /* borrowed= */ true);
         } else {
             ticket = permits.ticket(cell);
         }
@@ -130,29 +132,34 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
         queued = call;
         if (enclosing != null) {
             // The enclosing attempts may hold all permits, and wait for this call.
-            enclosing.offerTo(
-                    () -> !enclosing.work().hasEnded() && call.borrow(() -> share(enclosing, /* borrowed= */ true)));
+            enclosing.offerTo(() -> !enclosing.work().hasEnded()
+                    && call.borrow(() -> holdEnclosingPermit(enclosing, /* borrowed= */ true)));
         }
     }
 
     /** Makes the attempt a part of an enclosing attempt that has a permit. */
-    private void join(AdmittedAttempt enclosing, boolean borrowed) {
-        endNested = share(enclosing, borrowed);
-        sharesWithoutLoan = !borrowed;
-        begin(new AdmittedAttempt(permits.id, 0, 0));
-        recordAccepted(0);
+    private void beginNested(AdmittedAttempt enclosing, boolean borrowed) {
+        leaveEnclosing = holdEnclosingPermit(enclosing, borrowed);
+        usesWithoutBorrowing = !borrowed;
+        begin(newAttempt());
+        recordAccepted(/* waitedNanos= */ 0);
     }
 
     /** Keeps the permit of an enclosing attempt in use, until the returned action is run. */
-    private static Runnable share(AdmittedAttempt enclosing, boolean borrowed) {
-        CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
-        enclosing.work().add(ended);
+    private static Runnable holdEnclosingPermit(AdmittedAttempt enclosing, boolean borrowed) {
+        CompletableFuture<@Nullable Void> finished = new CompletableFuture<>();
+        enclosing.work().add(finished);
         return () -> {
             if (borrowed) {
                 enclosing.giveBack();
             }
-            ended.complete(null);
+            finished.complete(null);
         };
+    }
+
+    /** Creates an attempt without the ticket and the tally, which only circuit breakers use. */
+    private AdmittedAttempt newAttempt() {
+        return new AdmittedAttempt(permits.id, /* ticket= */ 0, /* tally= */ 0);
     }
 
     private void begin(AdmittedAttempt next) {
@@ -168,7 +175,7 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
 
     @Override
     public @Nullable AdmittedAttempt admitted() {
-        return sharesWithoutLoan ? null : attempt;
+        return usesWithoutBorrowing ? null : attempt;
     }
 
     /** Returns the number of attempts whose outcome is still open, for {@link Run#runningAttempts}. */
@@ -185,14 +192,14 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
      */
     @Override
     public CompletionStage<?> started(CompletionStage<?> stage) {
-        long left = endNested == null ? enclosingDeadline.leftNanos() : Long.MAX_VALUE;
+        long left = leaveEnclosing == null ? enclosingDeadline.leftNanos() : Long.MAX_VALUE;
         // False without a deadline, with an unlimited grace period, and if their sum overflows.
         boolean canBecomeOverdue = left < Long.MAX_VALUE - policy.graceNanos();
-        if (canBecomeOverdue && settleTicket() != NO_TICKET) {
-            Release release = newRelease(ticket, /* failed= */ true);
+        if (canBecomeOverdue && leaveQueueAndGetTicket() != NO_TICKET) {
+            OwnPermitRelease release = newRelease(ticket, /* failed= */ true);
             overdue = OverduePermit.after(
                     left + policy.graceNanos(), run.environment().scheduler(), () -> {
-                        permits.linger(1);
+                        release.beginLingering();
                         release.run();
                     });
         }
@@ -201,55 +208,54 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
 
     @Override
     public long after() {
-        release();
+        endAndRelease();
         return PASS;
     }
 
     /** Releases the permit of the attempt as soon as its work has ended; returns false if the attempt has no permit. */
-    boolean release() {
-        AdmittedAttempt ended = attempt;
+    boolean endAndRelease() {
+        AdmittedAttempt ending = attempt;
         reportToAdaptiveLimit(/* abandoned= */ false);
         Runnable release = endAttempt(run.failure() != null);
-        if (ended == null || release == null) {
+        if (ending == null || release == null) {
             return false;
         }
         CompletableFuture<?> rest = run.rest(run.value());
         if (rest == null) {
-            releaseWhenEnded(ended.work(), release);
+            releaseWhenEnded(ending.work(), release);
         } else {
             // The caller is still receiving a stream, so the grace period has not begun.
-            var unused = rest.whenComplete((ignored, also) -> releaseWhenEnded(ended.work(), release));
+            var unused = rest.whenComplete((ignored, also) -> releaseWhenEnded(ending.work(), release));
         }
         return true;
     }
 
     @Override
     public @Nullable Runnable abandoned() {
-        AdmittedAttempt ended = attempt;
+        AdmittedAttempt ending = attempt;
         reportToAdaptiveLimit(/* abandoned= */ true);
         Runnable release = endAttempt(/* failed= */ false);
-        if (ended == null || release == null) {
+        if (ending == null || release == null) {
             return null;
         }
         CompletableFuture<@Nullable Void> finished = new CompletableFuture<>();
-        ended.work().add(finished);
-        releaseWhenEnded(ended.work(), release);
+        ending.work().add(finished);
+        releaseWhenEnded(ending.work(), release);
         return () -> finished.complete(null);
     }
 
     /** Reports the outcome of an attempt with its own permit to an adaptive limit. */
     private void reportToAdaptiveLimit(boolean abandoned) {
         AdaptiveLimit adaptive = permits.adaptingToTimeouts();
-        if (adaptive != null && settleTicket() != NO_TICKET) {
+        if (adaptive != null && leaveQueueAndGetTicket() != NO_TICKET) {
             adaptive.decided(ticket, run, abandoned);
         }
     }
 
     /** Releases the permit when the work has ended, or at the latest when the grace period is over. */
     private void releaseWhenEnded(UnfinishedWork work, Runnable release) {
-        // Only the attempt's own permit lingers; Release.run undoes the count.
-        if (release instanceof Release) {
-            permits.linger(1);
+        if (release instanceof OwnPermitRelease own) {
+            own.beginLingering();
         }
         long grace = policy.graceNanos();
         work.whenEnded(
@@ -264,19 +270,19 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
 
     /** Ends the attempt, and returns the action that releases its permit; null if it has none. */
     private @Nullable Runnable endAttempt(boolean failed) {
-        long held = settleTicket();
+        long held = leaveQueueAndGetTicket();
         boolean wasOverdue = overdue != null && !overdue.cancel();
-        Runnable endOfNested = endNested;
+        Runnable leave = leaveEnclosing;
         ticket = NO_TICKET;
         overdue = null;
-        endNested = null;
-        sharesWithoutLoan = false;
+        leaveEnclosing = null;
+        usesWithoutBorrowing = false;
         attempt = null;
         run.unfinishedWork(null);
-        if (endOfNested != null) {
+        if (leave != null) {
             return () -> {
-                endOfNested.run();
-                released.run();
+                leave.run();
+                afterRelease.run();
             };
         }
         // The OverduePermit has already released the permit.
@@ -286,20 +292,20 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
         return held == NO_TICKET ? null : newRelease(held, failed);
     }
 
-    /** Returns the ticket of the attempt, and ends its wait in the queue. */
-    private long settleTicket() {
+    /** Takes a queued attempt out of the queue, and returns the ticket of the attempt's own permit, if it has one. */
+    private long leaveQueueAndGetTicket() {
         if (queued != null) {
-            ticket = granted(queued);
+            ticket = collectGrant(queued);
             queued = null;
         }
         return ticket;
     }
 
     /**
-     * Returns the ticket of a queued attempt. If the attempt is still waiting, removes it from the queue and returns
-     * {@link #NO_TICKET}.
+     * Returns the ticket that a queued attempt was granted, or else {@link #NO_TICKET}. If the attempt has borrowed the
+     * enclosing permit instead, sets {@link #leaveEnclosing}.
      */
-    private long granted(QueuedCall call) {
+    private long collectGrant(QueuedCall call) {
         if (call.leave()) {
             return NO_TICKET;
         }
@@ -307,19 +313,24 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
         // ends.
         recordAccepted(call.grantedNanos() - waitsSinceNanos);
         sinceNanos = call.grantedNanos();
-        endNested = call.loan();
-        return endNested == null ? call.ticket() : NO_TICKET;
+        leaveEnclosing = call.loan();
+        return leaveEnclosing == null ? call.ticket() : NO_TICKET;
     }
 
-    private Release newRelease(long held, boolean failed) {
+    private OwnPermitRelease newRelease(long held, boolean failed) {
         Clock clock = run.environment().clock();
-        return new Release(permits, held, failed, policy.meters(), clock, sinceNanos, run.timedFor(), released);
+        return new OwnPermitRelease(
+                permits, held, failed, policy.meters(), clock, sinceNanos, run.timedFor(), afterRelease);
     }
 
     /**
-     * Releases an attempt's own permit, which must have been counted as lingering, and records how long it was held.
+     * Releases an attempt's own permit, and records how long it was held. {@link #beginLingering} must precede
+     * {@link #run}; between the two, the permit counts as lingering.
+     *
+     * @param failed whether the attempt has failed or is overdue; false if it was abandoned, and so has no outcome. An
+     *     adaptive limit ignores the latency of a quick failure
      */
-    private record Release(
+    private record OwnPermitRelease(
             Permits permits,
             long ticket,
             boolean failed,
@@ -327,14 +338,18 @@ final class BulkheadLayer implements Layer, AdmittedAttempt.Source, IntSupplier 
             Clock clock,
             long sinceNanos,
             int timedFor,
-            Runnable released)
+            Runnable afterRelease)
             implements Runnable {
+        void beginLingering() {
+            permits.linger(1);
+        }
+
         @Override
         public void run() {
             permits.release(ticket, failed);
             permits.linger(-1);
             meters.ended(clock.nanoTime() - sinceNanos, timedFor);
-            released.run();
+            afterRelease.run();
         }
     }
 

@@ -57,7 +57,8 @@ final class BulkheadPolicy implements Policy {
         maxWaitNanos = Nanos.of(bulkhead.maxWait(), bulkhead.maxWaitUnit());
         nests = !method.isIntercepted();
         // MicroProfile specifies that an execution keeps its permit until it ends.
-        graceNanos = nests ? Nanos.of(bulkhead.gracePeriod(), bulkhead.gracePeriodUnit()) : Long.MAX_VALUE;
+        graceNanos =
+                method.isIntercepted() ? Long.MAX_VALUE : Nanos.of(bulkhead.gracePeriod(), bulkhead.gracePeriodUnit());
         scope = new CallScope(name(), bulkhead.scope(), bulkhead.name(), context);
         if (scope.isKeyed()) {
             KeyedPermits keys = scope.state(KeyedPermits.class, () -> new KeyedPermits(bulkhead, environment.clock()));
@@ -134,7 +135,7 @@ final class BulkheadPolicy implements Policy {
         return queues() || threads.isUsed() || AdmissionStack.isDetachedFrom(stack, permits.id);
     }
 
-    /** Returns the ticket of a nested first attempt, unless its layer must borrow the permit. */
+    /** Admits a nested first attempt without a permit of its own, unless its layer must borrow the enclosing one. */
     long enterNested(long[] stack, Permits permits) {
         if (borrows(stack, permits)) {
             throw Detour.TAKEN;
@@ -170,7 +171,7 @@ final class BulkheadPolicy implements Policy {
     public Layer around(Run run, long ticket) {
         return admission instanceof KeyedBulkhead keyed
                 ? keyed.around(run, ticket)
-                : new BulkheadLayer(this, (Permits) state, run, ticket, () -> {});
+                : new BulkheadLayer(this, (Permits) state, run, ticket, /* afterRelease= */ () -> {});
     }
 
     BulkheadMeters meters() {

@@ -71,6 +71,7 @@ final class KeyedBulkhead implements Admission {
             this.run = run;
             if (ticket != NOT_ENTERED && ticket != LEFT) {
                 Object key = scope.key(run.self(), run.key());
+                // The fast path has pinned the compartment, except for a nested call, whose ticket is QUIET.
                 attempt = begin(ticket == QUIET ? keys.pin(key) : keys.pinned(key), ticket);
             }
         }
@@ -103,7 +104,8 @@ final class KeyedBulkhead implements Admission {
         public long after() {
             Pinned ended = attempt;
             attempt = null;
-            if (ended != null && !ended.layer.release()) {
+            // The layer unpins when it releases the permit. If the attempt has no permit, that is done here.
+            if (ended != null && !ended.layer.endAndRelease()) {
                 ended.compartment.unpin();
             }
             return PASS;

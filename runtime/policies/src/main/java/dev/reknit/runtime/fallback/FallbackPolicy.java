@@ -149,8 +149,9 @@ final class FallbackPolicy implements Policy {
         }
         run.fallback();
         // The arguments are rewound for the fallback. If rewinding fails, a fallback that reads the argument fails too.
-        String unread = run.rewind();
+        String unused = run.rewind();
         run.succeed(answer.give(run, failure));
+        // The fallback may have returned a stage, which must complete before the outcome passes outward.
         return Layer.AWAIT;
     }
 }

@@ -53,6 +53,8 @@ final class PermitQueue {
      */
     void add(CompletableFuture<Long> request, int permits, long maxWaitNanos) {
         long now = clock.nanoTime();
+        // Behind other requests, the wait is an estimate: until the next permit, plus the time for the backlog. It is
+        // at least 1, because 0 means TAKEN.
         long wait = empty
                 ? limiter.poll(permits)
                 : Math.max(
@@ -62,7 +64,7 @@ final class PermitQueue {
                                 + limiter.settings().backlogNanos(waiting.size(), needed - nextPermits() + permits));
         if (wait == Limit.TAKEN || wait > maxWaitNanos) {
             if (wait != Limit.TAKEN) {
-                limiter.count(false);
+                limiter.count(/* admitted= */ false);
             }
             request.complete(wait);
             return;
@@ -115,7 +117,7 @@ final class PermitQueue {
         for (var each : new LinkedHashMap<>(waiting).entrySet()) {
             long deadline = each.getValue().deadline();
             if (deadline - nextPermitNanos < 0) {
-                limiter.count(false);
+                limiter.count(/* admitted= */ false);
                 finish(each.getKey(), wait);
             } else if (deadline - earliest < 0) {
                 earliest = deadline;

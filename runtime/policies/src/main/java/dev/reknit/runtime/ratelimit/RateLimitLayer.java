@@ -81,6 +81,7 @@ final class RateLimitLayer implements Layer {
         boolean granted = answer.get().granted();
         policy.state().count(granted);
         if (!granted || delay <= 0) {
+            // A request completes with TAKEN, which is 0, or with the delay of a rejection, which must be positive.
             return CompletableFuture.completedFuture(granted ? Limit.TAKEN : Math.max(1, delay));
         }
         CompletableFuture<Long> due = new CompletableFuture<>();

@@ -183,6 +183,7 @@ final class RateLimitPolicy implements Policy {
     /** Reports a rejected inner call, and pauses the limit if the outcome of an attempt asks for a delay. */
     void ended(Run run) {
         Throwable failure = run.failure();
+        // The attempt has failed because this same limit rejected a call within it. That is reported only once.
         if (failure != null && latestRejection.isFirstFoundIn(failure)) {
             run.publish(RuntimeCode.RATE_LIMIT_NESTED.with(site));
         }

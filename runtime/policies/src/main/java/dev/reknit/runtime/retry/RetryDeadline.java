@@ -39,7 +39,7 @@ final class RetryDeadline {
      *
      * @return the time left, in nanoseconds; {@link Watch#NEVER} if there is no limit
      */
-    long begin() {
+    long startAndGetLeftNanos() {
         if (maxNanos == 0) {
             return Watch.NEVER;
         }

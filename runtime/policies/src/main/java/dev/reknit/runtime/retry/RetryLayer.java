@@ -24,14 +24,19 @@ import org.jspecify.annotations.Nullable;
  * The retries of one call. After each attempt, {@link #after} returns the delay before the next one in nanoseconds, or
  * {@code PASS} to end the call with the current outcome.
  *
- * <p>As a {@link LongSupplier}, it supplies the time that is left of the call, to which a timeout limits each attempt.
+ * <p>Two settings limit the time. No retry begins after {@code maxDuration}, and {@code callTimeout} also ends a
+ * running attempt. {@code maxDurationNanos()} is the shorter of the two. As a {@link LongSupplier}, this layer supplies
+ * what is left of {@code callTimeout}, to which a timeout limits each attempt.
  */
 final class RetryLayer implements Layer, LongSupplier {
     private static final String STOPPED = "application is closing";
 
     private final RetryPolicy policy;
     private final Run run;
+
+    /** Measures {@code maxDurationNanos()} from the call's start if the policy times calls, or else from first use. */
     private final RetryDeadline limit;
+
     private int attempts;
 
     /** Null unless the retries can pause, or the call awaits a recovery. */
@@ -41,7 +46,9 @@ final class RetryLayer implements Layer, LongSupplier {
     /** Whether the end of the call has been counted in the metrics. */
     private boolean endCounted;
 
-    /** Whether the body of an earlier attempt has thrown. */
+    /**
+     * Whether the body of an earlier attempt has thrown. Only {@link #noteRejectedRetry} reads this and the next field.
+     */
     private boolean failedInBody;
 
     /** Whether such a body has thrown a policy's rejection, which does not show how much of it had run. */
@@ -57,8 +64,11 @@ final class RetryLayer implements Layer, LongSupplier {
         this.policy = policy;
         this.run = run;
         this.feedback = policy.learnsFromCalls() ? new CalleeFeedback(policy, run) : null;
-        this.limit = new RetryDeadline(run, policy.settings().maxDurationNanos(), policy.timesCalls() ? ticket : 0);
+        // If the policy times calls, the fast path may have started the limit. The ticket identifies that timer.
+        long startedTimer = policy.timesCalls() ? ticket : 0;
+        this.limit = new RetryDeadline(run, policy.settings().maxDurationNanos(), startedTimer);
         if (ticket == Admission.NOT_ENTERED) {
+            // The call has bypassed the fast path, which would have counted it for the retry budget.
             policy.called();
         }
     }
@@ -66,7 +76,7 @@ final class RetryLayer implements Layer, LongSupplier {
     @Override
     public @Nullable CompletionStage<?> before() {
         if (policy.timesCalls()) {
-            long unused = limit.begin();
+            long unused = limit.startAndGetLeftNanos();
         }
         return null;
     }
@@ -79,7 +89,9 @@ final class RetryLayer implements Layer, LongSupplier {
     /** Returns the nanoseconds that are left of {@code callTimeout}, which must be set. */
     @Override
     public long getAsLong() {
-        return limit.begin() + (policy.callNanos() - policy.settings().maxDurationNanos());
+        // Both limits start together, so callTimeout ends later than the shorter limit by their difference.
+        return limit.startAndGetLeftNanos()
+                + (policy.callNanos() - policy.settings().maxDurationNanos());
     }
 
     @Override
@@ -131,6 +143,8 @@ final class RetryLayer implements Layer, LongSupplier {
 
     /** Checks that the outcome qualifies for a retry, and that the call may be repeated. */
     private boolean checkOutcome() throws Throwable {
+        // Under an annotation on the class, a nested call on the same object may have used up its retries on this
+        // failure. It is not retried again here, and is marked for the next enclosing call.
         if (policy.wasGivenUpWithin(run)) {
             endWithoutRetry(End.NOT_RETRYABLE);
             policy.markGivenUp(run);
@@ -144,7 +158,8 @@ final class RetryLayer implements Layer, LongSupplier {
             endWithoutRetry(run.failure() == null && run.verdict().isAnswer() ? End.VALUE : End.NOT_RETRYABLE);
             return false;
         }
-        // The condition is NEVER at this point only for a result that Retry.on has rejected.
+        // NEVER occurs here only for a result that Retry.on has rejected. That call has been executed, so it may be
+        // repeated only if it is idempotent.
         Repeat condition = run.verdict().repeat();
         if (!run.permits(condition == Repeat.NEVER ? Repeat.IF_IDEMPOTENT : condition)) {
             gaveUp("call is not idempotent and may have been executed", End.NOT_RETRYABLE);
@@ -189,7 +204,7 @@ final class RetryLayer implements Layer, LongSupplier {
             return false;
         }
         // A step's retries are durable, and must not depend on the memory of one process.
-        if (feedback != null && step == null && feedback.pausesRetry(countedFailures)) {
+        if (feedback != null && step == null && !feedback.tryBeginRetry(countedFailures)) {
             gaveUp("such retries almost never succeed, and are paused", End.NO_RETRY_LEFT);
             return false;
         }
@@ -209,14 +224,15 @@ final class RetryLayer implements Layer, LongSupplier {
     private @Nullable String tooLate(long wait) {
         DurableAttempts step = run.durableAttempts();
         long maxNanos = policy.settings().maxDurationNanos();
-        boolean endsCall = maxNanos != 0 && maxNanos == policy.callNanos();
-        String exceeded = endsCall ? "callTimeout would be exceeded" : "maxDuration would be exceeded";
+        boolean limitIsCallTimeout = maxNanos != 0 && maxNanos == policy.callNanos();
+        String exceeded = limitIsCallTimeout ? "callTimeout would be exceeded" : "maxDuration would be exceeded";
         if (step != null) {
             return policy.timesCalls() && wait > maxNanos - step.elapsedNanos() ? exceeded : null;
         }
         long enclosingNanos = Deadline.remainingNanos(run.environment());
-        long ownNanos = limit.begin();
-        if (wait > ownNanos || (endsCall && wait == ownNanos)) {
+        long ownNanos = limit.startAndGetLeftNanos();
+        // A retry may begin exactly at maxDuration, but at callTimeout it would have no time to run.
+        if (wait > ownNanos || (limitIsCallTimeout && wait == ownNanos)) {
             return exceeded;
         }
         // The enclosing deadline was read before this call's own. If the two are equal, the time between the reads
@@ -349,7 +365,14 @@ final class RetryLayer implements Layer, LongSupplier {
             }
         }
         Suppressed.add(last, previous);
-        // A breaker has rejected the last attempt, after an earlier one had run the body and failed by itself.
+        noteRejectedRetry(last);
+    }
+
+    /**
+     * Notes if a breaker has only kept a retry from starting, after the earlier attempts had failed by themselves.
+     * Enclosing retries and pools then judge by those failures whether the call may have been executed.
+     */
+    private void noteRejectedRetry(Throwable last) {
         if (last instanceof CircuitBreakerOpenException && run.wasNotStarted() && failedInBody && !rejectedInBody) {
             LateRejections.endsRetries(last);
         }

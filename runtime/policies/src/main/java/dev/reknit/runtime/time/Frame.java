@@ -103,7 +103,7 @@ class Frame extends AtomicLong {
             return false;
         }
         owner = new WeakReference<>(me);
-        idle = state + STATUS + 1;
+        idle = state + STATUS + 1; // Increments the version, which is in the bits above the status.
         set(running);
         return true;
     }

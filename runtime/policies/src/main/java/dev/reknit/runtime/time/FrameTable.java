@@ -8,6 +8,9 @@ import java.util.List;
  * A table of frames by thread, with open addressing and double hashing of the thread's id. Nothing is stored in the
  * thread itself, so any number of virtual threads can use the table, and each leaves behind only a reusable frame.
  *
+ * <p>A {@link Frame} holds the deadline of one running call, so that the call can be timed out. The parameter
+ * {@code running} is the encoded state that the frame has during that call.
+ *
  * <p>A call first looks, within a few probes, for an idle frame of its own thread, and then for a frame without a
  * living owner. If it finds neither, the table doubles in size and the search is repeated. Once the table has reached
  * {@link #COMFORTABLE}, or if the call is deeply nested, the call tries to take any idle frame before the table grows.

@@ -32,7 +32,7 @@ public final class SystemTime implements Clock, Scheduler {
 
     private volatile @Nullable Consumer<Throwable> failed;
 
-    /** Whether a call of {@link WorkerPool#relieve} is scheduled. */
+    /** Whether a call of {@link WorkerPool#relieve}, which adds threads if tasks are waiting, is scheduled. */
     private final AtomicBoolean relieving = new AtomicBoolean();
 
     private SystemTime() {}
@@ -67,6 +67,7 @@ public final class SystemTime implements Clock, Scheduler {
         Future<?> pending;
         if (nanos <= 0) {
             FutureTask<?> now = new FutureTask<>(task, null);
+            // If no thread is free, the task is queued, and the pool must check later whether it needs more threads.
             if (!Workers.POOL.execute(now)) {
                 relieveIn(WorkerPool.PATIENCE_NANOS);
             }
@@ -129,6 +130,7 @@ public final class SystemTime implements Clock, Scheduler {
         boolean isQueued = false;
         while (true) {
             try {
+                // If memory ran out after the task was queued, only the scheduling of the relief is repeated.
                 if (isQueued || !Workers.POOL.execute(task)) {
                     isQueued = true;
                     relieveIn(WorkerPool.PATIENCE_NANOS);

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WorkerPool {
     /** The system property that limits the threads of a pool. */
-    private static final String MAX = "reknit/threads/max";
+    private static final String MAX_PROPERTY = "reknit/threads/max";
 
     /** An alias of {@code reknit/threads/max}. */
     public static final String MOST = "reknit/threads/most";
@@ -97,7 +97,7 @@ public final class WorkerPool {
 
     /** Returns the configured limit on the threads of a pool, or the default if none above 0 is set. */
     public static int most() {
-        int asked = Integer.getInteger(MAX, Integer.getInteger(MOST, DEFAULT_MAX));
+        int asked = Integer.getInteger(MAX_PROPERTY, Integer.getInteger(MOST, DEFAULT_MAX));
         return asked > 0 ? asked : DEFAULT_MAX;
     }
 
