@@ -422,7 +422,7 @@ final class Failover {
     private void recordExceptionForCaller(Choice choice, FailedAttempt attempt) {
         Throwable failure = attempt.failure();
         boolean isInSkipOn = target.classification().excludes(plan.rule().matcher(), failure);
-        // An exception in skipOn is expected, and so is an answer too, unless the transport may have thrown it.
+        // An exception in skipOn also counts as an answer, unless the transport may have thrown it.
         if (attempt.verdict().isAnswer() || (isInSkipOn && !FailoverRule.mayBeFromTransport(failure))) {
             credit(choice);
         } else if (FailoverRule.showsNoResponse(failure)) {
@@ -535,8 +535,7 @@ final class Failover {
 
     private void blame(Choice choice, Fault fault, Throwable failure) {
         if (choice.markJudged()) {
-            // The share of members that may be ejected refers to this call's roster, which may be newer than the
-            // choice.
+            // The share that may be ejected refers to the call's roster, which may be newer than the choice.
             health().failed(roster(), choice.record(), fault, failure);
             requestEarlyRefresh();
         }

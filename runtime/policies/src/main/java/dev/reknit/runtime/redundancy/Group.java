@@ -81,7 +81,7 @@ final class Group implements InvocationHandler {
     Object call(Method method, @Nullable Object[] arguments) throws Throwable {
         FieldPlan plan = plan();
         FieldPlan.Target target = plan.target(method);
-        SystemTime.resume(); // The runtime's threads may have been paused, and a call shows that it is in use again.
+        SystemTime.resume(); // A call ends any pause of the runtime's background tasks.
         if (target.path().deferred() == null) {
             return new PoolCall(new Failover(this, plan, target, arguments)).call();
         }
@@ -120,7 +120,7 @@ final class Group implements InvocationHandler {
         int turn = turn(plan.strategy());
         Rotation known = rotation;
         // While all members are healthy, it suffices to check that the source still has the one that is picked.
-        // A simple rotation is valid too; that test is merely the shortcut.
+        // Every simple rotation is valid, so isSimple is only a shortcut for isValid.
         if (known != null && (known.isSimple() || known.isValid()) && known.hasAllMembersHealthy()) {
             Slot slot = known.pick(turn);
             if (slot != null && known.roster().holdsAt(sourceValue, slot.index())) {
@@ -249,8 +249,7 @@ final class Group implements InvocationHandler {
                 return made;
             }
             // Another thread was first. Retry with the instances already read, because the source may be a stream,
-            // which
-            // cannot be read again.
+            // which cannot be read again.
             toRead = discoverer != null ? discoverer : instances;
         }
     }

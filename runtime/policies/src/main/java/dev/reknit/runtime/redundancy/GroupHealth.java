@@ -191,8 +191,7 @@ final class GroupHealth {
     void up(Roster roster, MemberRecord record) {
         record.lifeline.works(now());
         if (!record.isUp()) {
-            // The member was down or starting. It begins with a reduced share of calls, unless this was its first
-            // probe.
+            // A member that comes up begins with a reduced share of calls, unless this was its first probe.
             if (record.probed) {
                 record.warmUp(now());
             }
@@ -229,7 +228,7 @@ final class GroupHealth {
             record.down = true;
             ejections.invalidate();
         }
-        // Here only the probes decide whether the pool has failed. Ejected and starting members do not count as down.
+        // Here only the probes decide whether the pool has failed; ejections and drains are ignored.
         if (!enoughMembers(roster, each -> !each.down)) {
             failedAsAWhole(roster);
         }
