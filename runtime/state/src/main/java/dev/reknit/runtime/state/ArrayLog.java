@@ -73,7 +73,7 @@ public final class ArrayLog {
             return;
         }
         if (!log.arrays().isSaved(array, log.scopeEpoch())) {
-            save(array, 0, log, log.arrays().all(array, log.scopeEpoch()));
+            save(array, 0, log, log.arrays().beforeBulkWrite(array, log.scopeEpoch()));
         }
         // Unwoven code may also change the objects in the array. expose() is true only the first time, which also ends
         // the recursion for an array that contains itself.
@@ -97,7 +97,7 @@ public final class ArrayLog {
         write(to, toAt, count, log);
         System.arraycopy(from, at, to, toAt, count);
         if (from != to && to instanceof Object[]) {
-            log.arrays().receivedElements(to);
+            log.arrays().receivedElements(to); // The next call of all() must copy the new elements too.
         }
     }
 
@@ -137,6 +137,7 @@ public final class ArrayLog {
         }
     }
 
+    /** {@code ElementUndo} takes the two references, and the two numbers, in the reverse order. */
     private static void logElement(Object array, int index, UndoLog log) {
         log.begin(/* moreReferences= */ 2, /* moreNumbers= */ 2);
         if (array instanceof Object[] references) {

@@ -129,13 +129,13 @@ final class ArrayMarks {
     }
 
     /** Notes that anything in the array may be written. */
-    Save all(Object array, long epoch) {
+    Save beforeBulkWrite(Object array, long epoch) {
         return wholeUnlessCopied(usage(array, epoch, /* budget= */ 0), array, epoch);
     }
 
     private Save wholeUnlessCopied(Usage usage, Object array, long epoch) {
         if (usage.isCopied()) {
-            log.interim().writtenAgain(array);
+            log.interim().writtenAgain(array); // No entry shows this write, but a nested journaled call may need it.
             cacheLastCopied(array, epoch);
             return Save.NOTHING;
         }
@@ -163,7 +163,7 @@ final class ArrayMarks {
     /** Returns the array's usage in a scope, creating it if needed. Discards the usages of scopes that have ended. */
     private Usage usage(Object array, long epoch, int budget) {
         Usage usage = usages.get(array);
-        while (usage != null && usage.epoch != epoch && !log.isOpen(usage.epoch)) {
+        while (usage != null && usage.epoch != epoch && !log.scopes().isEnclosing(usage.epoch)) {
             usage = usage.outer;
         }
         if (usage == null || usage.epoch != epoch) {
@@ -203,6 +203,7 @@ final class ArrayMarks {
     /**
      * Transfers an array's usage from the innermost scope, which is ending, to the enclosing scope.
      *
+     * @param toEpoch the epoch of the enclosing scope; that of the ending scope is {@code log.scopeEpoch()}
      * @return whether the enclosing scope has an older copy
      */
     boolean handOver(Object array, long toEpoch) {

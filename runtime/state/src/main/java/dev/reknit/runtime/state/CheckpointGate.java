@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden Linkage for woven code; not part of the API.
  */
 public final class CheckpointGate {
-    /** Whether any environment has a connection pool. Until then, calls do not load {@link PoolOrder}. */
+    /** Set by {@link PoolOrder} once any environment has a connection pool. Until then, calls skip that class. */
     static volatile boolean hasPools;
 
     private final MethodHandles.Lookup lookup;
@@ -100,7 +100,10 @@ public final class CheckpointGate {
         return gate;
     }
 
-    /** Returns a guard that is opened without a receiver, and whose results the predicates of {@code self} test. */
+    /**
+     * Returns a guard for an atomic call that must not lock its receiver. It is opened without a receiver, but the
+     * predicates of {@code self} still test its results.
+     */
     @Internal
     public CheckpointGate detachedFrom(@Nullable Object self) {
         CheckpointGate gate = of(lookup, name, descriptor);
@@ -114,8 +117,8 @@ public final class CheckpointGate {
      * Waits until no other thread is in a checkpointed method of the object, and opens a scope.
      *
      * @param self the receiver; a call without one is not guarded
-     * @param arguments the arguments, if they are rolled back as well or the body does not {@linkplain UndoLog#meet
-     *     report them} to the log; otherwise null
+     * @param arguments the arguments that may need a copy. Null if they are not rolled back, and the body itself
+     *     {@linkplain UndoLog#meet passes them} to the log
      * @throws dev.reknit.StateCaptureException if an object cannot be captured; nothing has changed, and the body must
      *     not run
      * @throws dev.reknit.CheckpointDeadlockException if waiting would deadlock
@@ -163,7 +166,7 @@ public final class CheckpointGate {
             unit.throwIfCallsRefused(plan.site());
             unit.retain(self, lock);
         }
-        int heldBefore = lock.getHoldCount();
+        int heldBefore = lock.getHoldCount(); // The end of the call, or a failure here, returns to this count.
         LogScope scope;
         try {
             if (plan.readOnly() && unit == null) {
@@ -193,7 +196,7 @@ public final class CheckpointGate {
     public void approach(Object self) {
         InstanceLock lock = InstanceLock.of(self);
         if (lock.isLocked() && !UndoLog.ofThread().isBusy()) {
-            lock.pass(self, new Site(lookup.lookupClass(), name + "()"));
+            lock.awaitRelease(self, new Site(lookup.lookupClass(), name + "()"));
         }
     }
 
@@ -240,7 +243,7 @@ public final class CheckpointGate {
         boolean isNew = log.unit() != unit;
         if (isNew) {
             refuseIfNested(log, plan);
-            log.begin(unit);
+            log.beginTransaction(unit);
         }
         LogScope scope;
         try {
@@ -248,7 +251,7 @@ public final class CheckpointGate {
             scope = log.open(plan, self, /* lock= */ null);
         } catch (Throwable failure) {
             if (isNew) {
-                log.ended(/* isRolledBack= */ true);
+                log.finishOutermostCall(/* isRolledBack= */ true);
             }
             throw failure;
         }

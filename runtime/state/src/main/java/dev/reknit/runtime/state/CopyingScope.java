@@ -35,6 +35,7 @@ abstract class CopyingScope extends Scope {
     final UndoLog log;
     final int depth;
 
+    /** The settings of the method; null while the scope is closed. The subclass sets it, and {@code opening}. */
     @Nullable
     CheckpointPlan plan;
 
@@ -155,7 +156,7 @@ abstract class CopyingScope extends Scope {
     /** Copies an accessed object and its contents, once per scope. */
     void copy(Object object) {
         if (hasCopied(object)) {
-            log.interim().accessedAgain(object);
+            log.interim().accessedAgain(object); // A nested journaled call may need the changes since the copy.
         } else if (!isExemptFromCopy(object)) {
             StateParts.usedUnderLock(object);
             Capture capture = newCapture(Objects.requireNonNull(plan));
@@ -186,7 +187,7 @@ abstract class CopyingScope extends Scope {
     }
 
     private void runAndLog(Capture capture) {
-        GraphSnapshot snapshot = log.read(capture);
+        GraphSnapshot snapshot = log.runPaused(capture);
         capture.report(Objects.requireNonNull(plan).site(), receiver());
         if (!snapshot.isEmpty()) {
             logSnapshot(snapshot);
@@ -223,6 +224,9 @@ abstract class CopyingScope extends Scope {
      * have obtained references to those objects meanwhile. Snapshots of tracked collections are excluded: a collection
      * may have logged single changes before it was copied, so its snapshot is out of date. The collection requests a
      * new copy before its next change.
+     *
+     * @param taken the restored snapshots, the newest first
+     * @param known the objects that this scope had copied
      */
     void handOverRestored(List<GraphSnapshot> taken, Set<Object> known) {
         CopyingScope outer = log.scope(depth - 1);
@@ -263,7 +267,7 @@ abstract class CopyingScope extends Scope {
     }
 
     boolean hasTouched(Object object) {
-        return touches != null && touches.has(object);
+        return touches != null && touches.hasRecentCopy(object);
     }
 
     boolean hasChangedTouchedCollection() {
@@ -290,6 +294,7 @@ abstract class CopyingScope extends Scope {
      * then change those parts, and a rollback of this scope does not undo its changes.
      */
     boolean discardUnchangedTouches() {
+        // A busy log is copying or restoring state at this moment.
         if (touches != null && (log.isBusy() || touches.hasChangedPart())) {
             return false;
         }
@@ -318,7 +323,7 @@ abstract class CopyingScope extends Scope {
 
     /** Saves the transient fields of objects in a shared store, if the outermost call uses one. */
     void captureCaches(@Nullable Object self, @Nullable Object @Nullable [] arguments) {
-        if (log.completion != null) {
+        if (log.completion != null) { // Set only by a shared store.
             caches().capture(self, arguments);
         }
     }

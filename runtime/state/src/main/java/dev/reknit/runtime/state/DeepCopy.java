@@ -47,15 +47,19 @@ import org.jspecify.annotations.Nullable;
  * <p>The constructor builds the graph breadth-first: {@link #nodeOf} creates and queues the node of an object, and
  * {@link #read} fills it, which queues the objects that it refers to.
  *
- * <p>Classes and objects outside the JDK are classified as follows:
+ * <p>The copy must contain what a store saves, and that depends on whose class an object has. A class is <i>foreign</i>
+ * if it is not woven, and comes from another jar or folder than the root's class. An object outside the JDK is the first
+ * of these that fits:
  *
- * <ul>
- *   <li>A class is <i>foreign</i> if it is not woven, and comes from another jar or folder than the root's class.
- *   <li>A <i>library object</i> is one whose serialized form a foreign class defines, and that is not read as a
- *       collection. It usually keeps its contents in transient fields, so these are read, too.
- *   <li>Any other object whose fields are read is an <i>application object</i>, unless its class is foreign and it is
- *       not {@link Marked}.
- * </ul>
+ * <ol>
+ *   <li>A collection of a foreign class. Only its elements are read.
+ *   <li>A <i>library object</i>, which is no collection, and whose serialized form a foreign class defines, as by
+ *       {@code writeObject}. Its fields include caches, which may differ between equal objects. So it also gets a
+ *       <i>summary</i>, its hash code and text; if two summaries are equal, the comparison ignores the internals.
+ *   <li>An <i>application object</i>, whose class is not foreign, or which has a {@linkplain Marked mark}. It is
+ *       compared even within the internals of a library object.
+ *   <li>Any other object of a foreign class. Its fields are read, and no special rule applies.
+ * </ol>
  */
 final class DeepCopy {
 
@@ -91,7 +95,8 @@ final class DeepCopy {
     /**
      * Copies a state. The caller has paused the undo log.
      *
-     * @param rootFields replace the fields of the root, by {@code declaringClass.name}; null to read its own
+     * @param rootFields replace the fields of the root, by {@code declaringClass.name}; null to read its own. A stored
+     *     state is decoded into such a map, and not into a second durable object
      * @param numbers returns the number under which an object is stored, or 0
      */
     DeepCopy(Object root, @Nullable Map<String, @Nullable Object> rootFields, ToLongFunction<Object> numbers) {
@@ -184,13 +189,16 @@ final class DeepCopy {
             node.kind = Kind.MAP;
             node.ordered = map instanceof SortedMap || map instanceof LinkedHashMap;
             map.forEach((key, value) -> node.elements.add(readEntry(new CopyNode(null), key, value)));
-        } else if (object instanceof Collection<?> all) {
+            return true;
+        }
+        if (object instanceof Collection<?> all) {
             boolean isSequence = all instanceof List || all instanceof Queue;
             node.kind = isSequence ? Kind.LIST : Kind.SET;
             node.ordered = isSequence ? !isHeap(all) : (all instanceof SortedSet || all instanceof LinkedHashSet);
             all.forEach(each -> node.elements.add(nodeOf(each)));
+            return true;
         }
-        return node.kind != Kind.OBJECT;
+        return false;
     }
 
     /** Returns whether a queue is a priority queue, whose iteration order is unspecified. */
@@ -241,7 +249,7 @@ final class DeepCopy {
             return; // A library's collection is compared by its elements only.
         }
         node.value = type.getName();
-        node.isLibraryObject = !isCollection && layout.formDefiner != null && isForeign(layout.formDefiner);
+        node.isLibraryObject = !isCollection && hasForeignForm(layout);
         node.isApplicationObject = !node.isLibraryObject && (!isForeign || object instanceof Marked);
         node.summary = node.isLibraryObject && layout.hasSummary ? summary(object) : null;
         for (Field each : layout.fields) {
@@ -265,14 +273,8 @@ final class DeepCopy {
         return !layout.isWoven && !layout.source.equals(rootSource);
     }
 
-    /** Returns whether a transient field may hold saved contents of its object, and is no resource. */
-    private static boolean mayHoldContents(Field transientField, CopyNode holder, boolean isHolderForeign) {
-        if (holder.object instanceof AutoCloseable || AutoCloseable.class.isAssignableFrom(transientField.getType())) {
-            return false;
-        }
-        // An unwoven class that is not serializable saves its transient fields. Those that are not final may be caches.
-        boolean savesTransients = isHolderForeign && !(holder.object instanceof Serializable);
-        return holder.isLibraryObject || (savesTransients && Modifier.isFinal(transientField.getModifiers()));
+    private boolean hasForeignForm(Layout layout) {
+        return layout.formDefiner != null && isForeign(layout.formDefiner);
     }
 
     private @Nullable Object valueOf(Field field, Object holder) throws IllegalAccessException {
@@ -295,7 +297,27 @@ final class DeepCopy {
         }
     }
 
-    /** Notes which transient fields are set, so that {@link LostTransients} can find those that recovery loses. */
+    // ---- transient fields
+    // Two independent questions apply to each. Is its value compared? mayHoldContents decides that. Is it an error if
+    // recovery leaves it unset? That requires needsRecovery of the field, and isLossAnError of its value.
+
+    /** Returns whether a transient field may hold saved contents of its object, and is no resource. */
+    private static boolean mayHoldContents(Field transientField, CopyNode holder, boolean isHolderForeign) {
+        if (holder.object instanceof AutoCloseable || AutoCloseable.class.isAssignableFrom(transientField.getType())) {
+            return false;
+        }
+        // A library object usually keeps its contents in transient fields. An unwoven class that is not serializable
+        // saves its transient fields too, but those that are not final may be caches.
+        boolean savesTransients = isHolderForeign && !(holder.object instanceof Serializable);
+        return holder.isLibraryObject || (savesTransients && Modifier.isFinal(transientField.getModifiers()));
+    }
+
+    /** Returns whether a field is transient, and no serialized form can restore it. */
+    private static boolean needsRecovery(Field field, boolean hasForm) {
+        return Modifier.isTransient(field.getModifiers()) && (!hasForm || Layout.isWoven(field.getDeclaringClass()));
+    }
+
+    /** Notes which fields that need recovery are set, so that {@link LostTransients} can find the lost ones. */
     private void classifyTransients(CopyNode node, Object object, List<Field> transients)
             throws IllegalAccessException {
         node.setTransients = new ArrayList<>();
@@ -324,7 +346,7 @@ final class DeepCopy {
     private boolean isLossAnError(Field field, @Nullable Object value) {
         Class<?> owner = field.getDeclaringClass();
         return Modifier.isFinal(field.getModifiers())
-                || LAYOUTS.get(owner).isApplication
+                || LAYOUTS.get(owner).canDeclareCaches
                 || (value != null && numbers.applyAsLong(value) != 0);
     }
 
@@ -334,7 +356,8 @@ final class DeepCopy {
      * @param fields the instance fields that may hold state, including the transient ones
      * @param transients the transient fields whose loss at recovery is reported
      * @param source the jar or folder of the class
-     * @param isApplication whether the class is woven as the application's, and not only because saving requires that
+     * @param canDeclareCaches whether the class is woven, and the application's own. The agent also weaves some classes
+     *     of libraries, only so that they can be saved
      * @param formDefiner the topmost class that defines its serialized form; null for the default form
      * @param hasSummary whether the class overrides both {@code hashCode} and {@code toString}
      */
@@ -343,7 +366,7 @@ final class DeepCopy {
             List<Field> transients,
             String source,
             boolean isWoven,
-            boolean isApplication,
+            boolean canDeclareCaches,
             @Nullable Class<?> formDefiner,
             boolean hasSummary) {
 
@@ -382,11 +405,6 @@ final class DeepCopy {
                     && !field.isAnnotationPresent(Ephemeral.class)
                     && !field.isAnnotationPresent(Redundant.class)
                     && field.trySetAccessible();
-        }
-
-        /** Returns whether a field is transient, and no serialized form can restore it. */
-        private static boolean needsRecovery(Field field, boolean hasForm) {
-            return Modifier.isTransient(field.getModifiers()) && (!hasForm || isWoven(field.getDeclaringClass()));
         }
 
         private static boolean isWoven(Class<?> type) {

@@ -228,15 +228,15 @@ public abstract class HeldLocks {
     }
 
     /**
-     * Acquires a lock temporarily, unless a call holds it; the caller must release the lock. This method never waits
-     * for a call, so it need not follow the lock order.
+     * Acquires a lock temporarily, unless a call holds it, so that the caller can search the object for a part that has
+     * moved. The caller must release the lock. This method never waits for a call, so it need not follow the lock order.
      *
      * @param isBackground identifies the background threads, which are the only ones that this method waits for
-     * @param of names the object of the lock
+     * @param name names the object of the lock
      * @return false if another thread or another transaction holds the lock
      * @throws LockTimeoutException if background work holds the lock for longer than the transaction's lock timeout
      */
-    public final boolean borrow(InstanceLock lock, Predicate<Thread> isBackground, Object of) {
+    public final boolean borrow(InstanceLock lock, Predicate<Thread> isBackground, Object name) {
         Clock clock = Environment.current().clock();
         long began = clock.nanoTime();
         boolean interrupted = false;
@@ -248,7 +248,7 @@ public abstract class HeldLocks {
                     return false;
                 }
                 if (owner != null && clock.nanoTime() - began >= limitNanos) {
-                    throw new LockTimeoutException(this + " was rolled back: it must search " + of
+                    throw new LockTimeoutException(this + " was rolled back: it must search " + name
                             + " for a moved part, and thread " + owner.getName() + " has held that object for too"
                             + " long. Put @Retry on the atomic method, or raise its @Atomic(lockTimeout)");
                 }
@@ -327,10 +327,13 @@ public abstract class HeldLocks {
 
     // ---- releasing locks
 
-    /** Releases all locks. Called when the outermost call has ended. */
+    /**
+     * Releases all locks. Called when the outermost call has ended. Each listener is notified first, and makes the
+     * caller wait until the changes that the transaction may have read are durable.
+     */
     final void release() {
         for (int i = locks.size() - 1; i >= 0; i--) {
-            locks.get(i).leaving(Answer.SAFE, null);
+            locks.get(i).notifyLeaving(Answer.SAFE, /* site= */ null);
             locks.get(i).leave(/* heldBefore= */ 0);
         }
         locks.clear();
@@ -347,7 +350,7 @@ public abstract class HeldLocks {
             Residence residence = locks.get(i).residence();
             if (residence != null && residence.followsSavepoints()) {
                 InstanceLock lock = locks.remove(i);
-                lock.leaving(Answer.SAFE, null);
+                lock.notifyLeaving(Answer.SAFE, /* site= */ null);
                 lock.leave(/* heldBefore= */ 0);
                 residence.leaveRolledBack();
                 keepers.clear();
@@ -405,8 +408,8 @@ public abstract class HeldLocks {
     }
 
     /**
-     * Lets the next nested call set the lock timeout. Used when the outermost call is only a wrapper around that nested
-     * call.
+     * Lets the next nested call set the lock timeout. Used when the outermost scope is only a wrapper, as for a
+     * workflow step or a joined database transaction.
      */
     public final void delegateLimit() {
         hasLockTimeout = false;
@@ -474,7 +477,7 @@ public abstract class HeldLocks {
     public final boolean isBetweenCalls() {
         return current() == this
                 && UndoLog.ofThread().depth() > 0
-                && ScopeSavepoint.areAllSavepointsFrom(UndoLog.ofThread(), 1);
+                && ScopeSavepoint.areAllSavepointsFrom(UndoLog.ofThread(), /* depth= */ 1);
     }
 
     private @Nullable UndoLog activeLog() {

@@ -29,10 +29,19 @@ import org.jspecify.annotations.Nullable;
  * <p>The lock also carries what calls need to know about the object: the {@link CommitListener} of a durable object,
  * the reason why it rejects changes, and its {@link Residence}, which extends the lock to other processes.
  *
- * <p>A call notes its thread's hold count, and acquires the lock by {@link #enter} or {@link #enterToRead}. At its end,
- * its scope notifies the listener through {@link #returned}, {@link #committed} and {@link #leaving}, as far as they
- * apply. {@link #leave} then returns to the noted count. Work that is not a call uses {@link #await()} and
- * {@code unlock}.
+ * <p>A call uses the lock in this order:
+ *
+ * <ol>
+ *   <li>If it is about to take the object's monitor, it first calls {@link #awaitRelease}.
+ *   <li>It notes its thread's hold count, and acquires the lock by {@link #enter} or {@link #enterToRead}. In one case
+ *       it runs without the lock: it holds the monitor, and the owner is blocked on that and has changed nothing yet.
+ *       The monitor then keeps the two calls apart.
+ *   <li>At its end, its scope notifies the listener through {@link #returned}, {@link #notifyCommitted} and
+ *       {@link #notifyLeaving}, as far as they apply.
+ *   <li>{@link #leave} returns to the noted hold count, whether or not the call has acquired the lock.
+ * </ol>
+ *
+ * <p>Work that is not a call, such as a checkpoint, uses {@link #await()} and {@code unlock}.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -49,7 +58,7 @@ public final class InstanceLock extends ReentrantLock {
                 Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
     }
 
-    /** Ends the entry by which a listener learns that a successful nested call was rolled back. */
+    /** The kind of undo log entry that {@link #notifyOfOutcomeLater} writes. */
     private static final Undo COMMITTED = new CommittedUndo();
 
     private static final AtomicReferenceFieldUpdater<InstanceLock, @Nullable HeldLocks> HOLDER =
@@ -67,7 +76,10 @@ public final class InstanceLock extends ReentrantLock {
      */
     private transient @Nullable CommitListener commitListener;
 
-    /** Counts acquisitions, so that an {@link UnlockedUse} notices overlapping calls. Written with the lock held. */
+    /**
+     * Counts the calls that have acquired this lock. A call on another object that uses a part of this one without the
+     * lock ({@link UnlockedUse}) compares the count, to notice overlapping calls. Written with the lock held.
+     */
     private volatile int calls;
 
     /** The reason why changes are rejected; null if the object may be changed. */
@@ -124,8 +136,7 @@ public final class InstanceLock extends ReentrantLock {
     // ---- acquiring and releasing the lock for a call
 
     /**
-     * Acquires the lock, which is reentrant. Returns without the lock if its owner is blocked on the object's monitor,
-     * and this thread holds that monitor.
+     * Acquires the lock, which is reentrant, unless the call may run without it as the class comment describes.
      *
      * @throws CheckpointDeadlockException if waiting would deadlock; the lock is not acquired then
      */
@@ -143,7 +154,8 @@ public final class InstanceLock extends ReentrantLock {
 
     /**
      * As {@link #enter}, for a read-only call outside of a transaction. The call does not exclude other processes from
-     * a shared object. The caller releases the lock on a failure.
+     * a shared object. Unlike {@code enter}, this may throw with the lock held, so the caller then calls
+     * {@link #leave}.
      */
     void enterToRead(Object object, Site site) {
         if (residence != null && !isHeldByCurrentThread()) {
@@ -159,12 +171,12 @@ public final class InstanceLock extends ReentrantLock {
         try {
             shared.enter(unit == null ? NOT_ATOMIC : unit.limitNanos(), () -> acquireLocally(object, site));
         } catch (Throwable failure) {
-            leave(/* heldBefore= */ 0);
+            leave(/* heldBefore= */ 0); // The residence may fail after it has taken the lock.
             throw failure;
         }
     }
 
-    /** Acquires the lock within this process, unless {@link LockWait} lets the call overtake the owner. */
+    /** Acquires the lock within this process, unless {@link LockWait} lets the call run without it. */
     private void acquireLocally(Object object, Site site) {
         if (!tryLock()) {
             new LockWait(this, object, site).enter();
@@ -172,7 +184,7 @@ public final class InstanceLock extends ReentrantLock {
         countCall();
     }
 
-    /** Counts an outermost acquisition. The count is needed only once some state has an unwoven part. */
+    /** Counts an outermost acquisition. No count is needed until {@link PartOwners} lets calls find unlocked parts. */
     void countCall() {
         if (PartOwners.isUsed() && getHoldCount() == 1) {
             calls = calls() + 1;
@@ -189,9 +201,9 @@ public final class InstanceLock extends ReentrantLock {
      *
      * @throws CheckpointDeadlockException if waiting would deadlock
      */
-    void pass(Object object, Site site) {
+    void awaitRelease(Object object, Site site) {
         if (!isHeldByCurrentThread()) {
-            new LockWait(this, object, site).pass();
+            new LockWait(this, object, site).awaitRelease();
         }
     }
 
@@ -242,7 +254,7 @@ public final class InstanceLock extends ReentrantLock {
      * @param depth the nesting depth of the scope; 0 for the outermost
      * @param from the position in the log at which the scope opened
      */
-    void committed(@Nullable Object self, UndoLog log, int depth, int from) {
+    void notifyCommitted(@Nullable Object self, UndoLog log, int depth, int from) {
         CommitListener listener = commitListener;
         if (listener == null || log.mark() == from || log.unit() != null) {
             return; // Not durable, nothing logged, or in a transaction, which collects its changes when it ends.
@@ -259,9 +271,9 @@ public final class InstanceLock extends ReentrantLock {
     }
 
     /**
-     * Arranges to notify the listener of the fate of a nested call that has succeeded: {@code takenBack} if an
-     * enclosing scope rolls it back, and {@code settled} once all scopes have ended. If memory or stack runs out here,
-     * a rollback could go unnoticed, so one is reported at once.
+     * Arranges two later notifications for a call that has succeeded within a scope on another object. A deferred task
+     * calls {@code settled} once all scopes have ended. An undo log entry calls {@code takenBack} if an enclosing scope
+     * rolls the call back.
      */
     private static void notifyOfOutcomeLater(@Nullable Object self, CommitListener listener, UndoLog log) {
         try {
@@ -270,16 +282,17 @@ public final class InstanceLock extends ReentrantLock {
                 Reference.reachabilityFence(self); // Before this point, a rollback may have to save the object again.
             });
         } catch (VirtualMachineError exhausted) {
+            // Neither notification can follow. Both are given now, since a rollback must not go unnoticed.
             listener.takenBack();
             listener.settled();
             return;
         }
         try {
-            log.begin(1, 0); // An entry with one reference and no numbers.
+            log.begin(/* moreReferences= */ 1, /* moreNumbers= */ 0);
             log.put(listener);
             log.end(COMMITTED);
         } catch (VirtualMachineError exhausted) {
-            listener.takenBack();
+            listener.takenBack(); // Only the entry is missing, so a rollback is assumed.
         }
     }
 
@@ -301,8 +314,12 @@ public final class InstanceLock extends ReentrantLock {
         }
     }
 
-    /** Calls {@link CommitListener#leaving}. Does not throw, since the lock must be released in any case. */
-    void leaving(Answer answer, @Nullable Site site) {
+    /**
+     * Notifies the listener that the lock is about to be released. Does not throw, since the release must follow.
+     *
+     * @param answer whether the caller then waits until the changes that it may have read are durable
+     */
+    void notifyLeaving(Answer answer, @Nullable Site site) {
         CommitListener listener = commitListener;
         try {
             if (listener != null && isHeldByCurrentThread()) {
@@ -323,35 +340,6 @@ public final class InstanceLock extends ReentrantLock {
      */
     public boolean await() {
         return acquireOutsideCall(/* breaksDeadlock= */ false);
-    }
-
-    /**
-     * Rejects further changes: a call that changes the object is rolled back, and throws.
-     *
-     * @param why a sentence that ends with the remedy; null to allow changes again
-     * @throws LockTimeoutException if an atomic method holds the object, and does not end in time
-     * @throws CheckpointDeadlockException if a call on the object waits for a lock that this thread holds
-     */
-    public void refuse(@Nullable String why) {
-        if (why == null) {
-            refusal = null;
-            return;
-        }
-        if (!acquireOutsideCall(/* breaksDeadlock= */ true)) {
-            throw new LockTimeoutException("An object cannot be closed, since it is held by " + holder
-                    + ", which has not finished in time. Try again later, or raise its @Atomic(lockTimeout)");
-        }
-        try {
-            refusal = why;
-        } finally {
-            unlock();
-        }
-    }
-
-    /** Returns the reason why changes are rejected, or null if the object may be changed. */
-    @Nullable
-    String refusal() {
-        return refusal;
     }
 
     /**
@@ -415,6 +403,38 @@ public final class InstanceLock extends ReentrantLock {
         }
     }
 
+    // ---- rejecting changes
+
+    /**
+     * Rejects further changes, as when the object is closed: a call that changes it is rolled back, and throws. Waits
+     * for the running call to end first.
+     *
+     * @param why a sentence that ends with the remedy; null to allow changes again
+     * @throws LockTimeoutException if an atomic method holds the object, and does not end in time
+     * @throws CheckpointDeadlockException if a call on the object waits for a lock that this thread holds
+     */
+    public void refuse(@Nullable String why) {
+        if (why == null) {
+            refusal = null;
+            return;
+        }
+        if (!acquireOutsideCall(/* breaksDeadlock= */ true)) {
+            throw new LockTimeoutException("An object cannot be closed, since it is held by " + holder
+                    + ", which has not finished in time. Try again later, or raise its @Atomic(lockTimeout)");
+        }
+        try {
+            refusal = why;
+        } finally {
+            unlock();
+        }
+    }
+
+    /** Returns the reason why changes are rejected, or null if the object may be changed. */
+    @Nullable
+    String refusal() {
+        return refusal;
+    }
+
     // ---- the order in which atomic calls acquire locks
 
     /** Compares two locks by the order in which atomic calls acquire them. */
@@ -446,7 +466,7 @@ public final class InstanceLock extends ReentrantLock {
         }
     }
 
-    /** Returns whether the owner thread, in a transaction or not, is blocked, waiting or sleeping. */
+    /** Returns whether the owner thread is blocked, waiting or sleeping. Despite the name, it needs no transaction. */
     @Internal
     public boolean isHolderWaiting() {
         Thread thread = getOwner();

@@ -6,26 +6,31 @@ import java.util.Set;
 
 /**
  * Reports the changes of calls that are still running. Normally a {@link CommitListener} is notified when the outermost
- * call on its object ends. But before a nested {@linkplain UndoLog#beginRepeatable replayable} call runs (one that
- * recovery runs again, "repeatable" in names), the journal must contain everything that the enclosing calls have
- * changed so far.
- *
- * <p>From the first such call until the outermost scope ends, each log entry is reported once: before the next
- * replayable call, or before an ending scope drops it. An object that changes again after a replayable call must be
- * reported again, although the scope has already saved it. Fields get another entry, because the
- * {@linkplain UndoLog#renewEpoch log forgets} which objects it has saved; arrays and copied objects are recorded here.
+ * call on its object ends. But before a nested journaled call runs, the journal must contain everything that the
+ * enclosing calls have changed so far. That holds whether the call is logged as a command or logs its effects.
  *
  * <p>For example, a checkpointed method sets a price, calls the journaled {@code sell()}, changes the price, and sells
- * again. A replay of each sale needs the price of its time. So each sale is preceded by {@link #beforeRepeatable},
+ * again. A replay of each sale needs the price of its time. So each sale is preceded by {@link #beforeJournaledCall},
  * which reports the price. When the sale's scope ends, it calls {@link #beforeHandOver} and then {@link #ended}, which
- * moves {@code reportedUpTo} past the sale's own entries. Journaled calls that log effects take the same steps.
+ * moves {@code reportedUpTo} past the sale's own entries.
+ *
+ * <p>From the first such call until the outermost scope ends, each log entry is reported once: before the next
+ * journaled call, or before an ending scope drops it. An object that changes again after a report must be reported
+ * again, although its scope has already saved it:
+ *
+ * <ul>
+ *   <li>Fields get another entry, because {@link UndoLog#invalidateStamps} makes the log forget that it has saved them.
+ *   <li>A copied array is noted in {@code writtenAgain}. The barrier skips that for the array that it has cached as
+ *       copied, so {@link ArrayMarks#forgetLast} clears that cache whenever {@code reportedUpTo} is updated.
+ *   <li>Any other copied object is noted in {@code accessedAgain}.
+ * </ul>
  */
 final class InterimChanges {
     private static final int INACTIVE = -1;
 
     private final UndoLog log;
 
-    /** The log position up to which entries were reported; {@code INACTIVE} before the first replayable call. */
+    /** The log position up to which entries were reported; {@code INACTIVE} before the first journaled call. */
     private int reportedUpTo = INACTIVE;
 
     private Set<Object> writtenAgain = Set.of();
@@ -35,31 +40,35 @@ final class InterimChanges {
         this.log = log;
     }
 
-    /** Reports the changes so far. Called before the scope of a nested replayable call opens. */
-    void beforeRepeatable() {
-        reportedUpTo = Math.max(reportedUpTo, 0);
+    /** Reports the changes so far. Called before the scope of a nested journaled call opens. */
+    void beforeJournaledCall() {
+        if (reportedUpTo == INACTIVE) {
+            reportedUpTo = 0;
+        }
         report();
-        log.renewEpoch();
+        log.invalidateStamps();
     }
 
-    /**
-     * Returns whether the thread is between replayable calls: a nested replayable call has already run, and none is
-     * running now.
-     */
-    boolean isBetweenRepeatables() {
-        return reportedUpTo != INACTIVE && !log.isInRepeatable() && log.redo() == null;
+    /** Returns whether a nested journaled call has already run, and none is running now. */
+    boolean isBetweenJournaledCalls() {
+        return reportedUpTo != INACTIVE && !isInJournaledCall();
+    }
+
+    /** Returns whether the body of a command, or of a call that logs effects, is running. */
+    private boolean isInJournaledCall() {
+        return log.isInRepeatable() || log.redo() != null;
     }
 
     /** Notes a write to an array of which the scope already has a copy. */
     void writtenAgain(Object array) {
-        if (isBetweenRepeatables()) {
+        if (isBetweenJournaledCalls()) {
             writtenAgain = with(writtenAgain, array);
         }
     }
 
     /** Notes an access to an object of which the scope already has a copy. */
     void accessedAgain(Object copied) {
-        if (isBetweenRepeatables()) {
+        if (isBetweenJournaledCalls()) {
             accessedAgain = with(accessedAgain, copied);
         }
     }
@@ -70,33 +79,37 @@ final class InterimChanges {
         return all;
     }
 
-    /**
-     * Called before a nested scope transfers its entries to the enclosing scope, which may drop some. If the scope is
-     * not journaled, or unreported entries precede it, all new entries are reported as changes so far. Otherwise the
-     * new entries are those of a journaled call. They are reported here only if no redo record has them, and the call
-     * is nested in another on its object; an outermost call notifies the listener itself.
-     */
+    /** Reports the entries of a nested scope before it transfers them to the enclosing scope, which may drop some. */
     void beforeHandOver(LogScope scope) {
-        if (!scope.isRepeatable() || reportedUpTo < scope.start()) {
+        boolean areAllNewEntriesJournaled = scope.isJournaled() && reportedUpTo >= scope.start();
+        if (areAllNewEntriesJournaled) {
+            reportJournaledCall(scope);
+        } else {
             report();
-            return;
         }
+    }
+
+    /** Notifies the listener of a journaled call that has ended, unless the listener learns of it in another way. */
+    private void reportJournaledCall(LogScope scope) {
         CommitListener listener = scope.listener();
         LogScope outermost = scope.outermostOnItsObject();
-        if (listener != null && outermost != scope && !scope.isCommitted()) {
-            listener.committedWithin(log, scope.start(), outermost == log.scope(0));
+        // The outermost call on an object notifies the listener itself, and a redo record has the changes already.
+        if (listener == null || outermost == scope || scope.isInRedoRecord()) {
+            return;
         }
+        listener.committedWithin(log, scope.start(), /* settled= */ outermost == log.scope(0));
     }
 
     /** Called after a nested scope has transferred its entries, or rolled them back. */
-    void ended(LogScope scope, boolean isCommitted) {
-        reportedUpTo = isCommitted ? log.mark() : Math.min(reportedUpTo, scope.start());
+    void ended(LogScope scope, boolean hasSucceeded) {
+        reportedUpTo = hasSucceeded ? log.mark() : Math.min(reportedUpTo, scope.start());
         log.arrays().forgetLast();
-        if (scope.isRepeatable()) {
-            log.renewEpoch();
+        if (scope.isJournaled()) {
+            log.invalidateStamps();
         }
     }
 
+    /** Reports the new entries, up to the end of the log, to the listener of each object that has an open scope. */
     private void report() {
         if (reportedUpTo == log.mark() && writtenAgain.isEmpty() && accessedAgain.isEmpty()) {
             return;
@@ -110,17 +123,17 @@ final class InterimChanges {
             }
         }
         reportedUpTo = log.mark();
-        forgetRepeated();
+        clearWrittenAndAccessed();
         log.arrays().forgetLast();
     }
 
     private void report(int from, ChangedObjects to) {
         log.changedSince(from, to);
         writtenAgain.forEach(to::changed);
-        accessedAgain.forEach(to::copied);
+        accessedAgain.forEach(to::copied); // As with a new copy, an access does not prove a change.
     }
 
-    private void forgetRepeated() {
+    private void clearWrittenAndAccessed() {
         writtenAgain = Set.of();
         accessedAgain = Set.of();
     }
@@ -129,7 +142,7 @@ final class InterimChanges {
     void clear() {
         if (reportedUpTo != INACTIVE) {
             reportedUpTo = INACTIVE;
-            forgetRepeated();
+            clearWrittenAndAccessed();
         }
     }
 }

@@ -32,17 +32,33 @@ import org.jspecify.annotations.Nullable;
  *       {@link Orphans}: a write causes a warning, because nothing will save it.
  * </ol>
  *
- * <h2>Marks</h2>
+ * <h2>Notifications</h2>
  *
- * <p>Each tracked object has a {@code long} field, its {@linkplain Marked mark}. It consists of four flags and a
- * <i>claim</i>, which is the owner's id and the object's number:
+ * <p>Woven code and tracked collections call the static methods, which find the keepers and invoke their callbacks:
+ *
+ * <ul>
+ *   <li>{@code written} reports a write. The callback is {@code told}, or {@code sharedWritten} for a shared object.
+ *   <li>{@code met} reports an <i>exposure</i>: code has obtained an untracked object, such as a date, and can change
+ *       it unnoticed. The callback is {@code handedOut}. Collections call {@code met} through a filter, which is
+ *       {@code handingOut} outside a scope, and {@code reading} within one.
+ * </ul>
+ *
+ * <h2>Numbers, claims and marks</h2>
+ *
+ * <p>Each tracked object has a {@code long} field, its {@linkplain Marked mark}:
  *
  * <pre>
  * | WATCHED | REPORTS_EXPOSURE | SHARED | IN_FINAL_STATE | keeper id: 25 bits | number: 35 bits, 0 for none |
  * </pre>
  *
- * <p>A claim with a number is stored {@linkplain #bound scrambled} with the identity hash of its object. If
- * reflection copies the mark to another object, it decodes to no keeper's number there.
+ * <p>The object's <i>number</i> is encoded in two steps, so that a mark which is not valid decodes to no number:
+ *
+ * <ol>
+ *   <li>A <i>claim</i> is the keeper's id, and the number XOR the keeper's {@code salt}. That invalidates the marks of
+ *       an earlier keeper with the same id. {@link #claimFor} encodes a claim, and {@link #numberIn} decodes it.
+ *   <li>A <i>mark</i> is the flags, and the owner's claim XOR the object's identity hash. That invalidates a mark that
+ *       reflection has copied to another object. {@link #markFor} encodes a mark, and {@link #claimIn} decodes it.
+ * </ol>
  *
  * <p>A write races with setting the watched flag: a write that happens while the object is being read may go
  * unreported. Code that reads objects just after it has begun to watch them therefore reads them once more, later. Any
@@ -61,7 +77,7 @@ public abstract class Keeper {
     private static final long REPORTS_EXPOSURE = WATCHED >>> 1;
 
     /** The object may have sharers. */
-    private static final long SHARED = REPORTS_EXPOSURE >>> 1;
+    static final long SHARED = REPORTS_EXPOSURE >>> 1;
 
     /** The object was in its owner's final state. */
     private static final long IN_FINAL_STATE = SHARED >>> 1;
@@ -108,10 +124,7 @@ public abstract class Keeper {
     /** Unique among the keepers in use. Each load of an object consumes an id, so the ids eventually wrap around. */
     private final long id;
 
-    /**
-     * Scrambles the numbers in marks, differently after each wraparound. The mark of an earlier keeper with this id
-     * then decodes to a number far beyond {@link #highestNumber}, and is ignored.
-     */
+    /** Differs after each wraparound, so that an earlier keeper's number decodes to far beyond the highest one. */
     private final long salt;
 
     /** The highest number that this keeper has assigned. */
@@ -153,7 +166,7 @@ public abstract class Keeper {
 
     // ---- numbering and watching objects
 
-    /** Returns whether this keeper owns an object. */
+    /** Returns whether this keeper is the owner of an object. */
     public final boolean keeps(Marked object) {
         return ownerId(object) == id;
     }
@@ -169,17 +182,26 @@ public abstract class Keeper {
     /** Returns the number that this keeper gave to an object, as its owner or a sharer; 0 if it gave none. */
     public final long number(Marked object) {
         long mark = object.reknit$mark();
-        long claim = bound(object, mark);
+        long claim = claimIn(object, mark);
         if (keeperId(claim) == id || !has(mark, SHARED)) {
             return numberIn(claim);
         }
         synchronized (markLock(object)) {
-            return numberIn(keeps(object) ? ownersClaim(object) : Sharers.claim(object, id));
+            return numberIn(claimOn(object));
         }
     }
 
+    /** Returns this keeper's claim as the owner or a sharer; 0 if it is neither. The caller holds the mark's lock. */
+    final long claimOn(Marked object) {
+        return keeps(object) ? ownersClaim(object) : Sharers.claim(object, id);
+    }
+
+    private long claimFor(long number) {
+        return id << NUMBER_BITS | (number == 0 ? 0 : number ^ salt);
+    }
+
     /** Returns the number in a claim; 0 if the claim has none, or this keeper cannot have issued it. */
-    private long numberIn(long claim) {
+    final long numberIn(long claim) {
         long number = (claim & NUMBER_MASK) ^ salt;
         return keeperId(claim) == id && number != salt && number <= highestNumber ? number : 0;
     }
@@ -202,7 +224,7 @@ public abstract class Keeper {
     }
 
     private boolean assignClaim(Marked object, long number, boolean takesOver) {
-        long claim = id << NUMBER_BITS | (number == 0 ? 0 : number ^ salt);
+        long claim = claimFor(number);
         if (number != 0 && !fitsInMark(object, number, claim)) {
             return false;
         }
@@ -213,11 +235,11 @@ public abstract class Keeper {
             }
         }
         if (object.reknit$mark() == watchedMark(object, claim, /* isShared= */ false)) {
-            return true;
+            return true; // The object has this number and is watched already.
         }
         synchronized (markLock(object)) {
             long mark = object.reknit$mark();
-            long formerClaim = bound(object, mark);
+            long formerClaim = claimIn(object, mark);
             Keeper owner = otherOwner(formerClaim);
             if (owner != null && !(takesOver && owner.allowsTakeover())) {
                 return watchAsSharer(object, mark, claim);
@@ -235,7 +257,7 @@ public abstract class Keeper {
 
     /** A number does not fit if it is too large, or if salting or scrambling turns it into 0, which means none. */
     private boolean fitsInMark(Marked object, long number, long claim) {
-        return number <= NUMBER_MASK && number != salt && (bound(object, claim) & NUMBER_MASK) != 0;
+        return number <= NUMBER_MASK && number != salt && (markFor(object, claim) & NUMBER_MASK) != 0;
     }
 
     /** Renews the watch on another keeper's object. Returns false unless this keeper shares it with this claim. */
@@ -284,7 +306,7 @@ public abstract class Keeper {
             }
             owner = of(object);
             if (owner != null && UndoLog.isRollingBack(owner)) {
-                return;
+                return; // The write only restores the owner's state, so the object stays watched.
             }
             object.reknit$mark(mark & ~WATCHED);
         }
@@ -303,7 +325,7 @@ public abstract class Keeper {
 
     /** Reports a write to an object whose keeper is gone, unless the object is known to have left the state. */
     private static void reportOrphan(Marked object, long mark) {
-        long claim = bound(object, mark);
+        long claim = claimIn(object, mark);
         if (!wasIssued(claim)) {
             return;
         }
@@ -321,7 +343,8 @@ public abstract class Keeper {
     }
 
     /**
-     * Like {@link #written(Marked)}, for woven code.
+     * Like {@link #written(Marked)}, for woven code. A write to an object that the running replayable call has created
+     * is not reported, because recovery replays it.
      *
      * @param known whether an open scope logs this write; if so, the keeper is not notified
      */
@@ -411,10 +434,13 @@ public abstract class Keeper {
         }
     }
 
-    /** A quick test: the holder reports exposure, and its owner is not the keeper of the running call. */
+    /**
+     * A quick test: the holder reports exposure, and its owner is not the keeper of the running call. That keeper's id
+     * is in the mark that the call gives to new objects, {@link UndoLog#newborn}.
+     */
     private static boolean mayBelongToOtherState(Marked holder) {
         long mark = holder.reknit$mark();
-        return has(mark, REPORTS_EXPOSURE) && keeperId(bound(holder, mark)) != keeperId(UndoLog.newborn());
+        return has(mark, REPORTS_EXPOSURE) && keeperId(claimIn(holder, mark)) != keeperId(UndoLog.newborn());
     }
 
     private static void reportIfForeign(Marked holder, @Nullable Object part) {
@@ -432,7 +458,7 @@ public abstract class Keeper {
      * @param from the position of the first log entry to consider
      */
     static void committed(UndoLog log, int from) {
-        if (!BY_ID.isEmpty() && log.mark() > from) {
+        if (!BY_ID.isEmpty() && log.mark() > from) { // The mark of a log is the position of its end.
             ForeignWriteScan.reportCommitted(log, from);
         }
     }
@@ -480,7 +506,7 @@ public abstract class Keeper {
             if (other == id || find(other) == null) {
                 return false;
             }
-            Sharers.add(object, id, id << NUMBER_BITS);
+            Sharers.add(object, id, claimFor(/* number= */ 0));
             object.reknit$mark(object.reknit$mark() | SHARED);
             return true;
         }
@@ -507,7 +533,7 @@ public abstract class Keeper {
         synchronized (markLock(part)) {
             for (Keeper each : all) {
                 if (!each.isClosed() && Sharers.claim(part, each.id) == 0) {
-                    Sharers.add(part, each.id, each.id << NUMBER_BITS);
+                    Sharers.add(part, each.id, each.claimFor(/* number= */ 0));
                     each.sharesUnmarked = true;
                     added = true;
                 }
@@ -523,9 +549,10 @@ public abstract class Keeper {
             if (part instanceof Marked object) {
                 long mark = object.reknit$mark();
                 List<Keeper> sharers = keeps(object) ? Sharers.of(object) : List.of();
-                if (!sharers.isEmpty()) {
+                if (!sharers.isEmpty()) { // The claim of the first sharer moves into the mark.
                     long nextOwner = sharers.get(0).id;
-                    mark = (mark & FLAGS & ~IN_FINAL_STATE) | bound(object, Sharers.claim(object, nextOwner));
+                    long flags = mark & FLAGS & ~IN_FINAL_STATE;
+                    mark = flags | markFor(object, Sharers.claim(object, nextOwner));
                     isShared = Sharers.remove(object, nextOwner);
                 }
                 object.reknit$mark(isShared ? mark : markWithoutSharers(object, mark));
@@ -534,12 +561,13 @@ public abstract class Keeper {
     }
 
     /**
-     * Returns the mark for an object that has lost its last sharer. If its owner is gone, too, the object is no longer
-     * watched, unless it was in the owner's final state: it may have moved on to the sharer.
+     * Returns the mark for an object that has lost its last sharer. If its owner is gone too, the watch ends: the
+     * object has probably moved from the owner's state to the sharer's, and a write must not be reported as a lost
+     * change of the owner. An object that is known to have been in the owner's final state stays watched.
      */
     private static long markWithoutSharers(Marked object, long mark) {
         boolean isAbandoned =
-                has(mark, SHARED) && !has(mark, IN_FINAL_STATE) && find(keeperId(bound(object, mark))) == null;
+                has(mark, SHARED) && !has(mark, IN_FINAL_STATE) && find(keeperId(claimIn(object, mark))) == null;
         return mark & ~(isAbandoned ? SHARED | WATCHED : SHARED);
     }
 
@@ -579,7 +607,7 @@ public abstract class Keeper {
     }
 
     /** Returns the sharers of an object, and then its owner. */
-    private static List<Keeper> sharersAndOwner(Object part) {
+    static List<Keeper> sharersAndOwner(Object part) {
         synchronized (markLock(part)) {
             List<Keeper> all = new ArrayList<>(part instanceof Marked ? sharing(part) : Sharers.of(part));
             Keeper owner = of(part);
@@ -588,56 +616,6 @@ public abstract class Keeper {
             }
             return all;
         }
-    }
-
-    // ---- repairing marks that reflection has overwritten
-
-    /** Restores the mark of a numbered object, if reflection has replaced it with the mark of another object. */
-    static void restore(Marked object, long mark) {
-        if (object.reknit$mark() != mark) {
-            synchronized (markLock(object)) {
-                if (isNumbered(object, mark) && !isNumbered(object, object.reknit$mark())) {
-                    object.reknit$mark(mark);
-                }
-            }
-        }
-    }
-
-    /** Returns the claim on a shared object of a keeper on whose state this thread has a call; 0 if there is none. */
-    static long callersClaim(Marked object) {
-        if (isShared(object)) {
-            synchronized (markLock(object)) {
-                for (Keeper each : sharersAndOwner(object)) {
-                    long claim = each.keeps(object) ? ownersClaim(object) : Sharers.claim(object, each.id);
-                    if (each.numberIn(claim) != 0 && UndoLog.ofThread().isIn(each)) {
-                        return claim;
-                    }
-                }
-            }
-        }
-        return 0;
-    }
-
-    /**
-     * Makes the keeper of a claim the owner of an object, or else one of its sharers. {@link #restore} alone can lose
-     * that claim: another keeper may release or claim the object on another thread while its mark is being overwritten.
-     */
-    static void restoreClaim(Marked object, long claim) {
-        synchronized (markLock(object)) {
-            if (!isNumbered(object, object.reknit$mark())) {
-                boolean isShared = Sharers.remove(object, keeperId(claim));
-                object.reknit$mark(watchedMark(object, claim, isShared));
-            } else if (ownerId(object) != keeperId(claim)) {
-                Sharers.add(object, keeperId(claim), claim);
-                object.reknit$mark(object.reknit$mark() | SHARED);
-            }
-        }
-    }
-
-    private static boolean isNumbered(Marked object, long mark) {
-        long claim = bound(object, mark);
-        Keeper keeper = find(keeperId(claim));
-        return keeper != null && keeper.numberIn(claim) != 0;
     }
 
     // ---- the end of a keeper
@@ -750,21 +728,27 @@ public abstract class Keeper {
 
     // ---- locking and decoding marks
 
-    private static Object markLock(Object object) {
+    static Object markLock(Object object) {
         return MARK_LOCKS[object.getClass().hashCode() & (MARK_LOCKS.length - 1)];
     }
 
-    /**
-     * Decodes a mark to its claim, or encodes a claim as a mark without flags. Both are the same operation: an XOR with
-     * the object's identity hash, spread over all bits of the claim. A claim without a number is left as it is.
-     */
+    static long claimIn(Marked object, long mark) {
+        return bound(object, mark);
+    }
+
+    /** Returns the mark, without flags, that stores a claim. */
+    private static long markFor(Marked object, long claim) {
+        return bound(object, claim);
+    }
+
+    /** Drops the flags, and XORs the rest with the object's spread identity hash, unless there is no number. */
     private static long bound(Marked object, long mark) {
         long bits = mark & ~FLAGS;
         return (bits & NUMBER_MASK) == 0 ? bits : bits ^ (System.identityHashCode(object) * GOLDEN_RATIO >>> FLAG_BITS);
     }
 
     private static long ownersClaim(Marked object) {
-        return bound(object, object.reknit$mark());
+        return claimIn(object, object.reknit$mark());
     }
 
     private static boolean has(long mark, long flag) {
@@ -772,15 +756,15 @@ public abstract class Keeper {
     }
 
     /** Returns the mark of a watched object with the given owner's claim. */
-    private static long watchedMark(Marked object, long claim, boolean isShared) {
-        return WATCHED | REPORTS_EXPOSURE | (isShared ? SHARED : 0) | bound(object, claim);
+    static long watchedMark(Marked object, long claim, boolean isShared) {
+        return WATCHED | REPORTS_EXPOSURE | (isShared ? SHARED : 0) | markFor(object, claim);
     }
 
-    private static long ownerId(Marked object) {
+    static long ownerId(Marked object) {
         return keeperId(ownersClaim(object));
     }
 
-    private static long keeperId(long claim) {
+    static long keeperId(long claim) {
         return (claim & ~FLAGS) >>> NUMBER_BITS;
     }
 
@@ -790,7 +774,7 @@ public abstract class Keeper {
         return keeper == null || keeper.isClosed() ? null : keeper;
     }
 
-    private static @Nullable Keeper find(long id) {
+    static @Nullable Keeper find(long id) {
         Reference reference = BY_ID.get(id);
         return reference == null ? null : reference.get();
     }

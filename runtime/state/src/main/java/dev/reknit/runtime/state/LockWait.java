@@ -52,6 +52,7 @@ final class LockWait {
     private final Clock clock = Environment.current().clock();
     private final long began = clock.nanoTime();
 
+    /** Limits the wait of a call outside a transaction, if a transaction holds the lock. */
     private final HolderLimit limit;
 
     /** The owner of the lock, if it is blocked on a monitor that the JVM does not identify; otherwise null. */
@@ -85,7 +86,8 @@ final class LockWait {
 
     /** This thread lacks the lock. So if it has a scope on the object, that call has overtaken the owner. */
     private boolean isNestedInOvertakingCall() {
-        return hasMonitor && UndoLog.isThreadIn(lock);
+        UndoLog log = hasMonitor ? UndoLog.current() : null;
+        return log != null && log.scopes().outermostOn(lock) != null;
     }
 
     private void enterInTransaction(HeldLocks unit) {
@@ -100,11 +102,11 @@ final class LockWait {
 
     /**
      * Waits until the lock is free, or its owner has released the monitor in {@link Object#wait()}. The thread does not
-     * hold the lock afterwards.
+     * hold the lock afterwards. {@link CheckpointGate#approach} waits here before a call takes the object's monitor.
      *
      * @throws CheckpointDeadlockException if waiting would deadlock
      */
-    void pass() {
+    void awaitRelease() {
         if (!hasMonitor && await(this::ownerAwaitsNotification)) {
             lock.unlock();
         }
@@ -180,7 +182,18 @@ final class LockWait {
         return hasMonitor
                 && LockOwner.of(owner.getId()).waitsForMonitorOf(object)
                 && lock.owner() == owner
-                && UndoLog.tryOvertake(owner, lock);
+                && tryOvertakeCall(owner);
+    }
+
+    /** Prepares the blocked owner's call to be overtaken. Returns false if it has changed or logged anything. */
+    private boolean tryOvertakeCall(Thread owner) {
+        UndoLog log = ScopeSlot.of(owner);
+        LogScope call = log == null ? null : log.scopes().outermostOn(lock);
+        return log != null
+                && log.unit() == null
+                && call != null
+                && call.start() == log.mark()
+                && call.discardUnchangedTouches();
     }
 
     private boolean ownerAwaitsNotification(Thread owner) {

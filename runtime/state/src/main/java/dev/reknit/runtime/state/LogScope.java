@@ -11,8 +11,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * One running checkpointed call or savepoint, which owns the entries that were added to its thread's {@link UndoLog}
  * since it began. If the call fails, the entries are rolled back. If it succeeds, they are reported to the object's
- * {@link CommitListener}, and pass to the enclosing scope. The superclass copies the objects that write no entries. A
- * thread has one instance per nesting depth, and reuses it; a {@code depth} of 0 means its outermost scope.
+ * {@link CommitListener}, and pass to the enclosing scope. A thread has one instance per nesting depth, and reuses it;
+ * a {@code depth} of 0 means its outermost scope.
+ *
+ * <p>The superclass holds the method's settings, {@code plan}, and copies the objects that write no entries:
+ *
+ * <ul>
+ *   <li>{@code copied} has the untracked objects, such as dates, of which the log has a snapshot. {@code wrappers} has
+ *       the parameters that were searched for them, and {@code opening} is set during the first copies.
+ *   <li>{@code touches} has the copies of objects that were passed to code without write barriers. To <i>report</i> a
+ *       touch is to add an entry for its object if that has changed, so that the commit finds the change.
+ *   <li>{@code caches} has the transient fields of objects in a shared store.
+ * </ul>
  *
  * <p>The sections of this class follow the life of a scope:
  *
@@ -32,9 +42,7 @@ import org.jspecify.annotations.Nullable;
  *       releases the lock.
  * </ol>
  *
- * <p>A <i>unit</i> is a transaction, a <i>repeatable</i> scope is that of a journaled call, and {@code log.mark()} is
- * the end of the log. A <i>touch</i> is the copy of an object that was passed to code without write barriers; to
- * <i>report</i> it is to add an entry for the object if that has changed, so that the commit finds the change.
+ * <p>A <i>unit</i> is a transaction, and {@code log.mark()} is the position of the log's end.
  */
 final class LogScope extends CopyingScope {
     /** Redundant entries are dropped if that takes a scan of at most this many references per dropped reference. */
@@ -51,7 +59,7 @@ final class LogScope extends CopyingScope {
     int heldBefore;
 
     /** Whether this is the scope of a journaled call. */
-    private boolean repeatable;
+    private boolean isJournaled;
 
     /** Whether this scope, or an enclosing one, is that of a method with a timeout. */
     private boolean isTimed;
@@ -70,15 +78,21 @@ final class LogScope extends CopyingScope {
 
     private int startPosition;
     private int arrayEntriesBefore;
+
+    /** The id of the enclosing scope, and the mark that new objects get there. The log resumes both on closing. */
     private long outerEpoch;
+
     private long outerInitialMark;
 
     // ---- collected from nested calls
 
-    /** The number of references in nested scopes' entries that this scope's own entries make redundant. */
+    /**
+     * The size, in references, of the nested scope's entries for objects that this scope had saved already. The log
+     * adds to it, and the nested scope takes it in {@link #dropRedundantIfWorthwhile}.
+     */
     private int redundantReferences;
 
-    /** Within a timed scope, the other receivers whose nested calls have returned with entries; null until needed. */
+    /** The other receivers whose nested calls have left entries, for {@link TimedScopes}; null until needed. */
     private @Nullable OtherReceivers others;
 
     /** The objects whose nested calls are already in the journal, and that must commit again after a rollback. */
@@ -90,7 +104,7 @@ final class LogScope extends CopyingScope {
     private boolean undone;
 
     /** Whether this scope's changes have been written to a redo record. */
-    private boolean committed;
+    private boolean isInRedoRecord;
 
     LogScope(UndoLog log, int depth) {
         super(log, depth);
@@ -112,8 +126,8 @@ final class LogScope extends CopyingScope {
         this.outerInitialMark = outerInitialMark;
         opening = false;
         undone = false;
-        repeatable = false;
-        committed = false;
+        isJournaled = false;
+        isInRedoRecord = false;
         isTimed = plan.timed() != null || (depth > 0 && log.scope(depth - 1).isTimed);
         startPosition = log.mark();
         arrayEntriesBefore = log.arrays().entryCount();
@@ -163,19 +177,22 @@ final class LogScope extends CopyingScope {
         }
     }
 
-    void beginRepeatable() {
-        repeatable = true;
+    void setJournaled() {
+        isJournaled = true;
     }
 
     // ---- the outcomes of a call
 
-    /** Reports the result if this is the outermost call on the object; an enclosing call has copied other results. */
+    /**
+     * Reports the result of the outermost call on the object, because the caller may change it later. An enclosing call
+     * has copied other results.
+     */
     @Override
     public void returning(@Nullable Object result) {
         if (lock != null && heldBefore == 0) {
             lock.returned(result);
         } else if (lock != null && lock.residence() != null && outermostOnItsObject() == this) {
-            lock.returnedToResidence(result);
+            lock.returnedToResidence(result); // The lock of this shared object outlasts the call, as in a transaction.
         }
     }
 
@@ -187,6 +204,7 @@ final class LogScope extends CopyingScope {
         end();
     }
 
+    /** Unlike the methods that commit, this one also serves plans that roll back only for selected exceptions. */
     @Override
     public void succeeded(@Nullable Object result) {
         endNestedScopesOrFail();
@@ -219,11 +237,11 @@ final class LogScope extends CopyingScope {
         try {
             endNestedScopes();
             CheckpointPlan called = Objects.requireNonNull(plan);
-            if (hasResult && rejects(called, result)) {
+            if (hasResult && rejectsOrThrows(called, result)) {
                 unit.takeBack(); // Announces the rollback.
                 undoAndReport(called, null);
             } else {
-                if (touches != null) {
+                if (touches != null) { // No scope encloses this one, so retainReported is not needed.
                     withTouches(ScopeTouches::report);
                 }
                 checkSharedStoreCommit();
@@ -242,7 +260,7 @@ final class LogScope extends CopyingScope {
         CheckpointPlan called = Objects.requireNonNull(plan);
         try {
             endNestedScopes();
-            if (rejects(called, result)) {
+            if (rejectsOrThrows(called, result)) {
                 undoAndReport(called, null);
                 return;
             }
@@ -253,7 +271,7 @@ final class LogScope extends CopyingScope {
                 log.scope(depth - 1).compensations.add(journal);
             }
             journal.commit(log, startPosition);
-            committed = true;
+            isInRedoRecord = true;
         } catch (Throwable failure) {
             try {
                 undoAndReport(called, failure);
@@ -341,8 +359,11 @@ final class LogScope extends CopyingScope {
         }
     }
 
-    /** A result predicate that throws counts as a rejection: it will throw again in its policy, and fail the call. */
-    private boolean rejects(CheckpointPlan called, @Nullable Object result) {
+    /**
+     * Tests the result of an atomic or journaled call. A predicate that throws will throw again in its policy, and fail
+     * the call. Every failure rolls such a call back, so that counts as a rejection.
+     */
+    private boolean rejectsOrThrows(CheckpointPlan called, @Nullable Object result) {
         try {
             return called.rejects().test(self, result);
         } catch (Throwable failure) {
@@ -350,6 +371,7 @@ final class LogScope extends CopyingScope {
         }
     }
 
+    /** Adds entries for the touched objects that have changed, and hides the others from the enclosing scope. */
     private void reportTouches() {
         if (touches != null && !undone && isCommitPoint()) {
             try {
@@ -363,7 +385,7 @@ final class LogScope extends CopyingScope {
 
     /** Returns whether a listener reads the log when this scope ends. A transaction reads it only once, at commit. */
     private boolean isCommitPoint() {
-        return log.unit() == null && (repeatable || (listener() != null && outermostOnItsObject() == this));
+        return log.unit() == null && (isJournaled || (listener() != null && outermostOnItsObject() == this));
     }
 
     private void checkSharedStoreCommit() {
@@ -446,6 +468,7 @@ final class LogScope extends CopyingScope {
      * and the notifications of other objects' keepers. They run once the state is restored.
      */
     private int undo(List<RestoreFailure> failures, boolean handsOver) {
+        // First, while the entries exist: collect the touches to restore, and prepare the tasks.
         List<Touch> touched = touches == null ? List.of() : touchesToRestore();
         Set<Object> copiedObjects = copied;
         copied = null;
@@ -459,16 +482,19 @@ final class LogScope extends CopyingScope {
             keeperNotifications.forEach(Runnable::run);
         }
         undone = true;
+        // Second, leave to the enclosing scope what its own rollback needs: touches, entries and snapshots. The touches
+        // come first, so that the entries which are logged again count as newer.
         if (touches != null && depth > 0) {
             renewTouches(touched, copiedObjects);
         }
         log.rollback().runLogAgainTasks();
         if (depth > 0) {
-            log.scope(depth - 1).redundantReferences = 0;
+            log.scope(depth - 1).redundantReferences = 0; // The entries that it counted are gone.
             if (copiedObjects != null && handsOver) {
                 handOverRestored(snapshots, copiedObjects);
             }
         }
+        // Third, update what was derived from the undone changes: the journal, caches, and shared stores.
         compensating.forEach(Runnable::run);
         if (caches != null) {
             caches.rolledBack(restored > 0);
@@ -526,14 +552,17 @@ final class LogScope extends CopyingScope {
         close();
     }
 
-    /** Notifies the listeners, and updates the enclosing scope. May fail for lack of heap. */
+    /**
+     * Notifies the listeners, and updates the enclosing scope. Everything that reads this scope's entries precedes
+     * {@link #handOver}, which may drop some of them. May fail for lack of heap.
+     */
     private void reportAndHandOver() {
         if (plan != null && plan.timed() != null) {
             TimedScopes.ending(plan.timed(), this, undone);
         }
         InstanceLock held = lock;
-        // After a nested journaled call, entries must be reported before handOver() can drop them.
-        boolean followsJournaledCall = depth > 0 && log.interim().isBetweenRepeatables();
+        // Once a nested journaled call has run, InterimChanges must see each entry, for the next such call.
+        boolean followsJournaledCall = depth > 0 && log.interim().isBetweenJournaledCalls();
         if (followsJournaledCall && !undone) {
             log.interim().beforeHandOver(this);
         }
@@ -544,9 +573,9 @@ final class LogScope extends CopyingScope {
             handOver();
         }
         if (followsJournaledCall) {
-            log.interim().ended(this, !undone);
+            log.interim().ended(this, /* hasSucceeded= */ !undone);
         }
-        if (depth > 0) {
+        if (depth > 0) { // The enclosing scope inherits these even after a rollback.
             LogScope outer = log.scope(depth - 1);
             if (touches != null) {
                 outer.touches().adopt(touches);
@@ -563,7 +592,7 @@ final class LogScope extends CopyingScope {
         if (!undone) {
             boolean isReadOnly = Objects.requireNonNull(plan).readOnly();
             if (!isReadOnly) {
-                held.committed(self, log, depth, startPosition);
+                held.notifyCommitted(self, log, depth, startPosition);
             }
             // No listener has received the entries, but they may include writes to parts of other durable objects.
             if (depth == 0 && (isReadOnly || held.listener() == null)) {
@@ -577,7 +606,7 @@ final class LogScope extends CopyingScope {
         // Only the outermost call on an object releases its lock, and only outside a transaction.
         if (heldBefore == 0 && held.listener() != null && unit == null) {
             CheckpointPlan called = Objects.requireNonNull(plan);
-            held.leaving(undone ? Answer.SAFE : called.answer(), called.site());
+            held.notifyLeaving(undone ? Answer.SAFE : called.answer(), called.site());
         }
     }
 
@@ -601,35 +630,28 @@ final class LogScope extends CopyingScope {
         }
         Set<Object> copiedObjects = copied;
         boolean hasCopies = copiedObjects != null || log.arrays().entryCount() != arrayEntriesBefore;
-        if (isWorthDropping(hasCopies)) {
-            log.dropRedundant(startPosition, this);
-        }
+        dropRedundantIfWorthwhile(outer, hasCopies);
         if (copiedObjects != null) {
             outer.addCopied(copiedObjects);
         }
     }
 
     /**
-     * Returns whether to scan this scope for redundant entries now. If too few are redundant, the enclosing scope can
-     * drop them later; this keeps a deep recursion from taking quadratic time. The answer depends only on this scope,
-     * so it is the same at any depth of nesting.
+     * Drops the entries that the enclosing scope makes redundant. If there are too few for the cost of the scan, they
+     * stay until that scope ends; this keeps a deep recursion from taking quadratic time. The decision depends only on
+     * this scope, so it is the same at any depth of nesting.
      *
      * @param hasCopies whether the scope has copies or array entries, whose redundancy is not counted
      */
-    private boolean isWorthDropping(boolean hasCopies) {
-        LogScope outer = log.scope(depth - 1);
+    private void dropRedundantIfWorthwhile(LogScope outer, boolean hasCopies) {
         int redundant = outer.redundantReferences;
         outer.redundantReferences = 0;
-        if (hasCopies) {
-            return true;
-        }
-        if ((long) redundant * MAX_SCAN_RATIO >= log.mark() - startPosition) {
-            return redundant > 0;
-        }
-        if (depth > 1) {
+        if (hasCopies || (redundant > 0 && (long) redundant * MAX_SCAN_RATIO >= log.mark() - startPosition)) {
+            log.dropRedundant(startPosition, this);
+        } else if (depth > 1) {
+            // The entries now belong to the enclosing scope, which will take the count from the scope around it.
             log.scope(depth - 2).redundantReferences += redundant;
         }
-        return false;
     }
 
     /** Resets this scope, and releases its lock before the work that needs heap, such as the deferred tasks. */
@@ -660,7 +682,7 @@ final class LogScope extends CopyingScope {
             log.leave(held, heldBefore); // The outermost scope of a transaction has no lock.
         }
         if (depth == 0) {
-            log.ended(undone);
+            log.finishOutermostCall(undone);
         }
         if (verificationFailure != null) {
             throw verificationFailure;
@@ -697,7 +719,7 @@ final class LogScope extends CopyingScope {
 
     /** Returns the outermost scope on the same object, which may be this one. */
     LogScope outermostOnItsObject() {
-        LogScope outermost = lock == null ? null : log.outermostOn(lock);
+        LogScope outermost = lock == null ? null : log.scopes().outermostOn(lock);
         return outermost == null ? this : outermost;
     }
 
@@ -708,8 +730,8 @@ final class LogScope extends CopyingScope {
         return others;
     }
 
-    boolean isRepeatable() {
-        return repeatable;
+    boolean isJournaled() {
+        return isJournaled;
     }
 
     /** Returns the position of the log at which this scope opened. */
@@ -723,8 +745,8 @@ final class LogScope extends CopyingScope {
         return listener != null && (listener.isStateChanged(log, startPosition) || hasChangedTouchedPart());
     }
 
-    boolean isCommitted() {
-        return committed;
+    boolean isInRedoRecord() {
+        return isInRedoRecord;
     }
 
     /** Notes that a nested scope has added a redundant entry with this many references. */

@@ -19,15 +19,18 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The start packs the indexes at which both ranges begin, which is where those of the previous entry end. So each
- * scan walks from the newest entry, which ends at {@code log.mark()}, to the oldest. The private methods receive only
- * an entry's values, from {@code first} up to but excluding {@code end}. The values that this class reads directly are:
+ * scan walks from the newest entry, which ends at {@code log.mark()}, to the oldest. An entry's reference
+ * values lie from {@code first} up to but excluding {@code undoAt}, and its number values from {@code firstNumber} up to
+ * but excluding {@code startAt}. The values that this class reads directly are:
  *
  * <ul>
  *   <li>{@code FIELDS}: the old references, and then the object.
  *   <li>{@code ELEMENT}: the old reference and the array; the last number is the index.
  *   <li>{@code WHOLE}: the copy and the array.
- *   <li>{@code SNAPSHOT}: the snapshot.
+ *   <li>{@code SNAPSHOT}: the snapshot, which copies untracked objects.
  * </ul>
+ *
+ * <p>For all other entries, the fields of the {@link Undo} describe the values.
  */
 final class LoggedEntries {
     private final EntryStack log;
@@ -38,95 +41,109 @@ final class LoggedEntries {
 
     // ---- hashing
 
-    /** Sums the hashes of the entries from a position on, so that their order does not matter. */
+    /**
+     * Sums the hashes of the entries from a position on, so that their order does not matter. This single hash is that
+     * of the first journal format. It omits dropped entries, and those that only announce a {@link Touch}.
+     */
     long digestSince(int from) {
         long sum = 0;
         @Nullable Object[] references = log.references;
         long[] numbers = log.numbers;
-        int end = log.mark();
-        int endOfNumbers = log.numbersDone();
-        while (end > from) {
-            long start = numbers[endOfNumbers - 1];
+        int undoAt = log.mark() - 1;
+        int startAt = log.numbersDone() - 1;
+        while (undoAt >= from) {
+            long start = numbers[startAt];
             int first = EntryStack.firstReference(start);
             int firstNumber = EntryStack.firstNumber(start);
-            Undo undo = (Undo) Objects.requireNonNull(references[end - 1]);
+            Undo undo = (Undo) Objects.requireNonNull(references[undoAt]);
             if (undo != EntryStack.NOTHING && !(undo instanceof TouchUndo)) {
-                sum += digest(undo, first, end - 1, firstNumber, endOfNumbers - 1);
+                sum += digest(undo, first, undoAt, firstNumber, startAt);
             }
-            end = first;
-            endOfNumbers = firstNumber;
+            undoAt = first - 1;
+            startAt = firstNumber - 1;
         }
         return sum;
     }
 
-    /** Hashes fields and collections separately; see {@link UndoLog#digestSince(int, int, Digests, WrittenValues)}. */
+    /**
+     * Sums the hashes of a call's entries separately for fields and for collections. The entry of a touch belongs to
+     * neither sum. If the call has a snapshot, the hash of collections is unknown: a copied collection logs no entries,
+     * but the replaying process may track that collection.
+     *
+     * @param opened the position at which the call's scope opened, and its snapshots begin
+     * @param from the position, at or after {@code opened}, at which the changes of its body begin
+     * @param written receives the written locations, to hash their new values; null if those are not hashed
+     */
     void digestSince(int opened, int from, Digests into, @Nullable WrittenValues written) {
         long fields = 0;
         long collections = 0;
         boolean hasSnapshot = false;
         @Nullable Object[] references = log.references;
         long[] numbers = log.numbers;
-        int end = log.mark();
-        int endOfNumbers = log.numbersDone();
-        while (end > opened) {
-            long start = numbers[endOfNumbers - 1];
+        int undoAt = log.mark() - 1;
+        int startAt = log.numbersDone() - 1;
+        while (undoAt >= opened) {
+            long start = numbers[startAt];
             int first = EntryStack.firstReference(start);
             int firstNumber = EntryStack.firstNumber(start);
-            Undo undo = (Undo) Objects.requireNonNull(references[end - 1]);
+            Undo undo = (Undo) Objects.requireNonNull(references[undoAt]);
             if (undo == SnapshotUndo.SNAPSHOT) {
                 hasSnapshot = true;
                 if (written != null) {
                     ((GraphSnapshot) Objects.requireNonNull(references[first])).reportChanged(written);
                 }
-            } else if (end > from && undo != EntryStack.NOTHING) {
+            } else if (undoAt >= from && undo != EntryStack.NOTHING) {
                 if (undo.isOfFields) {
-                    fields += digest(undo, first, end - 1, firstNumber, endOfNumbers - 1);
+                    fields += digest(undo, first, undoAt, firstNumber, startAt);
                 } else if (undo.isOfCollections) {
-                    collections += digest(undo, first, end - 1, firstNumber, endOfNumbers - 1);
+                    collections += digest(undo, first, undoAt, firstNumber, startAt);
                 }
                 if (written != null) {
-                    reportWritten(undo, first, end - 1, endOfNumbers - 1, written);
+                    reportWritten(undo, first, undoAt, startAt, written);
                 }
             }
-            end = first;
-            endOfNumbers = firstNumber;
+            undoAt = first - 1;
+            startAt = firstNumber - 1;
         }
         into.set(fields, hasSnapshot ? 0 : Digests.known(collections)); // 0 means unknown.
     }
 
-    /** Hashes one entry, without the trailing numbers that its {@code Undo} excludes from the hash. */
-    private long digest(Undo undo, int first, int end, int firstNumber, int endOfNumbers) {
+    /** Hashes the values of one entry. Journals store these hashes, so the formula must not change. */
+    private long digest(Undo undo, int first, int undoAt, int firstNumber, int startAt) {
         @Nullable Object[] references = log.references;
         long digest = 0;
-        int endOfValues = undo.endsWithHolder ? end - 1 : end;
+        // The holder is the changed object itself, which is not hashed as a value.
+        int endOfValues = undo.endsWithHolder ? undoAt - 1 : undoAt;
         for (int i = first; i < endOfValues; i++) {
             digest = Digest.mix(digest, Digest.of(references[i]));
         }
         if (undo.endsWithHolder) {
             digest = Digest.mix(digest, Digest.ofHolder(references[endOfValues]));
         }
-        int endOfState = endOfNumbers - undo.unhashedNumbers;
+        // The last numbers may be bookkeeping that differs between processes, such as a stamp.
+        int endOfState = startAt - undo.unhashedNumbers;
         for (int i = firstNumber; i < endOfState; i++) {
             digest = Digest.mix(digest, log.numbers[i]);
         }
-        return Digest.mix(1, digest);
+        return Digest.mix(1, digest); // With the 1, an entry whose values are all 0 still changes the sum.
     }
 
     /** Reports the locations that one entry has logged, so that their new values can be hashed. */
-    private void reportWritten(Undo undo, int first, int end, int endOfNumbers, WrittenValues to) {
+    private void reportWritten(Undo undo, int first, int undoAt, int startAt, WrittenValues to) {
         @Nullable Object[] references = log.references;
         if (undo == FieldsUndo.FIELDS) {
-            to.fields(Objects.requireNonNull(references[end - 1]), references, first, end - 1);
+            to.fields(Objects.requireNonNull(references[undoAt - 1]), references, first, undoAt - 1);
         } else if (undo == ArrayLog.ELEMENT) {
-            Object array = Objects.requireNonNull(references[end - 1]);
-            int index = (int) log.numbers[endOfNumbers - 1];
+            Object array = Objects.requireNonNull(references[undoAt - 1]);
+            int index = (int) log.numbers[startAt - 1];
             ArrayLog.report(array, index, to);
         } else if (undo == ArrayLog.WHOLE) {
-            Object array = Objects.requireNonNull(references[end - 1]);
+            Object array = Objects.requireNonNull(references[undoAt - 1]);
             Object copy = Objects.requireNonNull(references[first]);
             ArrayLog.report(array, copy, to);
-        } else if (to.isWhole() && undo.isAboutState && !hashIdentifiesPosition(undo, first, end)) {
-            to.passedOver(); // No hash covers this change.
+        } else if (to.isWhole() && undo.isAboutState && !hashIdentifiesPosition(undo, first, undoAt)) {
+            // The hashes have covered every write so far (isWhole), but none covers this change of state.
+            to.passedOver();
         }
     }
 
@@ -134,20 +151,25 @@ final class LoggedEntries {
      * Returns whether an entry's hash identifies the changed position in a collection. That is not the case for an
      * entry with many elements, any of which may have been removed or moved.
      */
-    private boolean hashIdentifiesPosition(Undo undo, int first, int end) {
+    private boolean hashIdentifiesPosition(Undo undo, int first, int undoAt) {
         if (!undo.isOfCollections) {
             return false;
         }
-        if (undo.key != 0) {
-            Object key = key(undo, first, end);
-            return key == null || Digest.tells(key);
+        if (hasKey(undo)) {
+            Object key = key(undo, first, undoAt);
+            return key == null || Digest.tells(key); // Only keys such as strings and numbers are hashed by value.
         }
-        return undo.hasIndex() && !(log.references[end - 1] instanceof Object[] many && many.length > 0);
+        return undo.hasIndex() && !(log.references[undoAt - 1] instanceof Object[] many && many.length > 0);
     }
 
-    /** Returns the changed key. A negative {@code undo.key} counts from the entry's end; 0 means that it has none. */
-    private @Nullable Object key(Undo undo, int first, int end) {
-        return log.references[undo.key > 0 ? first + undo.key : end + undo.key];
+    /** Returns whether an entry covers one key of a map, or one element of a set. */
+    private static boolean hasKey(Undo undo) {
+        return undo.key != 0;
+    }
+
+    /** Returns the changed key. {@code undo.key} is its offset from the first value, or from the Undo if negative. */
+    private @Nullable Object key(Undo undo, int first, int undoAt) {
+        return log.references[undo.key > 0 ? first + undo.key : undoAt + undo.key];
     }
 
     // ---- finding the changed objects
@@ -156,33 +178,34 @@ final class LoggedEntries {
     void changedSince(int from, ChangedObjects to) {
         @Nullable Object[] references = log.references;
         long[] numbers = log.numbers;
-        int end = log.mark();
-        int endOfNumbers = log.numbersDone();
-        while (end > from) {
-            long start = numbers[endOfNumbers - 1];
+        int undoAt = log.mark() - 1;
+        int startAt = log.numbersDone() - 1;
+        while (undoAt >= from) {
+            long start = numbers[startAt];
             int first = EntryStack.firstReference(start);
             int firstNumber = EntryStack.firstNumber(start);
-            Undo undo = (Undo) Objects.requireNonNull(references[end - 1]);
+            Undo undo = (Undo) Objects.requireNonNull(references[undoAt]);
             if (undo == ArrayLog.ELEMENT) {
-                Object array = Objects.requireNonNull(references[end - 2]);
-                int index = (int) numbers[endOfNumbers - 2];
+                Object array = Objects.requireNonNull(references[undoAt - 1]);
+                int index = (int) numbers[startAt - 1];
                 to.changedElement(array, index);
-            } else if (undo.isAboutState) {
-                reportChanged(undo, first, end - 1, to);
+            } else if (undo.isAboutState) { // Skips dropped entries, and those that are only bookkeeping.
+                reportChanged(undo, first, undoAt, to);
             }
-            end = first;
-            endOfNumbers = firstNumber;
+            undoAt = first - 1;
+            startAt = firstNumber - 1;
         }
     }
 
     /** Reports the object that one entry has changed, through the callback for that kind of entry. */
-    private void reportChanged(Undo undo, int first, int end, ChangedObjects to) {
+    private void reportChanged(Undo undo, int first, int undoAt, ChangedObjects to) {
         @Nullable Object[] references = log.references;
-        Object changed = first == end ? undo.changed(null, null) : undo.changed(references[first], references[end - 1]);
+        boolean hasValues = first != undoAt;
+        Object changed = hasValues ? undo.changed(references[first], references[undoAt - 1]) : undo.changed(null, null);
         if (changed == null) {
             return;
         }
-        if (changed instanceof Several several) {
+        if (changed instanceof Several several) { // A group of objects, as in a snapshot.
             to.copied(several);
         } else if (undo == ArrayLog.WHOLE) {
             to.copiedArray(changed, Objects.requireNonNull(references[first]));
@@ -190,8 +213,8 @@ final class LoggedEntries {
             to.touched(changed);
         } else if (undo == TouchUndo.POSSIBLE_PART) {
             to.touchedUnknown();
-        } else if (undo.key != 0) {
-            to.changed(changed, key(undo, first, end));
+        } else if (hasKey(undo)) {
+            to.changed(changed, key(undo, first, undoAt));
         } else {
             to.changed(changed);
         }
@@ -200,21 +223,21 @@ final class LoggedEntries {
     /** Returns the position of each object's oldest entry, among the entries from a position on. */
     Map<Object, Integer> oldestPositions(int from) {
         Map<Object, Integer> oldest = new IdentityHashMap<>();
-        int end = log.mark();
-        int endOfNumbers = log.numbersDone();
-        while (end > from) {
-            long start = log.numbers[endOfNumbers - 1];
+        int undoAt = log.mark() - 1;
+        int startAt = log.numbersDone() - 1;
+        while (undoAt >= from) {
+            long start = log.numbers[startAt];
             int first = EntryStack.firstReference(start);
-            Undo undo = (Undo) Objects.requireNonNull(log.references[end - 1]);
-            boolean hasValues = first != end - 1;
-            Object changed = hasValues ? undo.changed(log.references[first], log.references[end - 2]) : null;
+            Undo undo = (Undo) Objects.requireNonNull(log.references[undoAt]);
+            boolean hasValues = first != undoAt;
+            Object changed = hasValues ? undo.changed(log.references[first], log.references[undoAt - 1]) : null;
             if (changed instanceof GraphSnapshot snapshot) {
                 snapshot.forEach(each -> oldest.put(each, first));
             } else if (changed != null) {
                 oldest.put(changed, first);
             }
-            end = first;
-            endOfNumbers = EntryStack.firstNumber(start);
+            undoAt = first - 1;
+            startAt = EntryStack.firstNumber(start) - 1;
         }
         return oldest;
     }

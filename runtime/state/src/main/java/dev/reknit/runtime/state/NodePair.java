@@ -6,24 +6,33 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Two nodes that a {@link CopyComparison} compares, one from each copy, and the path that leads to them. The flags pass
- * down that path, and decide whether a difference at its end counts.
+ * Two nodes that a {@link CopyComparison} compares, one from each {@link DeepCopy}, and the path that leads to them.
+ * Three flags pass down that path, and decide whether a difference at its end counts:
+ *
+ * <ul>
+ *   <li>{@code behindFinals}: the path has only final fields and elements of immutable collections, and recovery does
+ *       not replace the final fields of the root. A field such as {@code final long created} then has the value from the
+ *       new constructor call, so it may differ.
+ *   <li>{@code internal}: the nodes are inside a <i>library object</i>, whose caches and layout may differ. That begins
+ *       at two library objects with the same {@code summary}, their hash code and text. It ends at an <i>application
+ *       object</i> that the library holds, which must be equal again.
+ *   <li>{@code guessed}: some elements on the path were paired although another pairing might fit as well. The
+ *       comparison then checks the contents, but not whether both copies share their objects in the same way.
+ * </ul>
  *
  * @param parent null for the roots
  * @param step the last step of the path, such as {@code .name} or {@code [3]}
- * @param constructed whether only final fields lead here from a durable object whose recovery does not replace them
- * @param internal whether the nodes are internals of library objects, and so may differ
- * @param guessed whether another pairing of some elements on the path might fit as well
  */
 record NodePair(
         @Nullable NodePair parent,
         String step,
         CopyNode actual,
         CopyNode expected,
-        boolean constructed,
+        boolean behindFinals,
         boolean internal,
         boolean guessed) {
 
+    /** Pairs the roots. {@code keepsFinals} says whether recovery leaves their final fields as constructed. */
     static NodePair ofRoots(DeepCopy actual, DeepCopy expected, boolean keepsFinals) {
         String name = actual.root().getClass().getSimpleName();
         return new NodePair(
@@ -37,27 +46,30 @@ record NodePair(
         return child("[" + name + "]", element, expectedElement, /* isFinalStep= */ !actual.isMutable());
     }
 
-    /** Pairs two fields or elements of these nodes. */
+    /** Pairs two fields or elements of these nodes. {@code isFinalStep} says whether they cannot be reassigned. */
     NodePair child(String name, CopyNode one, CopyNode other, boolean isFinalStep) {
-        // The internals begin at library objects with equal summaries, and end at an application object.
-        boolean isInternal =
-                (internal && !one.isApplicationObject) || (one.summary != null && one.summary.equals(other.summary));
-        return new NodePair(this, name, one, other, constructed && isFinalStep, isInternal, guessed);
+        boolean staysInternal = internal && !one.isApplicationObject;
+        boolean haveEqualSummaries = one.summary != null && one.summary.equals(other.summary);
+        boolean isInternal = staysInternal || haveEqualSummaries;
+        return new NodePair(this, name, one, other, behindFinals && isFinalStep, isInternal, guessed);
     }
 
     NodePair asInternal() {
-        return new NodePair(parent, step, actual, expected, constructed, /* internal= */ true, guessed);
+        return new NodePair(parent, step, actual, expected, behindFinals, /* internal= */ true, guessed);
     }
 
     NodePair asGuess() {
-        return new NodePair(parent, step, actual, expected, constructed, internal, /* guessed= */ true);
+        return new NodePair(parent, step, actual, expected, behindFinals, internal, /* guessed= */ true);
     }
 
-    /** Reduces these two arrays to their application objects, in no order. */
+    /**
+     * Reduces two internal arrays of a library to unordered sets of their application objects. The layout of the arrays
+     * may differ, but those objects must be equal, so the result is not internal.
+     */
     NodePair applicationElements() {
         CopyNode one = applicationElements(actual);
         CopyNode other = applicationElements(expected);
-        return new NodePair(parent, step, one, other, constructed, /* internal= */ false, guessed);
+        return new NodePair(parent, step, one, other, behindFinals, /* internal= */ false, guessed);
     }
 
     private static CopyNode applicationElements(CopyNode array) {
@@ -69,7 +81,12 @@ record NodePair(
 
     /** Returns whether these nodes are a library's internals, or values that recovery leaves as constructed. */
     boolean mayDiffer() {
-        return internal || (constructed && parent != null && !actual.isMutable());
+        return internal || (behindFinals && !isFilledByRecovery());
+    }
+
+    /** Recovery fills the root, and the mutable objects in final fields, with their saved contents. */
+    private boolean isFilledByRecovery() {
+        return parent == null || actual.isMutable();
     }
 
     String path() {

@@ -2,6 +2,7 @@ package dev.reknit.runtime.state;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The stack of one thread's running checkpointed calls and savepoints. Closed scopes are retained for reuse. */
 final class OpenScopes {
@@ -64,6 +65,22 @@ final class OpenScopes {
             }
         }
         return low;
+    }
+
+    /** Returns whether an open scope with this epoch encloses the innermost scope. */
+    boolean isEnclosing(long epoch) {
+        return depth > 1 && epochOf(lastUpTo(epoch)) == epoch;
+    }
+
+    /** Returns the outermost scope on the object that a lock guards; null if there is none. */
+    @Nullable
+    LogScope outermostOn(InstanceLock lock) {
+        for (int i = 0; i < depth; i++) {
+            if (at(i).isOn(lock)) {
+                return at(i);
+            }
+        }
+        return null;
     }
 
     /**

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <p>An unwoven object is traversed fully only if it is a part or the starting point. Any other may be a service that
  * leads to the whole application, and gets a {@linkplain KeptParts bounded search}. Runs while the log is
  * {@linkplain UndoLog#pause paused}.
+ *
+ * <p>The parameter {@code inPart} says that the walk has reached an object from a part, so that it is a part too.
  */
 final class PartWalk implements Codec.References {
     private final List<StateParts> states;
@@ -34,8 +36,8 @@ final class PartWalk implements Codec.References {
     /** The queued objects that only other objects refer to. */
     private final Deque<Object> others = new ArrayDeque<>(4);
 
-    /** Whether the object being visited is a part, which makes the objects that it refers to parts too. */
-    private boolean inPart;
+    /** The argument {@code isPart} of the running {@link #follow}, for the three callbacks. */
+    private boolean isFollowingPart;
 
     private boolean foundHiddenSource;
     private long work;
@@ -68,13 +70,12 @@ final class PartWalk implements Codec.References {
 
     /** Walks from an object, which is known to be a part if {@code isPart}. Skips what earlier calls have seen. */
     void from(@Nullable Object start, boolean isPart) {
-        inPart = isPart;
-        add(start);
+        add(start, isPart);
         while (!parts.isEmpty() || !others.isEmpty()) {
-            inPart = !parts.isEmpty();
+            boolean inPart = !parts.isEmpty();
             Object next = (inPart ? parts : others).remove();
-            if (!covered.contains(next) && !isExcluded(next) && seen.add(next)) {
-                visit(next, next == start);
+            if (!covered.contains(next) && !isExcluded(next, inPart) && seen.add(next)) {
+                visit(next, inPart, /* isStart= */ next == start);
             }
         }
     }
@@ -93,8 +94,8 @@ final class PartWalk implements Codec.References {
         return foundHiddenSource;
     }
 
-    /** Excludes unlocked durable objects and the parts of other states; at {@code UNTRACKED}, all marked objects. */
-    private boolean isExcluded(Object object) {
+    /** Returns whether the walk stops before a woven object or a tracked collection. */
+    private boolean isExcluded(Object object, boolean inPart) {
         if (!(object instanceof Marked marked)) {
             return false;
         }
@@ -102,85 +103,110 @@ final class PartWalk implements Codec.References {
             return true;
         }
         InstanceLock lock = object instanceof Tracked tracked ? tracked.reknit$lock() : null;
-        if (lock != null && lock.listener() != null) {
+        if (lock != null && lock.listener() != null) { // A durable object is entered only under its lock.
             return !lock.isHeldByCurrentThread();
         }
-        return !inPart && StateParts.membership(states, object) != Membership.PART && Keeper.of(marked) != null;
+        if (inPart || StateParts.membership(states, object) == Membership.PART) {
+            return false;
+        }
+        return Keeper.of(marked) != null; // It then belongs to the state of another durable object.
     }
 
     /**
      * Reports an object if it may be a part, and queues the objects behind it. Containers and holders, such as tracked
-     * lists and records, need no copy themselves.
+     * lists and records, need no copy themselves. A cursor, such as an iterator, does not show its collection, whose
+     * elements code may write to at the depth {@code ALL}.
      */
-    private void visit(Object object, boolean isStart) {
+    private void visit(Object object, boolean inPart, boolean isStart) {
         PartLayout layout = PartLayout.of(object);
         switch (layout.role()) {
             case IGNORED -> {}
             case CURSOR -> foundHiddenSource |= depth == Depth.ALL;
-            case BUFFER -> visitBuffer((Buffer) object);
-            case CONTAINER, HOLDER -> follow(object, layout);
-            case MUTABLE, WRAPPER, WOVEN, UNWOVEN -> visitMutable(object, layout, isStart);
+            case BUFFER -> visitBuffer((Buffer) object, inPart);
+            case CONTAINER, HOLDER -> follow(object, layout, inPart);
+            case MUTABLE, WRAPPER, WOVEN, UNWOVEN -> {
+                Membership membership = inPart ? Membership.PART : StateParts.membership(states, object);
+                if (membership == Membership.PART) {
+                    visitPart(object, layout);
+                } else {
+                    visitOther(object, layout, membership, isStart);
+                }
+            }
         }
     }
 
-    /** An unwoven object that is not known to be a part counts as a service, and is never reported. */
-    private void visitMutable(Object object, PartLayout layout, boolean isStart) {
-        Membership membership = inPart ? Membership.PART : StateParts.membership(states, object);
-        inPart = membership == Membership.PART;
-        boolean isService = !inPart && layout.role() == Role.UNWOVEN;
-        if (!isService && membership != Membership.OUTSIDE) {
-            visitor.visit(object, layout, /* certain= */ inPart);
+    private void visitPart(Object part, PartLayout layout) {
+        visitor.visit(part, layout, /* certain= */ true);
+        if (layout.role() == Role.WRAPPER && part instanceof KeySetView) {
+            addWrapped(part, /* inPart= */ true); // The key set writes to a map, but does not show its values.
+        } else {
+            follow(part, layout, /* isPart= */ true);
         }
-        if (layout.role() == Role.WRAPPER && (!inPart || object instanceof KeySetView)) {
-            // A wrapper, such as a synchronized list, writes to the object behind it, which may be a part even if the
-            // wrapper is not.
-            states.get(0).wrappedBy(object).forEach(this::add);
-        } else if (inPart) {
-            follow(object, layout);
+    }
+
+    /** Visits a mutable object that is not known to be a part. If it is unwoven, it counts as a service. */
+    private void visitOther(Object object, PartLayout layout, Membership membership, boolean isStart) {
+        boolean isService = layout.role() == Role.UNWOVEN;
+        if (!isService && membership == Membership.UNKNOWN) {
+            visitor.visit(object, layout, /* certain= */ false);
+        }
+        if (layout.role() == Role.WRAPPER) {
+            // A wrapper, such as a synchronized list, writes to the object behind it, which may be a part.
+            addWrapped(object, /* inPart= */ false);
         } else if (depth == Depth.ALL) { // Only this depth enters other objects outside the state.
             if (isStart || !isService) {
-                follow(object, layout);
+                follow(object, layout, /* isPart= */ false);
             } else if (KeptParts.mayBeIn(object)) {
                 addRetainedParts(object);
             }
         }
     }
 
+    /** Queues the objects behind a wrapper. They do not depend on the state that is asked, so the first one will do. */
+    private void addWrapped(Object wrapper, boolean inPart) {
+        for (Object each : states.get(0).wrappedBy(wrapper)) {
+            add(each, inPart);
+        }
+    }
+
     /**
-     * Adds the parts that a holder has retained. Durable objects are left out: many services refer to them, so each
+     * Queues the parts that a service has retained. Durable objects are left out: many services refer to them, so each
      * call would copy the whole state.
      */
-    private void addRetainedParts(Object holder) {
-        for (Object each : KeptParts.in(holder, states)) {
+    private void addRetainedParts(Object service) {
+        for (Object each : KeptParts.in(service, states)) {
             if (states.stream().noneMatch(owner -> owner.root() == each)) {
-                add(each);
+                add(each, /* inPart= */ false);
             }
         }
     }
 
-    private void visitBuffer(Buffer buffer) {
+    private void visitBuffer(Buffer buffer, boolean inPart) {
         if (buffer.hasArray()) {
-            add(buffer.array());
+            add(buffer.array(), inPart);
         } else {
+            // A writable buffer on the heap, such as the result of asIntBuffer, then hides the array that it writes to.
             foundHiddenSource |= !buffer.isDirect() && !buffer.isReadOnly();
         }
     }
 
     /** Queues the objects that an object refers to. Its codecs pass them to the three callbacks below. */
-    private void follow(Object object, PartLayout layout) {
+    private void follow(Object object, PartLayout layout, boolean isPart) {
         boolean isPrimitiveArray = object.getClass().isArray() && !(object instanceof Object[]);
         if (depth == Depth.OBJECT || isPrimitiveArray) {
             return;
         }
+        isFollowingPart = isPart;
         for (Codec<?, ?> each : layout.codecs()) {
-            Saved<?, ?> contents = each == InternalsCodec.INSTANCE ? null : Touch.read(each, object, inPart);
+            // InternalsCodec copies the objects inside a library object, which this walk reaches through its fields.
+            Saved<?, ?> contents = each == InternalsCodec.INSTANCE ? null : Touch.read(each, object, isPart);
             if (contents != null) {
                 contents.references(this);
             }
         }
     }
 
-    private void add(@Nullable Object object) {
+    private void add(@Nullable Object object, boolean inPart) {
         work++;
         if (object != null && PartLayout.of(object).role() != Role.IGNORED) {
             (inPart ? parts : others).add(object);
@@ -189,17 +215,17 @@ final class PartWalk implements Codec.References {
 
     @Override
     public void field(@Nullable Object target, String name) {
-        add(target);
+        add(target, isFollowingPart);
     }
 
     @Override
     public void element(@Nullable Object target, int index) {
-        add(target);
+        add(target, isFollowingPart);
     }
 
     @Override
     public void entry(@Nullable Object key, @Nullable Object value) {
-        add(key);
-        add(value);
+        add(key, isFollowingPart);
+        add(value, isFollowingPart);
     }
 }

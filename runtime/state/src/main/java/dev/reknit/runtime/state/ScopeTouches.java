@@ -13,34 +13,46 @@ import org.jspecify.annotations.Nullable;
 /**
  * The copies that one checkpointed call has made of objects before passing them to code that does not log its writes.
  * Each copy is a {@link Touch}; {@link Touches} explains the mechanism. A commit compares the objects with them, and a
- * rollback restores them. There is one current touch for each object, ordered by their positions in the undo log.
+ * rollback restores them. Each object has at most one touch that is not stale. The touches are ordered by their
+ * positions in the undo log.
  *
- * <p>To <i>report</i> a touch is to append an entry for its object to the undo log, where the commit finds it. A touch
- * is <i>certain</i> if its object is known to be a part. It is <i>stale</i> if it was made without the owner's lock,
- * and another call may have changed the object since. A <i>replayable</i> call is a journaled call that is logged as a
- * command, so that recovery runs it again.
+ * <p>A <i>replayable</i> call is a journaled call that is logged as a command, so that recovery runs it again. This
+ * class maintains these fields of each touch:
+ *
+ * <ul>
+ *   <li>{@code before} is the first copy, which a rollback restores when it has undone the log down to
+ *       {@code position}.
+ *   <li>{@code recent} is the copy from the first use since the last nested journaled call, and null until that use. It
+ *       shows which changes the next such call needs in the journal. Initially it is the same copy as {@code before}.
+ *   <li>{@code certain} is set if the object is known to be a part. Only then is it restored.
+ *   <li>{@code reported} is set once the undo log has an entry for the object, by which a commit finds the change.
+ *   <li>{@code unlocked} is set if the copy was made without the lock of the part's owner. Such a touch becomes
+ *       <i>stale</i> if another call may have changed the object since. It is then still reported, but not restored.
+ * </ul>
  *
  * <p>The methods are called in this order:
  *
  * <ol>
  *   <li>While the body runs: {@link #add} or {@link #addUnlocked} for each touched object, and {@link #reportRecent}
- *       before a nested replayable call, whose record must follow the changes so far.
+ *       before a nested journaled call, whose record must follow the changes so far.
  *   <li>For a commit: {@link #report}, and outside a transaction {@link #retainReported}.
  *   <li>For a rollback: {@link #report} and {@link #toRestore} before it, and in a nested scope {@link #rolledBack}
  *       after it.
  *   <li>At the end of a nested scope: {@link #adopt} of the enclosing scope.
  * </ol>
  *
- * <p>A touch has two copies. A rollback restores {@code before}, the first one. {@code recent} dates from the first use
- * after the last nested replayable call, and is null until that use.
+ * <p>Each report first calls {@link Touch#restoreIdentity}, because reflection may have overwritten the object's mark
+ * and lock along with its other fields.
  */
 final class ScopeTouches {
     private final UndoLog log;
     private final List<Touch> all = new ArrayList<>(4);
     private final Map<Object, Touch> byObject = new IdentityHashMap<>(4);
 
-    /** The touches of the objects that were passed on since the last nested replayable call. */
+    /** The touches of the objects that were passed on since the last nested journaled call. */
     private final List<Touch> recentTouches = new ArrayList<>(4);
+
+    // ---- the progress of traversals: only Touches uses it, but it must end with the scope
 
     /**
      * The objects seen by a traversal of the entire state of each locked durable object; {@code coveredStateCount} is
@@ -50,7 +62,7 @@ final class ScopeTouches {
 
     private int coveredStateCount;
 
-    /** The total of {@link #addWork} since the last nested replayable call. */
+    /** The total of {@link #addWork} since the last nested journaled call. */
     private long referencesFollowed;
 
     private @Nullable Wrappers wrappers;
@@ -61,9 +73,9 @@ final class ScopeTouches {
 
     // ---- copying
 
-    /** Copies an object unless it has a current copy. Returns whether a copy was made. */
+    /** Copies an object unless it has a recent copy. Returns whether a copy was made. */
     boolean add(Object object, PartLayout layout, boolean certain) {
-        Touch touch = current(object);
+        Touch touch = unlessStale(object);
         if (touch == null) {
             touch = new Touch(object, layout, certain, log.mark());
             append(touch);
@@ -74,13 +86,13 @@ final class ScopeTouches {
         if (touch.recent != null) {
             return false;
         }
-        setRecent(touch, touch.now());
+        setRecent(touch, touch.now()); // The first use since a nested journaled call.
         return true;
     }
 
     /** Copies a part of a durable object that is not locked, unless it has a copy. */
     void addUnlocked(Object part, PartLayout layout, UnlockedUse use) {
-        if (!contains(part)) {
+        if (!hasAnyCopy(part)) {
             use.add(part);
             Touch touch = new Touch(part, layout, /* certain= */ true, log.mark());
             touch.unlocked = use;
@@ -101,7 +113,7 @@ final class ScopeTouches {
 
     // ---- reporting changes
 
-    /** Reports the changes made since the last nested replayable call. Called before the next one. */
+    /** Reports the changes made since the last nested journaled call. Called before the next one. */
     void reportRecent() {
         for (Touch each : recentTouches) {
             each.restoreIdentity();
@@ -125,7 +137,7 @@ final class ScopeTouches {
             if (each.reported || Touch.differs(each.before)) {
                 UnlockedUse use = each.unlocked;
                 if (use == null) {
-                    StateParts.usedUnderLock(each.object);
+                    StateParts.usedUnderLock(each.object); // Notifies calls that use the part without the lock.
                 } else if (!each.reported) {
                     // The owner is not locked, so it is asked to compare the part itself after this call.
                     log.afterwards(() -> use.owner().watch(each.object));
@@ -149,22 +161,25 @@ final class ScopeTouches {
     /**
      * Returns the touches that a rollback restores, the oldest first.
      *
-     * <p>If a call fails within a replayable call, its unlogged changes are not rolled back, but become part of the
-     * replayable call. The reason is that replay must reach the acknowledged state, even if that state was acknowledged
-     * by a release that could not roll such changes back. An object that has an older log entry is restored by that
-     * entry in any case.
+     * <p>There is an exception for a call that fails within a replayable call: its changes to touched objects stay.
+     * Earlier releases could not roll such changes back, and a replay of their commands must reach the state that they
+     * acknowledged. Only if the undo log has an older entry for the object, which restores it in any case, is its touch
+     * restored too.
      *
      * @param from the position in the undo log down to which the rollback undoes entries
      */
     List<Touch> toRestore(int from) {
         List<Touch> restored = new ArrayList<>(all);
         restored.removeIf(each -> !mayRestore(each));
-        if (log.touches().isInJournaledCall()) {
+        if (log.touches().isInReplayableCall()) {
             Map<Object, Integer> oldest = new LoggedEntries(log).oldestPositions(from);
-            // Keep only the touches of objects that have an older entry.
-            restored.removeIf(each -> oldest.getOrDefault(each.object, Integer.MAX_VALUE) >= each.position);
+            restored.removeIf(each -> !hasOlderEntry(each, oldest));
         }
         return restored;
+    }
+
+    private static boolean hasOlderEntry(Touch touch, Map<Object, Integer> oldestPositions) {
+        return oldestPositions.getOrDefault(touch.object, Integer.MAX_VALUE) < touch.position;
     }
 
     /** Returns whether a touch is restored. That a changed part is stale is written once to the application log. */
@@ -213,10 +228,10 @@ final class ScopeTouches {
     void adopt(ScopeTouches inner) {
         for (Touch each : inner.all) {
             List<Saved<?, ?>> innerRecent = each.recent;
-            Touch own = current(each.object);
+            Touch own = unlessStale(each.object);
             if (own == null) {
                 own = each;
-                own.recent = null;
+                own.recent = null; // It is set again below, which also lists the touch in recentTouches.
                 append(own);
             }
             own.certain |= each.certain;
@@ -234,22 +249,22 @@ final class ScopeTouches {
     }
 
     /** Returns whether an object needs no further copy, because it has a recent one that is not stale. */
-    boolean has(Object object) {
+    boolean hasRecentCopy(Object object) {
         Touch touch = byObject.get(object);
         return touch != null && touch.recent != null && !touch.isStale();
     }
 
     /** Returns whether an object has any touch, even a stale one. */
-    boolean contains(Object object) {
+    boolean hasAnyCopy(Object object) {
         return byObject.containsKey(object);
     }
 
-    boolean isStale(Object object) {
-        return contains(object) && current(object) == null;
+    boolean hasOnlyStaleCopy(Object object) {
+        return hasAnyCopy(object) && unlessStale(object) == null;
     }
 
     /** Returns the touch of an object, unless it is stale. A stale one still reports changes, beside its successor. */
-    private @Nullable Touch current(Object object) {
+    private @Nullable Touch unlessStale(Object object) {
         Touch touch = byObject.get(object);
         return touch == null || touch.isStale() ? null : touch;
     }
@@ -293,10 +308,13 @@ final class ScopeTouches {
         coveredStateCount = stateCount;
     }
 
-    /** Adds to the number of references that this scope's traversals have followed, and returns the total. */
-    long addWork(long more) {
-        referencesFollowed += more;
+    /** Returns the number of references that this scope's traversals have followed. */
+    long work() {
         return referencesFollowed;
+    }
+
+    void addWork(long more) {
+        referencesFollowed += more;
     }
 
     /** Returns the search for unlocked parts, which examines each wrapper once. */

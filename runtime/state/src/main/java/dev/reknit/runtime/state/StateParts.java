@@ -183,7 +183,8 @@ public abstract class StateParts {
     /**
      * Searches the state for unknown parts.
      *
-     * @param removed objects that the running call may have removed from the state
+     * @param removed objects that the running call may have removed from the state. A rollback would bring them back,
+     *     so the objects behind them count as parts too
      * @param wanted objects that count as outside the state if they are not found. Objects first seen in this call are
      *     exempt, because the call may still add them to the state
      */
@@ -248,7 +249,7 @@ public abstract class StateParts {
     @Internal
     public final void own(Object part) {
         if (asOwner == null) {
-            asOwner = new PartOwners.Owners(new WeakReference<>(this), null);
+            asOwner = new PartOwners.Owners(new WeakReference<>(this), /* former= */ null);
         }
         PartOwners.add(part, asOwner);
     }
@@ -311,6 +312,6 @@ public abstract class StateParts {
     /** Returns whether another call may have made the change that the running one has found in an unlocked part. */
     @Internal
     public static boolean isUsedByAnother(Object part, UndoLog log) {
-        return log.scope(log.depth() - 1).touches().isStale(part);
+        return log.scope(log.depth() - 1).touches().hasOnlyStaleCopy(part);
     }
 }

@@ -30,7 +30,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>When the timeout asks, {@link #areKeptBy} searches the arguments for those objects.
  * </ol>
  *
- * <p>A search that cannot tell counts as a change, unless the receiver is durable and can tell from its own parts.
+ * <p>A search that cannot tell, as in a very large graph, returns null. That counts as a change, unless the receiver is
+ * durable and can tell from its own parts.
+ *
+ * <p>The policies cannot depend on this module. They call the static methods of the superclass, which delegate to the
+ * instance that is installed here. A method has <i>kept</i> changes if they were not rolled back.
  */
 final class TimedScopes extends KeptChanges {
     private static final ThreadLocal<Outcome> LAST = Unloading.threadLocal(Outcome::new);
@@ -46,21 +50,27 @@ final class TimedScopes extends KeptChanges {
         try {
             Outcome last = LAST.get();
             List<WeakReference<Object>> earlierTemporary = last.maybeTemporary;
-            last.maybeTemporary = null;
-            if (!isRolledBack && mayHaveChanges(scope, last)) {
-                last.keptBy = method;
-            } else if (last.keptBy != null && Objects.equals(method.get(), last.keptBy.get())) {
-                last.keptBy = null; // The changes of an earlier attempt are not those of this one.
+            last.maybeTemporary = null; // examineWrites may set it for this scope.
+            if (!isRolledBack && examineWrites(scope, last)) {
+                // This attempt has kept writes, and replaces the outcome.
+                last.changedBy = method;
+            } else if (last.changedBy != null && Objects.equals(method.get(), last.changedBy.get())) {
+                // It has kept none, and the outcome is that of an earlier attempt of the same method.
+                last.changedBy = null;
             } else {
-                last.maybeTemporary = earlierTemporary; // Any record is about another method, and stays.
+                // It has kept none, and any outcome is that of another method, which stays as it was.
+                last.maybeTemporary = earlierTemporary;
             }
         } catch (VirtualMachineError exhausted) {
             // Ignored, since the scope must end.
         }
     }
 
-    /** Returns whether a scope has written anything. In a late call, also notes the writes that may be temporary. */
-    private static boolean mayHaveChanges(LogScope scope, Outcome last) {
+    /**
+     * Returns whether a scope has written anything. In a late call whose receivers contain none of the written objects,
+     * it also stores those objects in {@code last.maybeTemporary}.
+     */
+    private static boolean examineWrites(LogScope scope, Outcome last) {
         Object self = scope.receiver();
         try {
             if (scope.hasChangedTouchedPart()) {
@@ -86,24 +96,28 @@ final class TimedScopes extends KeptChanges {
         // An Undo in the set stands for a changed object that its entry cannot identify.
         boolean areAllIdentified = written.stream().noneMatch(Undo.class::isInstance);
         return areAllIdentified
-                && !hasChangedReceiver(scope, self, written)
+                && !mayBeInReceiver(scope, self, written)
                 && !scope.others().mayReach(written);
     }
 
-    /** Searches the receiver. If that cannot tell, a durable object still knows its parts, however many they are. */
-    private static boolean hasChangedReceiver(LogScope scope, Object self, Set<Object> written) {
+    /** Returns false only if no written object is the receiver or one of its parts. */
+    private static boolean mayBeInReceiver(LogScope scope, Object self, Set<Object> written) {
         Boolean found = PathSearch.reaches(self, written::contains);
         if (found != null) {
             return found;
         }
+        // The search cannot tell. A durable object knows its parts, however many they are, but the listener of a
+        // replicated object does not answer that question.
         CommitListener listener = scope.listener();
-        return listener == null || listener.keeper() == null || listener.isReplicated() || scope.hasChangedReceiver();
+        boolean knowsItsParts = listener != null && listener.keeper() != null && !listener.isReplicated();
+        return !knowsItsParts || scope.hasChangedReceiver();
     }
 
+    /** Returns whether the attempt of a method that has just returned on this thread has kept changes of state. */
     @Override
     protected boolean areKeptBy(Method method, @Nullable Object[] arguments) {
         Outcome last = LAST.get();
-        if (last.keptBy == null || !method.equals(last.keptBy.get())) {
+        if (last.changedBy == null || !method.equals(last.changedBy.get())) {
             return false;
         }
         if (last.maybeTemporary == null) {
@@ -113,7 +127,7 @@ final class TimedScopes extends KeptChanges {
         last.maybeTemporary.forEach(each -> written.add(each.get()));
         Object[] roots = Arrays.stream(arguments).filter(Objects::nonNull).toArray();
         Boolean found = PathSearch.reaches(roots, each -> written.contains(each) || isOpaque(each));
-        return found == null || found; // Null if the search cannot tell.
+        return found == null || found;
     }
 
     /** Returns whether an object can change others that a search does not find, as a callback or a view does. */
@@ -124,13 +138,15 @@ final class TimedScopes extends KeptChanges {
         return isView || type.isHidden() || PartLayout.of(object).role() == PartLayout.Role.CURSOR;
     }
 
+    /** Records that a method has kept changes outside of its own scope, through a redundant alternate. */
     @Override
     protected void keptBy(Method method) {
         Outcome last = LAST.get();
-        last.keptBy = new WeakReference<>(method);
+        last.changedBy = new WeakReference<>(method);
         last.maybeTemporary = null;
     }
 
+    /** Returns whether a transaction is open, which may still roll the kept changes back. */
     @Override
     protected boolean isInTransaction() {
         return HeldLocks.current() != null;
@@ -138,11 +154,11 @@ final class TimedScopes extends KeptChanges {
 
     /** The last changes of one thread. Its references are weak, so that a pooled thread retains no class loader. */
     private static final class Outcome {
-        final Writes writes = new Writes(null);
+        final Writes writes = new Writes(/* objects= */ null);
 
-        /** The method whose attempt has last ended with writes. */
+        /** The method whose attempt has last kept writes; null if a later attempt of it has kept none. */
         @Nullable
-        WeakReference<Method> keptBy;
+        WeakReference<Method> changedBy;
 
         /** The written objects, if they are temporary unless they belong to an argument; otherwise null. */
         @Nullable

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link ScopeTouches} drives the fields through this life cycle:
  *
  * <ol>
- *   <li>The first touch copies the contents into {@code before}, and {@code recent} refers to the same copy.
+ *   <li>The first touch copies the contents into {@code before}. The scope then points {@code recent} to that copy.
  *   <li>Before a nested journaled call, the journal needs the changes so far. The object is compared with
  *       {@code recent}, which is then cleared. The next touch fills it with a new copy, while {@code before} stays.
  *   <li>A commit or rollback compares the object with {@code before}. A difference, here or in step 2, appends an entry
@@ -69,7 +69,7 @@ final class Touch {
 
     Touch(Object object, PartLayout layout, boolean certain, int position) {
         this.mark = object instanceof Marked marked ? marked.reknit$mark() : 0;
-        this.claim = object instanceof Marked marked ? Keeper.callersClaim(marked) : 0;
+        this.claim = object instanceof Marked marked ? MarkRepair.callersClaim(marked) : 0;
         this.lock = object instanceof Tracked tracked ? tracked.reknit$lock() : null;
         this.object = object;
         this.certain = certain;
@@ -140,9 +140,9 @@ final class Touch {
      */
     void restoreIdentity() {
         if (object instanceof Marked marked) {
-            Keeper.restore(marked, mark);
+            MarkRepair.restore(marked, mark);
             if (claim != 0) {
-                Keeper.restoreClaim(marked, claim);
+                MarkRepair.restoreClaim(marked, claim);
             }
         }
         if (lock != null && object instanceof Tracked tracked && tracked.reknit$lock() != lock) {

@@ -34,6 +34,17 @@ import org.jspecify.annotations.Nullable;
  * again is walked again, since it may refer to other parts by then. Once the walks of a scope have cost as much as
  * walking the whole state, the whole state is copied, and later walks stop immediately.
  *
+ * <p><b>Depth and role.</b> The {@link Depth} says how far the code may write: to the {@code OBJECT} itself, as a method
+ * of the JDK does; also to the {@code UNTRACKED} objects behind it, as a library does to its receiver; or to
+ * {@code ALL} that is reachable, as a mapper does to its argument. The {@link Role} classifies the object:
+ *
+ * <ul>
+ *   <li>A {@code CONTAINER} (a tracked collection or a view) and a {@code CURSOR} (an iterator or a stream) need no
+ *       copy themselves. Only their elements matter, and only at the depth {@code ALL}.
+ *   <li>A {@code MUTABLE} object is an array, or of a mutable class of the JDK. It may be a part without being known.
+ *   <li>An {@code UNWOVEN} object is of another class without barriers. Unless it is a known part, it is a service.
+ * </ul>
+ *
  * <p><b>Steps.</b> {@link #touch} returns early for an object that is already copied or cannot lead to a part.
  * Otherwise {@link #walk} copies the reachable parts of the durable objects that this thread has locked. An object
  * whose membership is unknown is copied too, as an <i>uncertain</i> touch; {@link #resolve} decides before a rollback
@@ -47,6 +58,7 @@ final class Touches {
     private final UndoLog log;
 
     // ---- caches that spare repeated work within one scope
+    // They are only shortcuts. The scope itself knows its snapshots (hasCopied) and its touches (hasTouched).
 
     /** The epoch (id) of the scope for which these caches are valid; 0 if they are unused. */
     private long skippedEpoch;
@@ -56,8 +68,8 @@ final class Touches {
 
     private int nextSkipped;
 
-    /** The unwoven receivers whose retained parts were copied; null if there are none. */
-    private @Nullable Set<Object> searched;
+    /** The objects that {@link #touchKept} has searched; null if there are none. */
+    private @Nullable Set<Object> searchedHolders;
 
     // ---- the running call
 
@@ -94,11 +106,12 @@ final class Touches {
         }
         LogScope scope = innermostScope();
         touchUnlocked(object, /* unwraps= */ depth == Depth.ALL);
-        // A library object is copied with its internals.
+        // A library object is saved together with the untracked objects inside it, so they are copied with it.
         boolean withInternals =
                 depth != Depth.ALL && role == Role.UNWOVEN && Libraries.hasLibraryState(object.getClass());
+        // In other cases the object is walked again, since it may refer to other parts by now.
         boolean isCopiedOncePerScope = depth == Depth.OBJECT || withInternals;
-        if (isCopiedOncePerScope && (isCopied(scope, object) || scope.hasTouched(object))) {
+        if (isCopiedOncePerScope && (tryReuseSnapshot(scope, object) || scope.hasTouched(object))) {
             skip(object);
         } else if (refreshLockedStates() && mayLeadToPart(object, role, depth)) {
             UndoLog paused = UndoLog.pause();
@@ -122,15 +135,23 @@ final class Touches {
 
     /** Returns false for objects that cannot lead to a part, so that calls on services and caches need no traversal. */
     private boolean mayLeadToPart(Object object, Role role, Depth depth) {
-        if (depth == Depth.ALL || (role != Role.MUTABLE && role != Role.UNWOVEN)) {
-            return true;
+        if (depth == Depth.ALL) {
+            return true; // Even an object outside the state may refer to parts.
         }
-        Membership membership = StateParts.membership(lockedStates, object);
-        return membership == Membership.PART || (membership == Membership.UNKNOWN && role == Role.MUTABLE);
+        if (role == Role.MUTABLE) {
+            return StateParts.membership(lockedStates, object) != Membership.OUTSIDE;
+        }
+        if (role == Role.UNWOVEN) {
+            return StateParts.membership(lockedStates, object) == Membership.PART; // Otherwise it is a service.
+        }
+        return true; // The walk decides.
     }
 
-    /** Returns whether the log has a complete copy of an object. The copy of a woven object lacks its logged fields. */
-    private boolean isCopied(LogScope scope, Object object) {
+    /**
+     * Lets the scope's snapshot of an object serve instead of a touch, and notes the access. Returns false if there is
+     * no snapshot, or the object is woven: its snapshot lacks the logged fields.
+     */
+    private boolean tryReuseSnapshot(LogScope scope, Object object) {
         if (object instanceof Marked || !scope.hasCopied(object)) {
             return false;
         }
@@ -145,11 +166,12 @@ final class Touches {
      */
     private void walk(LogScope scope, Object object, Depth depth) {
         ScopeTouches touches = scope.touches();
-        Set<Object> covered = touches.covered(lockedStates.size());
+        // Empty again if the call has locked another durable object since the last walk of the whole state.
+        Set<Object> covered = touches.covered(/* stateCount= */ lockedStates.size());
         copyCost = 0;
         // Copy each visited part. Copies of uncertain objects count towards a search that decides their membership.
         PartWalk.Visitor copy = (part, layout, certain) -> {
-            if (!isCopied(scope, part) && touches.add(part, layout, certain)) {
+            if (!tryReuseSnapshot(scope, part) && touches.add(part, layout, certain)) {
                 copyCost += Touch.size(part);
                 if (!certain && (part == object || depth == Depth.OBJECT)) {
                     charge(scope, part);
@@ -163,11 +185,14 @@ final class Touches {
         if (covered.isEmpty()) {
             if (depth == Depth.ALL && hasSeenAllRoots(walk)) {
                 touches.cover(walk.seen(), lockedStates.size());
-            } else if (walk.isOpaque() || (depth == Depth.ALL && isFullWalkCheaper(touches, work))) {
-                PartWalk whole = new PartWalk(lockedStates, Depth.ALL, covered, copy);
-                lockedStates.forEach(each -> whole.from(each.root(), /* isPart= */ true));
-                touches.cover(whole.seen(), lockedStates.size());
-                work += whole.work();
+            } else if (walk.isOpaque()) {
+                work += walkWholeState(touches, covered, copy);
+            } else if (depth == Depth.ALL) {
+                long earlierWork = touches.work();
+                touches.addWork(work);
+                if (earlierWork > EXPENSIVE && earlierWork > costOfFullWalk()) {
+                    work += walkWholeState(touches, covered, copy);
+                }
             }
         }
         if (Math.max(work, copyCost) >= EXPENSIVE) {
@@ -184,10 +209,12 @@ final class Touches {
         return true;
     }
 
-    /** Adds a walk's work to the scope's total. Returns whether the earlier walks have cost more than a full one. */
-    private boolean isFullWalkCheaper(ScopeTouches touches, long work) {
-        long earlierWork = touches.addWork(work) - work;
-        return earlierWork > EXPENSIVE && earlierWork > costOfFullWalk();
+    /** Copies and covers all parts of the locked objects. Returns the number of references that were followed. */
+    private long walkWholeState(ScopeTouches touches, Set<Object> covered, PartWalk.Visitor copy) {
+        PartWalk whole = new PartWalk(lockedStates, Depth.ALL, covered, copy);
+        lockedStates.forEach(each -> whole.from(each.root(), /* isPart= */ true));
+        touches.cover(whole.seen(), lockedStates.size());
+        return whole.work();
     }
 
     private long costOfFullWalk() {
@@ -250,8 +277,8 @@ final class Touches {
     // ---- touching the parts of unlocked objects
 
     /**
-     * Copies an unmarked part of a durable object that this atomic or journaled call has not locked, so that the commit
-     * finds its change.
+     * Copies an unmarked part of a durable object that this thread has not locked, so that the commit finds its change.
+     * This applies in a transaction and in a call on a durable object, but not in a call that recovery replays.
      *
      * @param unwraps whether the object may instead be a collection or another {@linkplain Wrappers wrapper} of such
      *     parts
@@ -275,7 +302,7 @@ final class Touches {
             return false;
         }
         boolean isInDurableCallOrTransaction = refreshLockedStates() || log.unit() != null;
-        return isInDurableCallOrTransaction && !StateParts.isKnown(lockedStates, object) && !isInJournaledCall();
+        return isInDurableCallOrTransaction && !StateParts.isKnown(lockedStates, object) && !isInReplayableCall();
     }
 
     /** Copies an object and the unmarked ones behind it, if it has an unlocked owner. Returns whether it has one. */
@@ -286,9 +313,10 @@ final class Touches {
         if (root == null) {
             return false;
         }
-        if (!scope.hasCopied(object) && !scope.touches().contains(object)) {
+        if (!scope.hasCopied(object) && !scope.touches().hasAnyCopy(object)) {
             UnlockedUse use = new UnlockedUse(owners.get(0), InstanceLock.of(root));
-            log.afterwards(() -> log.afterwards(use::end)); // After the tasks that report the changes.
+            // The use must outlast the deferred tasks that report its changes. Deferring twice puts its end after them.
+            log.afterwards(() -> log.afterwards(use::end));
             walkUnlocked(scope, object, owners, use);
         }
         return true;
@@ -387,10 +415,10 @@ final class Touches {
     /** Notes that a holder is searched in this epoch. Returns false if it has been searched already. */
     private boolean markSearched(Object holder) {
         resetIfNewEpoch();
-        if (searched == null) {
-            searched = Collections.newSetFromMap(new IdentityHashMap<>(2));
+        if (searchedHolders == null) {
+            searchedHolders = Collections.newSetFromMap(new IdentityHashMap<>(2));
         }
-        return searched.add(holder);
+        return searchedHolders.add(holder);
     }
 
     /**
@@ -398,7 +426,7 @@ final class Touches {
      * reachable from a service.
      */
     void forgetSearches() {
-        searched = null;
+        searchedHolders = null;
     }
 
     private void resetIfNewEpoch() {
@@ -410,7 +438,7 @@ final class Touches {
 
     /** Forgets which objects need no copy, and which holders were searched. */
     void clearSkipped() {
-        searched = null;
+        searchedHolders = null;
         Arrays.fill(skipped, null);
     }
 
@@ -430,9 +458,11 @@ final class Touches {
     // ---- queries about the running call
 
     /**
-     * Returns whether this thread is within a call that is logged as a command. Calls that log effects do not count.
+     * Returns whether this thread is within a call that is logged as a command, which recovery replays. The log knows
+     * that only of a command whose written values are hashed. A nested scope therefore also asks a locked object; the
+     * answer depends only on the thread, so any of them will do.
      */
-    boolean isInJournaledCall() {
+    boolean isInReplayableCall() {
         return log.isInRepeatable()
                 || (log.depth() > 1
                         && refreshLockedStates()

@@ -34,7 +34,11 @@ import org.jspecify.annotations.Nullable;
  * than its enclosing scopes. So the stamp of an inner scope that has returned stays valid in the enclosing scope,
  * without any write when the inner scope ends. A stamp must not outlive its entry: undoing the entry restores the
  * previous stamp. Stamps of other threads are ignored, and the object is saved again. That is harmless, since the
- * oldest entry is undone last. {@link InterimChanges} may give open scopes a stamp that is higher than their epochs.
+ * oldest entry is undone last.
+ *
+ * <p>Before a nested journaled call, the changes so far are {@linkplain InterimChanges reported} to the journal. If an
+ * object is written again after that, the next report needs a new entry for it, although its scope has saved it. So
+ * {@link #invalidateStamps} draws a new epoch as {@code stampFloor}, and from then on no lower stamp counts.
  *
  * <h2>Arrays and copies</h2>
  *
@@ -47,11 +51,20 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The log is <i>paused</i> while the runtime copies or restores state: {@code slot.active} is null, so barriers find
  * no log, and {@code busy} is set, so calls open no scope. After the outermost scope, {@link #close} empties the log,
- * and {@link #ended} releases a transaction's locks, commits to shared stores, and runs the deferred tasks.
+ * and {@link #finishOutermostCall} releases a transaction's locks, commits to shared stores, and runs the deferred tasks.
  *
- * <p>In method names, a <i>unit</i> is a transaction, and a <i>repeatable</i> call is a journaled call that recovery
- * replays. {@link #mark()} is the position at the end of the log, whereas the mark of an object is its
- * {@linkplain Marked ownership field}.
+ * <h2>Names</h2>
+ *
+ * <p>Woven code and other modules link to the public methods, which therefore keep these older names:
+ *
+ * <ul>
+ *   <li>{@code begin} and {@code end} enclose the writing of one entry. Scopes <i>open</i> and <i>close</i>.
+ *   <li>{@link #mark()} is the position of the log's end. The mark of an object is its {@linkplain Marked ownership
+ *       field}, and {@code newborn} returns the first value of that field.
+ *   <li>{@code reach} and {@code meet} copy an untracked object that code has read, or received as a parameter.
+ *   <li>A <i>unit</i> is a transaction. A <i>repeatable</i> call is a journaled call that recovery replays;
+ *       {@code given} and {@code mapped} hash the values that it adds to collections.
+ * </ul>
  *
  * <p>Not thread-safe: each thread has its own log.
  *
@@ -63,7 +76,7 @@ public final class UndoLog extends EntryStack {
 
     private static final ThreadLocal<UndoLog> LOGS = Unloading.threadLocal(() -> NONE);
 
-    /** This thread's slot. It refers to this log while a scope is open, unless the log is paused. */
+    /** Where barriers find this log: {@code slot.active} refers to it while a scope is open, unless it is paused. */
     private final ScopeSlot slot;
 
     /** Set while the state is copied or restored. Application methods that run meanwhile open no scopes. */
@@ -74,13 +87,14 @@ public final class UndoLog extends EntryStack {
 
     // ---- the innermost scope
 
+    /** The id of the innermost scope. */
     private long epoch;
 
-    /** The stamp that an object gets when it is saved: the higher of {@code epoch} and {@code renewedEpoch}. */
+    /** The stamp that an object gets when it is saved: the higher of {@code epoch} and {@code stampFloor}. */
     private long currentStamp;
 
-    /** The epoch that {@link #renewEpoch} has generated last. */
-    private long renewedEpoch;
+    /** Stamps below this one are invalid in every scope. Raised by {@link #invalidateStamps}. */
+    private long stampFloor;
 
     /** The initial mark of new objects; 0 if no keeper tracks them. */
     private long initialMark;
@@ -174,15 +188,12 @@ public final class UndoLog extends EntryStack {
         } finally {
             LOGS.set(before);
             if (before != NONE) {
-                before.slot.enter();
+                before.slot.enter(); // Barriers must find the earlier log again, not the temporary one.
             }
         }
     }
 
-    /**
-     * Suspends this thread's open scopes until {@link #endInitializer}. Called when the initializer of a woven class
-     * begins.
-     */
+    /** Suspends this thread's open scopes until {@link #endInitializer}. Called as a woven class is initialized. */
     public static void beginInitializer() {
         UndoLog log = LOGS.get();
         if (log.depth() > 0) {
@@ -208,7 +219,7 @@ public final class UndoLog extends EntryStack {
 
     /** Opens a scope within those that this thread has open. */
     LogScope open(CheckpointPlan plan, @Nullable Object self, @Nullable InstanceLock lock) {
-        slot.opening();
+        slot.opening(); // Sets this thread's flag, so that barriers look the log up.
         LogScope scope = scopes.next();
         scope.begin(plan, self, lock, epoch, initialMark);
         Keeper keeper = lock == null ? null : lock.keeper();
@@ -226,7 +237,7 @@ public final class UndoLog extends EntryStack {
     void notOpened(InstanceLock lock, int heldBefore) {
         lock.leave(heldBefore);
         if (completion != null && unit == null && depth() == 0) {
-            ended(/* isRolledBack= */ true);
+            finishOutermostCall(/* isRolledBack= */ true);
         }
     }
 
@@ -240,18 +251,20 @@ public final class UndoLog extends EntryStack {
             return;
         }
         try {
-            int references = mark();
-            int numbers = numbersDone();
-            while (references > toPosition) {
-                long start = read(references, numbers);
+            // An entry has a range in an array of references, and one in an array of numbers. The scan runs from the
+            // newest entry to the oldest, and each entry begins where the next older one ends.
+            int endOfReferences = mark();
+            int endOfNumbers = numbersDone();
+            while (endOfReferences > toPosition) {
+                long start = read(endOfReferences, endOfNumbers); // Selects the entry for takeUndo and isRedundant.
                 if (takeUndo().isRedundant(this, ending)) {
-                    drop(start, references);
+                    drop(start, endOfReferences);
                 }
-                references = firstReference(start);
-                numbers = firstNumber(start);
+                endOfReferences = firstReference(start);
+                endOfNumbers = firstNumber(start);
             }
             ending.entriesDropped();
-            arrays.copyOverBudget();
+            arrays.copyOverBudget(); // Copies the arrays whose element entries, from both scopes, now outweigh a copy.
         } catch (VirtualMachineError exhausted) {
             // Stop dropping redundant entries; keeping them is harmless.
             keepsRedundant = true;
@@ -263,11 +276,11 @@ public final class UndoLog extends EntryStack {
         scopes.closed();
         touches.closed();
         epoch = outerEpoch;
-        currentStamp = Math.max(outerEpoch, renewedEpoch);
+        currentStamp = Math.max(outerEpoch, stampFloor);
         initialMark = outerInitialMark;
         if (scopes.depth() == 0) {
             slot.active = null;
-            slot.patience = ScopeSlot.PATIENCE;
+            slot.patience = ScopeSlot.PATIENCE; // The flag is cleared after this many lookups that find no log.
             keepsRedundant = false;
             writtenValues = null;
             redo = null;
@@ -288,7 +301,7 @@ public final class UndoLog extends EntryStack {
     }
 
     /** After the last scope: ends the transaction, commits to shared stores, and runs the deferred tasks. */
-    void ended(boolean isRolledBack) {
+    void finishOutermostCall(boolean isRolledBack) {
         Residence.Completion sharedCommit = completion;
         try {
             completion = null;
@@ -357,7 +370,7 @@ public final class UndoLog extends EntryStack {
         }
     }
 
-    /** Returns the stamp to give to an object that is saved now. */
+    /** Returns the stamp to give to an object that is saved now. It may be higher than {@link #scopeEpoch}. */
     public long epoch() {
         return currentStamp;
     }
@@ -368,9 +381,9 @@ public final class UndoLog extends EntryStack {
     }
 
     /** Invalidates all stamps, so that every open scope saves an object again on its next write. */
-    void renewEpoch() {
-        renewedEpoch = epochs.next();
-        currentStamp = renewedEpoch;
+    void invalidateStamps() {
+        stampFloor = epochs.next();
+        currentStamp = stampFloor;
     }
 
     /**
@@ -418,25 +431,29 @@ public final class UndoLog extends EntryStack {
     }
 
     private void copyIfUntracked(Object object) {
-        // A synchronized view of a tracked collection is copied only where the replay hash may depend on that copy.
         if (!CopyRules.isCopied(object)) {
             lastClassWithoutCopy = object.getClass();
-        } else if (SynchronizedViews.unwrap(object) == object || scopes.mayBeReplayed()) {
+            return;
+        }
+        // A synchronized view needs no copy if a tracked collection behind it logs the changes. A call that may be
+        // replayed still makes the copy, because the hashes that earlier releases have stored depend on it.
+        boolean isViewOfTracked = SynchronizedViews.unwrap(object) != object;
+        if (!isViewOfTracked || scopes.mayBeReplayed()) {
             copy(object);
         }
     }
 
     /**
-     * Copies a parameter of a woven method if it is known to be state: an enclosing call has copied it, or a durable
-     * object has it as a part. The method may change the parameter without ever reading it from a field.
+     * Copies a parameter of a woven method if it is known to be state. The method may change the parameter without ever
+     * reading it from a field.
      */
     public static void meet(@Nullable Object parameter, UndoLog log) {
         if (parameter != null) {
             LogScope innermost = log.scopes.innermost();
             if (parameter.getClass() != log.lastClassWithoutCopy && innermost.isCopiedByAnyEnclosing(parameter)) {
-                innermost.copy(parameter);
+                innermost.copy(parameter); // It is state, since an enclosing call has copied it.
             } else {
-                innermost.copyParts(parameter);
+                innermost.copyParts(parameter); // Copies it only if it is a part of a durable object, or wraps one.
             }
         }
     }
@@ -535,7 +552,7 @@ public final class UndoLog extends EntryStack {
     }
 
     /** Completes a capture with logging paused, since it may call application methods and tracked collections. */
-    GraphSnapshot read(Capture capture) {
+    GraphSnapshot runPaused(Capture capture) {
         boolean busyBefore = busy;
         UndoLog before = slot.active;
         busy = true;
@@ -562,13 +579,13 @@ public final class UndoLog extends EntryStack {
 
     /**
      * Makes the open scopes {@linkplain InterimChanges report} their changes so far. Called before the scope of a
-     * {@linkplain #beginRepeatable replayable} call opens.
+     * nested journaled call opens, whether that call is replayable or logs effects.
      */
     public void beforeRepeatable() {
         for (int i = 0; i < depth(); i++) {
             scope(i).reportRecentTouches();
         }
-        interim.beforeRepeatable();
+        interim.beforeJournaledCall();
     }
 
     /**
@@ -580,7 +597,7 @@ public final class UndoLog extends EntryStack {
     public void beginRepeatable(WrittenValues to) {
         writtenValues = to;
         replayableInitialMark = initialMark;
-        scopes.innermost().beginRepeatable();
+        scopes.innermost().setJournaled();
     }
 
     /** Ends the period that {@link #beginRepeatable} began. */
@@ -636,11 +653,11 @@ public final class UndoLog extends EntryStack {
 
     /** Marks the innermost scope as that of a journaled call that logs effects, up to {@link #endRedo}. */
     public void beginRedo(RedoListener journal) {
-        // Add an empty entry: tryOvertake then lets no other call run first while this one waits on its monitor.
-        begin(0, 0);
+        // LockWait lets another call overtake only one that has no entries. This empty entry prevents that.
+        begin(/* moreReferences= */ 0, /* moreNumbers= */ 0);
         end(NOTHING);
         redo = journal;
-        scopes.innermost().beginRepeatable();
+        scopes.innermost().setJournaled();
     }
 
     /** Ends the period that {@link #beginRedo} began. Called when the body of the call has ended. */
@@ -655,7 +672,7 @@ public final class UndoLog extends EntryStack {
 
     /** Returns whether the changes of the innermost scope, which is ending, are in a redo record. */
     public boolean isCommitted() {
-        return scopes.innermost().isCommitted();
+        return scopes.innermost().isInRedoRecord();
     }
 
     // ---- transactions
@@ -669,11 +686,8 @@ public final class UndoLog extends EntryStack {
                 && !InstanceLock.of(self).isHeldByCurrentThread();
     }
 
-    /**
-     * Begins a transaction, which ends with the outermost scope. Its locks are released before any other deferred task
-     * runs.
-     */
-    void begin(HeldLocks begun) {
+    /** Begins a transaction, which ends with the outermost scope, before the deferred tasks run. */
+    void beginTransaction(HeldLocks begun) {
         unit = begun;
     }
 
@@ -704,11 +718,6 @@ public final class UndoLog extends EntryStack {
         return LOGS.get().depth() == 0;
     }
 
-    /** Returns whether an open scope with this epoch encloses the innermost scope. */
-    boolean isOpen(long scopeEpoch) {
-        return scopes.depth() > 1 && scopes.epochOf(scopes.lastUpTo(scopeEpoch)) == scopeEpoch;
-    }
-
     /** Returns whether a scope is open on an object whose listener is of the given class. */
     public boolean isWithin(Class<? extends CommitListener> kind) {
         for (int i = 0; i < depth(); i++) {
@@ -736,43 +745,16 @@ public final class UndoLog extends EntryStack {
         return log.busy && log.isIn(keeper);
     }
 
-    /** Returns whether this thread has a scope on the object that a lock guards. */
-    static boolean isThreadIn(InstanceLock lock) {
-        UndoLog log = current();
-        return log != null && log.outermostOn(lock) != null;
-    }
-
-    @Nullable
-    LogScope outermostOn(InstanceLock lock) {
-        for (int i = 0; i < scopes.depth(); i++) {
-            if (scopes.at(i).isOn(lock)) {
-                return scopes.at(i);
-            }
-        }
-        return null;
-    }
-
-    /**
-     * Prepares to overtake another thread's call on an object, so that the caller can run first without the object's
-     * lock. Returns false if the other call has already changed or logged anything. The other thread must be blocked on
-     * a monitor that the caller holds.
-     */
-    static boolean tryOvertake(Thread thread, InstanceLock lock) {
-        UndoLog log = ScopeSlot.of(thread);
-        LogScope call = log == null ? null : log.outermostOn(lock);
-        return log != null
-                && log.unit == null
-                && call != null
-                && call.start() == log.mark()
-                && call.discardUnchangedTouches();
-    }
-
     /** Returns whether the innermost scope has changed an untracked collection that it has touched but not copied. */
     public boolean hasChangedTouchedCollection() {
         return scopes.innermost().hasChangedTouchedCollection();
     }
 
     // ---- components
+
+    OpenScopes scopes() {
+        return scopes;
+    }
 
     ScopeIds epochs() {
         return epochs;

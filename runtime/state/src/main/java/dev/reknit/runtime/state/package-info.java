@@ -50,8 +50,9 @@
  *   <li>Changes by code without barriers: {@code Touches}, {@code Touch}, {@code TouchLog}, {@code ScopeTouches},
  *       {@code PartWalk}, {@code PartLayout}, {@code KeptParts}, {@code Closures}, {@code Wrappers}.
  *   <li>Reporting changes of durable objects: {@code CommitListener}, {@code RedoListener}, {@code Changes},
- *       {@code ChangedObjects}, {@code InterimChanges}, {@code Keeper}, {@code Marked}, {@code Sharers},
- *       {@code StateParts}, {@code Orphans}, {@code ForeignWriteScan}, {@code PartOwners}, {@code UnlockedUse}.
+ *       {@code ChangedObjects}, {@code InterimChanges}, {@code Keeper}, {@code Marked}, {@code MarkRepair},
+ *       {@code Sharers}, {@code StateParts}, {@code Orphans}, {@code ForeignWriteScan}, {@code PartOwners},
+ *       {@code UnlockedUse}.
  *   <li>Hashes of changes: {@code Digest}, {@code Digests}, {@code Digested}, {@code WrittenValues}, {@code Additions}.
  *   <li>Verification: {@code Verification}, {@code DeepCopy}, {@code CopyNode}, {@code CopyComparison},
  *       {@code NodePair}, {@code ElementPairing}, {@code JdkContents}, {@code RollbackCheck}, {@code LostTransients}.

@@ -1,0 +1,63 @@
+package dev.reknit.runtime.state;
+
+/**
+ * Repairs the mark of a part after reflection has overwritten it, as a mapper does that copies all fields of one object
+ * into another. A {@link Touch} notes the mark and the {@link #callersClaim} before such code runs, and afterwards
+ * passes them to {@link #restore} and {@link #restoreClaim}.
+ *
+ * <p>A <i>claim</i> is the id of a {@link Keeper} and its number for the part. The mark holds the claim of the owner,
+ * and {@link Sharers} holds those of other keepers.
+ */
+final class MarkRepair {
+    private MarkRepair() {}
+
+    /** Returns the claim on a shared object of a keeper on whose state this thread has a call; 0 if there is none. */
+    static long callersClaim(Marked object) {
+        if (Keeper.isShared(object)) {
+            synchronized (Keeper.markLock(object)) {
+                for (Keeper each : Keeper.sharersAndOwner(object)) {
+                    long claim = each.claimOn(object);
+                    if (each.numberIn(claim) != 0 && UndoLog.ofThread().isIn(each)) {
+                        return claim;
+                    }
+                }
+            }
+        }
+        return 0;
+    }
+
+    /** Restores the mark of a numbered object, if reflection has replaced it with the mark of another object. */
+    static void restore(Marked object, long mark) {
+        if (object.reknit$mark() != mark) {
+            synchronized (Keeper.markLock(object)) {
+                if (isNumbered(object, mark) && !isNumbered(object, object.reknit$mark())) {
+                    object.reknit$mark(mark);
+                }
+            }
+        }
+    }
+
+    /**
+     * Makes the keeper of a claim the owner of an object, or else one of its sharers. {@link #restore} alone can lose
+     * that claim: another keeper may release or claim the object on another thread while its mark is being overwritten.
+     */
+    static void restoreClaim(Marked object, long claim) {
+        long keeperId = Keeper.keeperId(claim);
+        synchronized (Keeper.markLock(object)) {
+            if (!isNumbered(object, object.reknit$mark())) {
+                boolean isShared = Sharers.remove(object, keeperId);
+                object.reknit$mark(Keeper.watchedMark(object, claim, isShared));
+            } else if (Keeper.ownerId(object) != keeperId) {
+                Sharers.add(object, keeperId, claim);
+                object.reknit$mark(object.reknit$mark() | Keeper.SHARED);
+            }
+        }
+    }
+
+    /** Returns whether a mark holds a number that a live keeper has given to this object. */
+    private static boolean isNumbered(Marked object, long mark) {
+        long claim = Keeper.claimIn(object, mark);
+        Keeper keeper = Keeper.find(Keeper.keeperId(claim));
+        return keeper != null && keeper.numberIn(claim) != 0;
+    }
+}
