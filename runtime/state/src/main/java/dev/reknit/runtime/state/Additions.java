@@ -49,12 +49,10 @@ public final class Additions {
     private final Contents before;
     private final Contents now;
 
-    /**
-     * The entries of the copy that have no match in the collection, as values by key. The next field, {@code added},
-     * holds the positions of the collection's entries that have no match in the copy.
-     */
+    /** The entries of the copy that have no match in the collection, as values by key. */
     private final Map<@Nullable Object, List<@Nullable Object>> removed = new IdentityHashMap<>(4);
 
+    /** The positions of the collection's entries that have no match in the copy. */
     private final List<Integer> added = new ArrayList<>();
 
     private Additions(Saved<?, ?> copy) {
@@ -69,7 +67,8 @@ public final class Additions {
 
     /** Reports the additions to an object since it was copied, if it is a plain collection. */
     static void report(Saved<?, ?> copy, WrittenValues to) {
-        // Testing a set or map for changes may call the application's hashCode, so those are always matched.
+        // Testing a set or map (dependsOnOthers) for changes may call the application's hashCode, so those are always
+        // matched.
         if (isPlainCollection(copy.object()) && (copy.dependsOnOthers() || !copy.isUnchanged())) {
             Additions additions = new Additions(copy);
             additions.match();
@@ -91,6 +90,7 @@ public final class Additions {
                 noteRemoved(old++);
             }
         }
+        // Removed entries serve only to recognize added ones that have merely moved.
         while (old < before.size() && !added.isEmpty()) {
             noteRemoved(old++);
         }

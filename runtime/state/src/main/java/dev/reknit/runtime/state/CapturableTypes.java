@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Classifies types, by name, by how their instances are copied for rollback. It uses the same table as the runtime, so
- * that the weaver rejects the types that would fail at run time.
+ * that the weaver rejects the types that would fail at run time. It also lets other modules ask which fields of a
+ * library's class are state.
  *
  * @hidden Internal; not part of the API.
  */
@@ -51,7 +52,7 @@ public final class CapturableTypes {
      */
     public static Verdict verdict(String className) {
         TypeRules.Rule rule = TypeRules.named(className);
-        // A rule with the reach JDK does not cover the application's subtypes, which the field may also hold.
+        // Reach.JDK limits a rule to the JDK's subtypes, but the field may also hold a subtype of the application.
         return rule == null || rule.reach() == TypeRules.Reach.JDK
                 ? Verdict.UNKNOWN
                 : new Verdict(rule.kind(), rule.reason());
@@ -65,7 +66,7 @@ public final class CapturableTypes {
      */
     public static boolean holdsNothing(String className) {
         TypeRules.Rule rule = TypeRules.named(className);
-        return rule != null && rule.kind() == Kind.UNKNOWN;
+        return rule != null && rule.kind() == Kind.UNKNOWN; // The table gives this kind only to classes without state.
     }
 
     /** Returns false for loggers, locks, threads and the other types that rollback shares or rejects. */

@@ -40,6 +40,8 @@ final class Capture implements Codec.References {
     /** Whether the call is on a durable object, whose state excludes a container's beans. */
     private boolean durable;
 
+    // save() sets the next two fields for the callbacks of a codec.
+
     /** The path of the object whose references are being followed; null for a root. */
     private @Nullable ObjectPath place;
 

@@ -104,11 +104,13 @@ final class CaptureLayouts {
                     .filter(field -> FollowedFields.isState(field) && !logged.logs(field, isExtendedByUnwoven))
                     .toList();
             hasUnwovenSubclass |= !logged.woven();
-            // A library may keep data in transient fields. Those of the application's own classes are not state.
+            // A library may keep data in transient fields, which isStateOf accepts and isState does not. They are not
+            // state in a class that was compiled with the application.
             List<Field> transients = Arrays.stream(each.getDeclaredFields())
                     .filter(field -> !FollowedFields.isState(field)
                             && FollowedFields.isStateOf(type, field)
-                            && !Libraries.isCompiledWith(field.getDeclaringClass(), woven.lookupClass(), !isAtomic))
+                            && !Libraries.isCompiledWith(
+                                    field.getDeclaringClass(), woven.lookupClass(), /* byPackage= */ !isAtomic))
                     .toList();
             try {
                 if (!fields.isEmpty()) {

@@ -26,14 +26,14 @@ import org.jspecify.annotations.Nullable;
  * {@code @Atomic}. Thread-safe.
  *
  * <p>A result that {@code @Retry(on = ...)} or {@code @Redundant(accept = ...)} rejects also causes a rollback, so that
- * the next attempt starts from the same state as the first. A result that {@code @Classify} counts as failed does so
- * beside those two annotations, or if the state annotation sets {@code rollBackFailedResult}.
+ * the next attempt starts from the same state as the first. A result that {@code @Classify} counts as failed is rolled
+ * back if the method has one of those two annotations, or if the state annotation sets {@code rollBackFailedResult}.
  *
  * @param restoring the failures that cause a rollback
  * @param rejects the results that cause a rollback
  * @param arguments whether the arguments are rolled back as well
  * @param readOnly whether a call that changes anything is rejected
- * @param answer whether a normal return waits until the changes that the call may have read are durable
+ * @param answer the kind of call; only a {@code SAFE} one waits until the changes that it may have read are durable
  * @param lockNanos how long an atomic method waits for the lock of an object
  * @param layouts the fields that a scope copies, for each class
  * @param usesPool set once a call has needed a database connection, so that later calls {@linkplain PoolOrder reserve}
@@ -153,6 +153,7 @@ record CheckpointPlan(
         return isTimed ? new WeakReference<>(method.method()) : null;
     }
 
+    /** Only a method with its own {@code @Checkpointed} waits, not one that has it from its class. */
     private static Answer answer(GuardedMethod method) {
         if (method.isOfMethod(Checkpointed.class)) {
             return Answer.SAFE;

@@ -97,8 +97,8 @@ public interface CommitListener {
     default void handedOut(Object result) {}
 
     /**
-     * Returns whether the current call should search its arguments for untracked parts of the state. Called with the
-     * object's lock held.
+     * Returns whether the current call should copy, for a rollback, those of its arguments that are untracked parts of
+     * the state. {@link #mayHave} identifies them. Called with the object's lock held.
      */
     default boolean restoresArguments() {
         return false;
@@ -131,13 +131,17 @@ public interface CommitListener {
     }
 
     /**
-     * Returns whether a complete rollback of the current call publishes an event. Called with the object's lock held.
+     * Returns whether a complete rollback of the current call publishes an event. A replica publishes none for a call
+     * from another process. Called with the object's lock held.
      */
     default boolean reportsRollback() {
         return true;
     }
 
-    /** Returns whether the log entries from a position on change the object's own state. Must not throw. */
+    /**
+     * Returns whether the log entries from a position on change the object's own state, which a read-only call must not
+     * do. Unlike {@link #isChanged}, the default assumes no change. Must not throw.
+     */
     default boolean isStateChanged(UndoLog log, int from) {
         return false;
     }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The contents of two live objects are compared, or those of one object at two times.
  * </ul>
  *
- * <p>Two kinds of differences are expected, and ignored:
+ * <p>Two kinds of differences are ignored:
  *
  * <ul>
  *   <li>Values that a constructor sets through final fields, if recovery does not replace them. Recovery itself
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 final class CopyComparison {
     private final boolean inPlace;
 
-    /** The enclosing comparison, if this one is a trial within it. */
+    /** The enclosing comparison, if this one is a <i>trial</i>, which tests whether two elements could be paired. */
     private final @Nullable CopyComparison outer;
 
     /** Null unless one copy is live, and the other one decoded. */
@@ -122,10 +122,10 @@ final class CopyComparison {
             return null;
         }
         if (actual.kind != expected.kind || !Objects.equals(actual.value, expected.value)) {
-            return unlessExpected(pair);
+            return unlessIgnored(pair);
         }
         if (actual.kind == Kind.OPAQUE || actual.kind == Kind.DURABLE) {
-            return actual.object == expected.object ? null : unlessExpected(pair);
+            return actual.object == expected.object ? null : unlessIgnored(pair);
         }
         if (actual.kind == Kind.VALUE || !isFirstVisit(List.of(actual, expected))) {
             return null;
@@ -162,16 +162,16 @@ final class CopyComparison {
             return null;
         }
         if (inPlace) {
-            return actual.object == expected.object ? null : unlessExpected(pair);
+            return actual.object == expected.object ? null : unlessIgnored(pair);
         }
         if (pair.guessed()) {
-            return null;
+            return null; // The pairing of these elements may be wrong, so it says nothing about shared objects.
         }
         if (partners.putIfAbsent(actual, expected) != null) {
-            return unlessExpected(pair, "an object that is also referred to elsewhere", "a separate copy");
+            return unlessIgnored(pair, "an object that is also referred to elsewhere", "a separate copy");
         }
         if (partners.putIfAbsent(expected, actual) != null) {
-            return unlessExpected(pair, "a separate object", "one that is also referred to elsewhere");
+            return unlessIgnored(pair, "a separate object", "one that is also referred to elsewhere");
         }
         return null;
     }
@@ -196,7 +196,7 @@ final class CopyComparison {
         CopyNode actual = pair.actual();
         CopyNode expected = pair.expected();
         if (actual.fields.size() != expected.fields.size() || actual.elements.size() != expected.elements.size()) {
-            return unlessExpected(pair);
+            return unlessIgnored(pair);
         }
         queueFields(pair);
         if (actual.ordered && expected.ordered) {
@@ -216,6 +216,7 @@ final class CopyComparison {
             CopyNode other = pair.expected().fields.get(i).node();
             boolean isUnfilledCache = field.isTransient() && (field.node().object == null || other.object == null);
             if (!isUnfilledCache) {
+                // The node of a map's entry has no object, and the two fields key and value.
                 boolean isValueOfEntry = actual.object == null && i == 1;
                 String step = isValueOfEntry ? "" : "." + field.name(); // The path shows a map's value as [key].
                 queue(pair.child(step, field.node(), other, field.isFinal()));
@@ -223,12 +224,12 @@ final class CopyComparison {
         }
     }
 
-    /** Returns the difference between two unequal nodes; null if it is of a kind that is expected. */
-    private static @Nullable Difference unlessExpected(NodePair pair) {
-        return unlessExpected(pair, pair.actual().describe(), pair.expected().describe());
+    /** Returns the difference between two unequal nodes; null if it is of a kind that is ignored. */
+    private static @Nullable Difference unlessIgnored(NodePair pair) {
+        return unlessIgnored(pair, pair.actual().describe(), pair.expected().describe());
     }
 
-    private static @Nullable Difference unlessExpected(NodePair pair, String actual, String expected) {
+    private static @Nullable Difference unlessIgnored(NodePair pair, String actual, String expected) {
         if (pair.mayDiffer()) {
             return null;
         }

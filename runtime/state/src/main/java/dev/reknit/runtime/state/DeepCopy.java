@@ -48,8 +48,8 @@ import org.jspecify.annotations.Nullable;
  * {@link #read} fills it, which queues the objects that it refers to.
  *
  * <p>The copy must contain what a store saves, and that depends on whose class an object has. A class is <i>foreign</i>
- * if it is not woven, and comes from another jar or folder than the root's class. An object outside the JDK is the first
- * of these that fits:
+ * if it is not woven, and comes from another jar or folder than the root's class. An object outside the JDK is the
+ * first of these that fits:
  *
  * <ol>
  *   <li>A collection of a foreign class. Only its elements are read.

@@ -31,12 +31,12 @@ abstract class EntryStack {
     private static final int INITIAL_CAPACITY = 64;
     private static final int MAX_RETAINED = 1 << 14;
 
-    // Shared, because clearing precedes the release of a lock, and must not need heap.
+    // clear() runs before a lock is released, and must not run out of memory. So it allocates no new empty arrays.
     private static final @Nullable Object[] NO_REFERENCES = {};
     private static final long[] NO_NUMBERS = {};
 
     /** Up to this many references, entries are cleared one by one. */
-    private static final int FEW = 32;
+    private static final int MAX_CLEARED_SINGLY = 32;
 
     /** The placeholder for a dropped entry. */
     static final Undo NOTHING = new Undo() {
@@ -62,10 +62,10 @@ abstract class EntryStack {
     long[] numbers = NO_NUMBERS;
 
     /** The cursor for writing or reading an entry: an index into {@link #references}. */
-    private int referenceCount;
+    private int referenceCursor;
 
     /** The same cursor, as an index into {@link #numbers}. */
-    private int numberCount;
+    private int numberCursor;
 
     /** The end of the last complete entry. */
     private int referencesDone;
@@ -82,13 +82,13 @@ abstract class EntryStack {
      * @throws OutOfMemoryError if the log cannot grow; it is unchanged then
      */
     public final void begin(int moreReferences, int moreNumbers) {
-        referenceCount = referencesDone;
-        numberCount = numbersDone;
-        if (references.length - referenceCount <= moreReferences) {
-            references = Arrays.copyOf(references, grown(references.length, referenceCount + moreReferences + 1));
+        referenceCursor = referencesDone;
+        numberCursor = numbersDone;
+        if (references.length - referenceCursor <= moreReferences) {
+            references = Arrays.copyOf(references, grown(references.length, referenceCursor + moreReferences + 1));
         }
-        if (numbers.length - numberCount <= moreNumbers) {
-            numbers = Arrays.copyOf(numbers, grown(numbers.length, numberCount + moreNumbers + 1));
+        if (numbers.length - numberCursor <= moreNumbers) {
+            numbers = Arrays.copyOf(numbers, grown(numbers.length, numberCursor + moreNumbers + 1));
         }
     }
 
@@ -98,23 +98,23 @@ abstract class EntryStack {
 
     /** Adds a reference to the current entry. */
     public final void put(@Nullable Object reference) {
-        references[referenceCount++] = reference;
+        references[referenceCursor++] = reference;
     }
 
     /** Adds a number to the current entry. */
     public final void put(long number) {
-        numbers[numberCount++] = number;
+        numbers[numberCursor++] = number;
     }
 
     /** Ends the entry. Its last reference is the {@link Undo}; its last number packs its start in both arrays. */
     public final void end(Undo undo) {
-        if (references[referenceCount] != undo) { // Often still there; see clearAllButUndos.
-            references[referenceCount] = undo;
+        if (references[referenceCursor] != undo) { // Often still there; see clearAllButUndos.
+            references[referenceCursor] = undo;
         }
-        referenceCount++;
-        numbers[numberCount++] = (long) referencesDone << 32 | numbersDone;
-        numbersDone = numberCount;
-        referencesDone = referenceCount;
+        referenceCursor++;
+        numbers[numberCursor++] = (long) referencesDone << 32 | numbersDone;
+        numbersDone = numberCursor;
+        referencesDone = referenceCursor;
     }
 
     // ---- reading
@@ -125,8 +125,8 @@ abstract class EntryStack {
      * @return the start of the entry, to be decoded with {@link #firstReference} and {@link #firstNumber}
      */
     final long read(int toReferences, int toNumbers) {
-        referenceCount = toReferences;
-        numberCount = toNumbers;
+        referenceCursor = toReferences;
+        numberCursor = toNumbers;
         return takeNumber();
     }
 
@@ -147,12 +147,12 @@ abstract class EntryStack {
 
     /** Reads the entry's next reference, in reverse order of writing. */
     public final @Nullable Object takeReference() {
-        return references[--referenceCount];
+        return references[--referenceCursor];
     }
 
     /** Reads the entry's next number, in reverse order of writing. */
     public final long takeNumber() {
-        return numbers[--numberCount];
+        return numbers[--numberCursor];
     }
 
     // ---- removing
@@ -171,15 +171,15 @@ abstract class EntryStack {
 
     /** Removes all entries. */
     final void clear() {
-        int clearedSingly = referencesDone <= FEW ? referencesDone : 0;
+        int clearedSingly = referencesDone <= MAX_CLEARED_SINGLY ? referencesDone : 0;
         clearAllButUndos(clearedSingly);
-        int used = Math.max(referenceCount, referencesDone);
+        int used = Math.max(referenceCursor, referencesDone);
         if (used > clearedSingly) {
             Arrays.fill(references, clearedSingly, used, null);
         }
-        referenceCount = 0;
+        referenceCursor = 0;
         referencesDone = 0;
-        numberCount = 0;
+        numberCursor = 0;
         numbersDone = 0;
         if (references.length > MAX_RETAINED) {
             references = NO_REFERENCES;
@@ -231,7 +231,7 @@ abstract class EntryStack {
      * Computes separate hashes for fields and for collections, like {@link #digestSince(int)}. The hash for collections
      * is 0 (unknown) if any object was copied.
      *
-     * @param opened the position from which copies are considered
+     * @param opened the position at which the call's scope opened; its copies are considered from there
      * @param from the position from which entries are hashed
      * @param written receives the current values of the fields and arrays in these entries; may be null
      */

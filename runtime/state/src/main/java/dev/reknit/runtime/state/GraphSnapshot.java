@@ -62,7 +62,7 @@ final class GraphSnapshot extends Several {
 
     private final List<Saved<?, ?>> independent = new ArrayList<>();
 
-    /** The contents that depend on other objects, in reverse order of discovery. */
+    /** The contents that depend on other objects, in reverse order of discovery until {@link #restore} runs. */
     private final List<Saved<?, ?>> dependent = new ArrayList<>();
 
     private final List<Unsaved> unsaved;
@@ -131,6 +131,7 @@ final class GraphSnapshot extends Several {
     GraphSnapshot withoutLogged() {
         List<Saved<?, ?>> others = new ArrayList<>(independent);
         others.addAll(dependent);
+        // The constructor expects the order of discovery, and reverses the dependent contents again.
         Collections.reverse(others.subList(independent.size(), others.size()));
         boolean any = others.removeIf(each -> each.object() instanceof TrackedCollection);
         for (int i = 0; i < others.size(); i++) {
@@ -192,6 +193,7 @@ final class GraphSnapshot extends Several {
 
     /**
      * Returns a snapshot of the objects whose contents depend on other objects, excluding the objects in the given set.
+     * {@link Rollback} restores those a second time if the first has failed, once the entries of their keys are undone.
      */
     GraphSnapshot dependentExcept(Set<Object> others) {
         return new GraphSnapshot(

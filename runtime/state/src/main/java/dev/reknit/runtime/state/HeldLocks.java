@@ -229,7 +229,8 @@ public abstract class HeldLocks {
 
     /**
      * Acquires a lock temporarily, unless a call holds it, so that the caller can search the object for a part that has
-     * moved. The caller must release the lock. This method never waits for a call, so it need not follow the lock order.
+     * moved. The caller must release the lock. This method never waits for a call, so it need not follow the lock
+     * order.
      *
      * @param isBackground identifies the background threads, which are the only ones that this method waits for
      * @param name names the object of the lock

@@ -156,6 +156,7 @@ final class KeptParts {
         if (references.kind() == Kind.VALUE || !seen.add(object)) {
             return;
         }
+        // A buffer or a view of the JDK stands for the array or the collection that it writes to.
         Object storage = references.kind() == Kind.OF_JDK ? Touches.storage(object) : object;
         boolean isPart = StateParts.isKnown(states, storage);
         if (isPart) {

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The start packs the indexes at which both ranges begin, which is where those of the previous entry end. So each
  * scan walks from the newest entry, which ends at {@code log.mark()}, to the oldest. An entry's reference
- * values lie from {@code first} up to but excluding {@code undoAt}, and its number values from {@code firstNumber} up to
- * but excluding {@code startAt}. The values that this class reads directly are:
+ * values lie from {@code first} up to but excluding {@code undoAt}, and its number values from {@code firstNumber} up
+ * to but excluding {@code startAt}. The values that this class reads directly are:
  *
  * <ul>
  *   <li>{@code FIELDS}: the old references, and then the object.

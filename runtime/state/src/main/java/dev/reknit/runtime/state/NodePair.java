@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code behindFinals}: the path has only final fields and elements of immutable collections, and recovery does
- *       not replace the final fields of the root. A field such as {@code final long created} then has the value from the
- *       new constructor call, so it may differ.
+ *       not replace the final fields of the root. A field such as {@code final long created} then has the value from
+ *       the new constructor call, so it may differ.
  *   <li>{@code internal}: the nodes are inside a <i>library object</i>, whose caches and layout may differ. That begins
  *       at two library objects with the same {@code summary}, their hash code and text. It ends at an <i>application
  *       object</i> that the library holds, which must be equal again.

@@ -103,6 +103,7 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
             }
             return tracked ? ofTracked(type) : ofJdk(type);
         }
+        // A class outside the JDK has a rule only if it is not state or cannot be copied, such as a logger or a thread.
         return TypeRules.find(type) == null ? ofApplication(type) : IGNORED;
     }
 
@@ -128,7 +129,7 @@ record PartLayout(Role role, List<Codec<?, ?>> codecs) {
         if (family == null) {
             return IGNORED;
         }
-        // The reach JDK identifies the codecs for unlisted collections, maps and entries, which count as views.
+        // Only the fallback codecs for unlisted collections, maps and entries have Reach.JDK. Those count as views.
         if (family == JdkCodecs.OPTIONAL || family.reach() == TypeRules.Reach.JDK) {
             return container(family);
         }

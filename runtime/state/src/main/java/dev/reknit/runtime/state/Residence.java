@@ -65,7 +65,7 @@ public interface Residence {
     @Internal
     default void returned(Object result) {}
 
-    /** Returns a task that gives the object's transient fields their current values again; null if none is needed. */
+    /** Saves the object's transient fields, and returns the task by which a rollback restores them; null if none. */
     @Internal
     default @Nullable Runnable captureCaches() {
         return null;

@@ -31,8 +31,8 @@ final class Rollback {
     private final List<Runnable> logAgainTasks = new ArrayList<>(0);
     private final Map<GraphSnapshot, Damaged> damaged = new IdentityHashMap<>(0);
 
-    /** All restore failures of a snapshot, and the subset that undoing other log entries cannot fix. */
-    private record Damaged(List<RestoreFailure> all, List<RestoreFailure> lasting) {}
+    /** All restore failures of a snapshot, and those of contents that depend on no keys, which a retry cannot fix. */
+    private record Damaged(List<RestoreFailure> all, List<RestoreFailure> independent) {}
 
     /**
      * Begins a rollback.
@@ -86,14 +86,14 @@ final class Rollback {
             touched.subList(left, count).forEach(each -> contents.addAll(each.before));
             // With an object count of 1, this snapshot adds nothing to the field "restored". Changed objects are
             // already counted by their log entries.
-            GraphSnapshot snapshot = new GraphSnapshot(contents, List.of(), 1);
+            GraphSnapshot snapshot = new GraphSnapshot(contents, List.of(), /* objects= */ 1);
             ofTouches.add(snapshot);
             restore(snapshot);
         }
         return left;
     }
 
-    /** Rehashes the tables that were restored before their keys. */
+    /** Repairs the tables that were restored before their keys: retries the damaged ones, and rehashes the others. */
     void rehashIfNeeded() {
         if (!damaged.isEmpty()) {
             restoreAgain();
@@ -119,7 +119,7 @@ final class Rollback {
             if (first != null) {
                 List<RestoreFailure> left = each.dependentExcept(older).restore();
                 failures.removeAll(first.all);
-                failures.addAll(first.lasting);
+                failures.addAll(first.independent);
                 failures.addAll(left);
             }
             each.forEach(older::add);

@@ -31,6 +31,7 @@ final class ScopeSavepoint implements UndoPoint {
         return point;
     }
 
+    /** Returns the value for {@link HeldLocks#progress}. */
     static Object progress(UndoLog log) {
         return new Progress(
                 log.epochs().peek(),
@@ -65,6 +66,7 @@ final class ScopeSavepoint implements UndoPoint {
         }
         int start = log.scope(depth).start();
         // The database releases the rows locked since the savepoint, so objects of a shared store are unlocked too.
+        // The enclosing scope then inherits no copies, since its rollback would undo the changes of other threads.
         boolean releasesLocks = unit.hasSharedFrom(locksBefore);
         if (!log.scope(depth).rollBack(/* handsOver= */ !releasesLocks)) {
             return false;

@@ -58,7 +58,10 @@ final class ScopeSlot {
     @Nullable
     UndoLog active;
 
-    /** The number of further lookups that may find no log before the flag is cleared; 0 while a scope is open. */
+    /**
+     * The number of further lookups that may find no log before the flag is cleared. It is 0 while a scope is open, and
+     * the log resets it after the outermost one.
+     */
     int patience = PATIENCE;
 
     private ScopeSlot(@Nullable Thread thread) {

@@ -67,11 +67,11 @@ public final class TouchLog {
     /** Called before the JDK may write to an object, but not to the objects that it refers to. */
     public static void writing(@Nullable Object target, @Nullable UndoLog log) {
         if (log != null && target != null && !(target instanceof TrackedCollection)) {
-            log.touches().forgetSearches();
+            log.touches().forgetSearches(); // The write may make a part reachable from a service.
             log.touches().touch(target, PartWalk.Depth.OBJECT);
             if ((target instanceof Collection || target instanceof Map)
                     && Libraries.hasLibraryState(target.getClass())) {
-                log.touches().touchView(target);
+                log.touches().touchView(target); // A library's collection may be a view of a part.
             }
         }
     }
@@ -80,7 +80,7 @@ public final class TouchLog {
     public static void calling(@Nullable Object receiver, @Nullable UndoLog log) {
         if (log != null && receiver != null && !hasBarriers(receiver)) {
             log.touches().touch(receiver, PartWalk.Depth.UNTRACKED);
-            log.touches().touchKept(receiver);
+            log.touches().touchKept(receiver); // The receiver may have retained parts from earlier calls.
             if (Closures.isComposed(receiver)) {
                 log.touches().compareAllAtCommit();
             }

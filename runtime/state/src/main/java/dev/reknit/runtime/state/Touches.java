@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * again is walked again, since it may refer to other parts by then. Once the walks of a scope have cost as much as
  * walking the whole state, the whole state is copied, and later walks stop immediately.
  *
- * <p><b>Depth and role.</b> The {@link Depth} says how far the code may write: to the {@code OBJECT} itself, as a method
- * of the JDK does; also to the {@code UNTRACKED} objects behind it, as a library does to its receiver; or to
+ * <p><b>Depth and role.</b> The {@link Depth} says how far the code may write: to the {@code OBJECT} itself, as a
+ * method of the JDK does; also to the {@code UNTRACKED} objects behind it, as a library does to its receiver; or to
  * {@code ALL} that is reachable, as a mapper does to its argument. The {@link Role} classifies the object:
  *
  * <ul>

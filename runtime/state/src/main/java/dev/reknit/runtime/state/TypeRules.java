@@ -171,7 +171,8 @@ final class TypeRules {
         if (jdk) {
             return rule != null ? rule : UNLISTED_JDK_CLASS;
         }
-        // The fields of a collection's subclass are saved too.
+        // A codec covers only the JDK's part of a subclass, such as a collection's elements. Its fields are inspected
+        // too.
         return rule != null && rule.kind() == Kind.CAPTURED ? null : rule;
     }
 

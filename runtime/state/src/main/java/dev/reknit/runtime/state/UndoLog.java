@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The log is <i>paused</i> while the runtime copies or restores state: {@code slot.active} is null, so barriers find
  * no log, and {@code busy} is set, so calls open no scope. After the outermost scope, {@link #close} empties the log,
- * and {@link #finishOutermostCall} releases a transaction's locks, commits to shared stores, and runs the deferred tasks.
+ * and {@link #finishOutermostCall} releases a transaction's locks, commits to shared stores, and runs deferred tasks.
  *
  * <h2>Names</h2>
  *

@@ -22,7 +22,7 @@ final class UnlockedUse {
     /** The number of calls that had acquired the owner's lock. */
     private final int callsAtStart;
 
-    /** Whether none of those calls was running. */
+    /** Whether none of those calls was running. A background thread may hold the lock, but makes no calls. */
     private final boolean wasIdle;
 
     private boolean isReported;

@@ -83,7 +83,10 @@ public final class Waiter implements AutoCloseable {
     private List<String> cycle(boolean askJvm) {
         List<Waiter> first = new ArrayList<>();
         List<Waiter> second = new ArrayList<>();
-        List<String> found = follow(askJvm, first).isEmpty() ? List.of() : follow(askJvm, second);
+        if (follow(askJvm, first).isEmpty()) {
+            return List.of();
+        }
+        List<String> found = follow(askJvm, second);
         return first.equals(second) ? found : List.of();
     }
 

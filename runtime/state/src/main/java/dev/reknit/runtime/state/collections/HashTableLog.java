@@ -30,7 +30,7 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
     /** Whether the table has grown since a rollback last reported it as oversized. */
     private boolean grown;
 
-    /** Whether a key was added or restored since {@link BinOrder} last asked, to decide if the table is saved whole. */
+    /** Whether a key was added or restored. {@link BinOrder} takes this flag to decide on saving the whole table. */
     private boolean anyAdded;
 
     /** Whether another version of Java would have chosen a different table length. */
@@ -114,7 +114,8 @@ abstract class HashTableLog<K extends @Nullable Object, V extends @Nullable Obje
 
     /**
      * Returns whether the table has exceeded its threshold without growing: {@code computeIfAbsent} and similar methods
-     * leave the resize to the next insertion.
+     * leave the resize to the next insertion. The map then resizes at once, to match a table that is loaded from a
+     * store.
      */
     final boolean isResizePending(int oldSize, int newSize) {
         return newSize > oldSize && !TableLength.hasRoom(length, newSize);

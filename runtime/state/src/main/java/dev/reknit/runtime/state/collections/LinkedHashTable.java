@@ -43,8 +43,8 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
     /** The number of structural modifications. */
     private int modCount;
 
-    /** The index of the entries; null until the recorder first needs the position of an entry in the middle. */
-    private @Nullable LinkIndex index;
+    /** Finds the index of each entry; null until the recorder first needs the position of an entry in the middle. */
+    private @Nullable LinkIndex linkIndex;
 
     /**
      * Creates an empty table.
@@ -236,7 +236,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
             table.put(link.key, link);
             present = link;
         }
-        present.value = value;
+        present.value = value; // This is another link if the table was refilled from a copy.
         Link<K, V> next = successor == null ? null : table.get(successor.key);
         // An unlinked entry has no successor either, so check the tail too.
         boolean isInPlace = present.after == next && (next != null || tail == present);
@@ -325,9 +325,10 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         }
         int at = UNKNOWN_INDEX;
         try {
-            if (to.canRecord() && updateIndex(link, added - removed)) {
+            if (to.canRecord() && updateLinkIndex(link, added - removed)) {
                 // Use the recorder's size: in the middle of a move, the table still counts the unlinked entry.
-                at = indexOf(nowAtIndex, to.size() + added - removed);
+                int sizeAfterChange = to.size() + added - removed;
+                at = indexOf(nowAtIndex, sizeAfterChange);
             }
         } catch (RuntimeException | VirtualMachineError unindexed) {
             // Out of memory for the index, or another thread interfered. The store then compares the entries instead.
@@ -344,8 +345,8 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
      * is free, the index is discarded. Returns whether the change can still be located without rebuilding a discarded
      * index, which is so at the head and the tail.
      */
-    private boolean updateIndex(Link<K, V> link, int growth) {
-        LinkIndex known = index;
+    private boolean updateLinkIndex(Link<K, V> link, int growth) {
+        LinkIndex known = linkIndex;
         if (known == null || growth == 0) {
             return true;
         }
@@ -353,7 +354,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         if (isUpdated) {
             return true;
         }
-        index = null;
+        linkIndex = null;
         return link == head || link == tail;
     }
 
@@ -365,21 +366,21 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         if (link == head) {
             return 0;
         }
-        return link == tail ? size - 1 : index().indexOf(link);
+        return link == tail ? size - 1 : linkIndex().indexOf(link);
     }
 
-    private LinkIndex index() {
-        LinkIndex known = index;
+    private LinkIndex linkIndex() {
+        LinkIndex known = linkIndex;
         if (known == null) {
             known = new LinkIndex(head, size());
-            index = known;
+            linkIndex = known;
         }
         return known;
     }
 
     @Override
     void releaseRecorderData() {
-        index = null;
+        linkIndex = null;
     }
 
     /** Passes a range of the keys to the recorder, each followed by its value if requested. */
@@ -400,7 +401,7 @@ final class LinkedHashTable<K, V> extends OrderedContents<K> {
         if (from == 0) {
             return head;
         }
-        return from + count == size() ? fromTail(count) : index().get(from);
+        return from + count == size() ? fromTail(count) : linkIndex().get(from);
     }
 
     private @Nullable Link<K, V> fromTail(int count) {

@@ -140,7 +140,7 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
                 UndoLog log = UndoLog.current();
                 if (log == null) {
                     nodes.change(all -> {
-                        under.remove();
+                        under.remove(); // This iterator belongs to the deque that is passed.
                         return true;
                     });
                     reportWrite();
@@ -202,9 +202,10 @@ public final class TrackedConcurrentLinkedQueue<E> extends ConcurrentLinkedQueue
         // A queue with a mark may be part of a durable object, whose keeper must be notified of the head while that is
         // still in the queue; peek() does so. Any other queue tracks only the element that it has polled. Another
         // thread may take the head first, and a rollback would then undo that thread's changes to the element.
-        E tracked = mark == 0 ? null : peek();
+        E peeked = mark == 0 ? null : peek();
         E polled = removeHead();
-        return polled == null || polled == tracked ? polled : elements.trackReturned(polled);
+        // peek() has tracked its element already.
+        return polled == null || polled == peeked ? polled : elements.trackReturned(polled);
     }
 
     private @Nullable E removeHead() {

@@ -27,9 +27,10 @@ import org.jspecify.annotations.Nullable;
  * superclass's lock or from the result of its method. Undoing it preserves the changes that other threads have made
  * meanwhile.
  *
- * <p>Within a scope, a mutator first logs an entry that may still be incomplete, because the superclass's lock is
- * inaccessible and an element that is read in advance may be stale. It then calls the superclass, fills in the entry,
- * and sets its flag {@code done}, without which a rollback skips it. Outside of scopes, it notifies the keeper instead.
+ * <p>The superclass's lock is inaccessible, so an old element that is read before a change may be stale. Within a
+ * scope, a mutator therefore first logs an incomplete entry, such as one whose array {@code before} is unset. It
+ * then calls the superclass, fills in the entry from the result, and sets its flag {@code done}, without which a
+ * rollback skips it. Outside of scopes, it notifies the keeper instead.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -111,7 +112,7 @@ public final class TrackedCopyOnWriteArrayList<E extends @Nullable Object> exten
         return super.toArray(a);
     }
 
-    /** Copies or reports all untracked elements, before application code gets access to them. */
+    /** Copies or reports all untracked elements, before a method returns one or passes it to application code. */
     private void trackAllElements() {
         if (elements.mayHoldUntracked()) {
             elements.trackAllReturned(super.toArray());

@@ -22,12 +22,13 @@ import org.jspecify.annotations.Nullable;
  * rollback restores that same object. After a rollback, the keys of one bin may iterate in a different order. See
  * {@link MapLog} for details.
  *
- * <p>The mutators follow the steps of {@link #put}, through the helper {@code entries}:
+ * <p>The mutators follow the steps of {@link #put}. They take them through {@code entries}, which belongs to this map,
+ * and writes to the thread's undo log, {@code log}:
  *
  * <ol>
  *   <li>The {@code note} methods classify the new key and value. If a key's hash code may change, scopes copy the whole
  *       map from then on. An untracked value, such as a date, is copied whenever a scope first gets it from
- *       {@code trackReturned}.
+ *       {@code trackReturned}. A value that a function computes is noted after the change, when it is known.
  *   <li>Within a scope, {@code saveValue} logs the old mapping, or {@code saveEntry} if the key may be removed.
  *   <li>The superclass makes the change.
  *   <li>The {@code report} methods notify the keeper if no scope is open. {@code reportAdded} also follows the length
