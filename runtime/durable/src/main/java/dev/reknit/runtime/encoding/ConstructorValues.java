@@ -34,16 +34,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The same applies to a comparator or clock of an unwoven class that the allowlist excludes, unless it is a
  * comparator with mutable state. A composed comparator, such as {@code nullsFirst(lambda)}, also has a <i>whole
- * name</i>, which {@link WholeComparators} assigns. Thread-safe.
+ * name</i>, which stands for the comparator with all its wrappers. {@link WholeComparators} assigns those. An
+ * <i>inner</i> name stands for a single lambda. Thread-safe.
  *
  * <p>For example, a class {@code Shop} has the field {@code orders = new TreeSet<>(lambda)}:
  *
  * <ol>
  *   <li>Its constructor calls {@link #assigned}, which remembers weakly that the lambda is the first comparator in
  *       {@code Shop.orders}. A value that is assigned to several fields has an {@link Origin} for each.
- *   <li>When the set is saved, the writer tries {@link #putWhole} first. Without a whole name, a
- *       value that has no serializer arrives in {@link #put}, and one whose class is excluded in {@link #putExcluded}.
- *       These methods write nothing if they return false.
+ *   <li>When the set is saved, the writer tries {@link #putByWholeName} first. Without a whole name, a value that has
+ *       no serializer arrives in {@link #put}, and one whose class is excluded in {@link #putExcluded}. The serializers
+ *       of the JDK's wrappers call {@link #putWrapper} and {@link #putReversed}. A method that returns false has
+ *       written nothing.
  *   <li>After a restart, the constructor of the durable object runs again. {@link #of} collects its new lambdas before
  *       the saved state overwrites the fields.
  *   <li>{@link Named#make} reads the name, and takes the value from those lambdas. If {@code Shop} is only a part, no
@@ -87,6 +89,9 @@ public final class ConstructorValues {
      *   <li>From {@link WholeComparators#FIRST}, it is a whole name, which counts only the outermost comparators. Each
      *       has an even index, and its reverse has the next one.
      * </ul>
+     *
+     * <p>For a field with {@code nullsFirst(lambda)}, the lambda has the index 0, the whole comparator {@code FIRST},
+     * and the reverse of that {@code FIRST + 1}.
      */
     @Internal
     public record Name(String owner, String field, int index) {}
@@ -119,7 +124,10 @@ public final class ConstructorValues {
 
     private ConstructorValues() {}
 
-    /** Returns a lock object that can be saved. */
+    /**
+     * Returns a lock object that can be saved. Woven constructors assign it to a saved field instead of a plain {@code
+     * Object}.
+     */
     public static Object monitor() {
         return new Monitor();
     }
@@ -143,7 +151,7 @@ public final class ConstructorValues {
             }
         }
         if (hasNamedValues && found.stream().anyMatch(Comparator.class::isInstance)) {
-            StateTypes.hasNamedComparators = true;
+            StateTypes.hasNamedComparators = true; // Unlike hasNamedValues, it can be read without loading this class.
             WholeComparators.assigned(value, owner.getName(), field, FieldInitializers.hasFinal(owner, field));
         }
     }
@@ -186,13 +194,14 @@ public final class ConstructorValues {
     // ---- step 2: writing a whole name
 
     /** Writes a comparator by its {@linkplain WholeComparators whole name}. Returns false if it has none. */
-    static boolean putWhole(Object order, StateWriter to) {
-        Name name = hasNamedValues ? WholeComparators.name(order, to) : null;
+    static boolean putByWholeName(Object order, StateWriter to) {
+        Name name = hasNamedValues ? WholeComparators.chooseName(order, to) : null;
         StateTypes types = to.isForCall() ? null : to.types();
         if (name == null) {
             return false;
         }
-        Name constant = types == null ? null : WholeComparators.constantInstead(order, name, to.sorted, types);
+        Name constant =
+                types == null ? null : WholeComparators.constantInstead(order, name, to.sortedCollection, types);
         // The comparator is used outside the collection of its field, and a constant holds it too.
         if (constant != null) {
             writeWithFallback(constant, name, to);
@@ -212,9 +221,10 @@ public final class ConstructorValues {
      */
     @Internal
     public static void putReversed(Comparator<?> reversing, StateWriter to) {
-        // The subclasses of the writer hash or compare the references, and a search needs to see them too.
-        boolean writesNames = hasNamedValues && to.getClass() == StateWriter.class && !to.collectsUnsaveable();
-        Name name = writesNames ? WholeComparators.name(reversing, to) : null;
+        // Only a writer that saves uses the name. Subclasses hash or compare the inner comparator, and a search visits
+        // it.
+        boolean writesNames = hasNamedValues && to.getClass() == StateWriter.class && !to.isSearching();
+        Name name = writesNames ? WholeComparators.chooseName(reversing, to) : null;
         if (name == null || ComparatorConstants.isConstant(name)) {
             to.putReference(reversing.reversed());
         } else {
@@ -224,7 +234,8 @@ public final class ConstructorValues {
 
     /** Writes both the name of a constant and the whole name of a field, in the layout {@link #WITH_FALLBACK}. */
     private static void writeWithFallback(Name constant, Name field, StateWriter to) {
-        // Earlier releases read only the first name. Those that may share a store do not all know whole names.
+        // Earlier releases read only the first name. If one may be reading the store, which is then not exclusive, the
+        // constant comes first, since they do not all know whole names.
         boolean isFieldFirst = to.owners().isExclusive();
         Name second = isFieldFirst ? constant : field;
         // The name counts as one reference of its holder, so that errors name the right field.
@@ -274,10 +285,10 @@ public final class ConstructorValues {
      */
     @Internal
     public static boolean put(Object value, StateWriter to) {
-        if (to.takesUnsaveable(value)) {
-            return true;
+        if (to.passToSearch(value)) {
+            return true; // A search only collects the value.
         }
-        return putNamed(value, to);
+        return putByFieldOrConstant(value, to);
     }
 
     /**
@@ -286,21 +297,21 @@ public final class ConstructorValues {
      */
     @Internal
     public static boolean putWrapper(Object wrapper, Object wrapped, StateWriter to) {
-        if (to.collectsUnsaveable()) {
-            return false;
+        if (to.isSearching()) {
+            return false; // A search has to reach the wrapped comparator.
         }
         Name inner = resolvableName(wrapped, to);
         boolean hasFieldName = inner != null && !ComparatorConstants.isConstant(inner);
-        return !hasFieldName && putNamed(wrapper, to);
+        return !hasFieldName && putByFieldOrConstant(wrapper, to);
     }
 
     /** Writes the name of a value whose class the allowlist excludes. Returns false if it has none, or has state. */
     static boolean putExcluded(Object value, StateWriter to) {
-        return (isNamed(value) || ComparatorSearch.hasNothingToSave(value)) && putNamed(value, to);
+        return (isNamed(value) || ComparatorSearch.hasNothingToSave(value)) && putByFieldOrConstant(value, to);
     }
 
     /** Writes a value by a name that it has, or else by that of a constant. Returns false if there is neither. */
-    private static boolean putNamed(Object value, StateWriter to) {
+    private static boolean putByFieldOrConstant(Object value, StateWriter to) {
         if (resolvableName(value, to) == null) {
             Name constant = value instanceof Comparator ? ComparatorConstants.find(value, to.types()) : null;
             if (constant == null) {
@@ -363,7 +374,8 @@ public final class ConstructorValues {
         objects.forEach(each -> NamedValueFields.noteRecovered(each, searches));
         List<Descriptor> used =
                 stored.classes().stream().map(each -> each.descriptor).toList();
-        // Check only a store that has whole names, and none as the fallback of a constant.
+        // Only a store with whole names is affected. If it has a fallback name too, its writer has already named the
+        // other collections after their constants.
         if (!used.contains(WHOLE.descriptor()) || used.contains(WITH_FALLBACK.descriptor())) {
             return false;
         }
@@ -395,7 +407,7 @@ public final class ConstructorValues {
             Object value = NamedValueLookup.resolve(
                     new Name(name.owner, name.field, isReverse ? name.index - 1 : name.index),
                     from.graph().types(),
-                    from.graph().constructed());
+                    from.graph().namedValues());
             if (value == null) {
                 Object substitute = from.graph().substitute(name);
                 if (substitute == null) {
@@ -425,9 +437,11 @@ public final class ConstructorValues {
          */
         private static void noteInnerName(Name name, Object value, StateReader from) {
             from.checkOrders();
+            // The stored index would change its meaning with an edit of the comparator. So have the state saved again
+            // if the value now has a more stable one: a whole name, or an index among all values.
             if (WholeComparators.isNamed(value)
                     || (name.index < NamedValueLookup.AMONG_ALL && ComparatorSearch.isUnwoven(value))) {
-                from.graph().outdated(); // The stored index would change its meaning with the comparator.
+                from.graph().noteDiffersFromStored();
             }
         }
 

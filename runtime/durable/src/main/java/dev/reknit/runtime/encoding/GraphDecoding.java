@@ -106,13 +106,13 @@ public final class GraphDecoding {
 
     /** Returns the final fields, as {@code Class.field}, whose constructed value differs from the saved one. */
     public List<String> differingFinalFields() {
-        List<String> differing = loader.differing();
+        List<String> differing = loader.finals().differing();
         return differing.isEmpty() ? List.of() : differing.stream().distinct().toList();
     }
 
     /** Returns the final fields, as {@code Class.field}, whose mutable object {@link #fill} could not fill in place. */
     public List<String> replacedFinalFields() {
-        return loader.replaced();
+        return loader.finals().discarded();
     }
 
     /**
@@ -120,12 +120,12 @@ public final class GraphDecoding {
      * of another class.
      */
     public List<String> skippedClasses() {
-        return loader.skipped();
+        return loader.finals().skipped();
     }
 
     /** Returns the static fields, as {@code Class.field}, that hold an object which {@link #fill} has changed. */
     public List<String> overwrittenStatics() {
-        return loader.overwrittenStatics();
+        return loader.finals().overwrittenStatics();
     }
 
     /** Returns the types of the maps and sets that lost entries because some of their keys have become equal. */
@@ -197,7 +197,10 @@ public final class GraphDecoding {
         }
     }
 
-    /** Records which unwoven objects this load or an earlier one has created, and which were replaced. */
+    /**
+     * Records which unwoven objects this load or an earlier one has created, since only those may be updated in place
+     * by the next reload. Also keeps the list of the replaced ones.
+     */
     private void noteReloaded(ObjectTable table) {
         LiveParts former = reused;
         if (former != null) {

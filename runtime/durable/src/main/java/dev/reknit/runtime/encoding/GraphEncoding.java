@@ -52,10 +52,13 @@ public final class GraphEncoding {
 
     private final ObjectTable table;
     private final RecordOutput output;
+    /**
+     * Writes the values of objects into the buffer of {@link #output}, and queues the new objects that they refer to.
+     */
     private final StateWriter to;
 
     /** The keys of each map or set that was written by key. The verification shares this list, and empties it. */
-    private final List<WrittenKeys> keys = new ArrayList<>();
+    private final List<WrittenKeys> keyedChanges = new ArrayList<>();
 
     /** A bit for each of the {@link #written} objects, set if the object had been saved before. */
     private final BitSet rewritten = new BitSet();
@@ -71,8 +74,8 @@ public final class GraphEncoding {
     /** The start of the path in an error message. Weak, since the encoding of a durable object is reused. */
     private @Nullable WeakReference<Object> firstRoot;
 
-    /** Spare instances from earlier uses of this encoding, reused in the order of {@link #keys}. */
-    private final List<WrittenKeys> spareKeys = new ArrayList<>(0);
+    /** The instances for {@link #keyedChanges}, each at the same index there. They are kept for the next restart. */
+    private final List<WrittenKeys> keyedChangesPool = new ArrayList<>(0);
 
     /** Begins an incremental encoding of the changes since the previous one. */
     public GraphEncoding(ObjectTable table, RecordSink sink) {
@@ -89,7 +92,7 @@ public final class GraphEncoding {
         if (whole) {
             table.beginAnew(); // Marks all objects as unsaved.
         } else {
-            table.histories().forgetPrevious();
+            table.histories().dropSetAside(); // A full encoding that failed may have left its former histories.
         }
         to = new StateWriter(table.classes(), table);
         output = new RecordOutput(table.classes(), to, sink);
@@ -104,7 +107,7 @@ public final class GraphEncoding {
      */
     public static GraphEncoding forLog(ObjectTable table, RecordSink sink, boolean whole, InstanceLock lock) {
         GraphEncoding encoding = new GraphEncoding(table, sink, whole).withEdits(lock, /* forFile= */ false);
-        encoding.output.skipClasses(table.classesInLog());
+        encoding.output.skipClasses(table.classesInLog()); // Earlier commits have described these classes.
         return encoding;
     }
 
@@ -123,7 +126,7 @@ public final class GraphEncoding {
 
     /** Returns whether the buffers are small enough to be kept for the next commit. */
     public boolean isReusable() {
-        return to.bytes().length <= REUSABLE_BYTES && to.queue().size() + spareKeys.size() <= REUSABLE_OBJECTS;
+        return to.bytes().length <= REUSABLE_BYTES && to.queue().size() + keyedChangesPool.size() <= REUSABLE_OBJECTS;
     }
 
     /**
@@ -131,7 +134,7 @@ public final class GraphEncoding {
      * previous one must be complete.
      */
     public void restart() {
-        table.histories().forgetPrevious();
+        table.histories().dropSetAside();
         to.queue().forget();
         rewritten.clear();
         output.skipClasses(table.classesInLog());
@@ -196,12 +199,12 @@ public final class GraphEncoding {
     public void changed(Object object) {
         long savedNumber = table.find(object);
         if (savedNumber != 0 && (edits == null || !edits.hasWritten(savedNumber))) {
-            table.watch(object, savedNumber);
+            table.watch(object, savedNumber); // From now on, its next write is reported again.
             rewritten.set(to.queue().size());
             to.queue().add(object, savedNumber);
             writeQueued(object, /* isSaved= */ true);
         }
-        // A change through a view is a change of the collection behind it.
+        // A change through a view is a change of the collection that the view shows.
         Object backing = Serializers.of(object).shown(object);
         if (backing != null) {
             changed(backing);
@@ -222,9 +225,8 @@ public final class GraphEncoding {
         }
         boolean isWritten;
         try {
-            // Only some elements of an array are read here, so its fingerprint is invalidated rather than renewed.
             isWritten = collection.getClass().isArray()
-                    ? edits != null && table.outdate(collection) && edits.writeElements(collection, savedNumber, keys)
+                    ? writeElements(collection, savedNumber, keys)
                     : writeKeys(collection, savedNumber, keys);
         } catch (Refusal e) {
             throw captureFailure(collection, collection, e);
@@ -237,28 +239,42 @@ public final class GraphEncoding {
         }
     }
 
+    /** Writes only the given elements of an array. Returns false if it must be written in another way. */
+    private boolean writeElements(Object array, long number, Collection<?> indexes) {
+        if (edits == null) {
+            return false;
+        }
+        // Only some elements are read here, so the array's fingerprint is invalidated rather than renewed.
+        boolean isKnown = table.outdate(array);
+        return isKnown && edits.writeElements(array, number, indexes);
+    }
+
     /** Writes only the given keys of a map or set. Returns false if it must be written in another way. */
     private boolean writeKeys(Object collection, long number, Collection<?> tokens) {
         boolean byKey = Keys.areSavedFor(collection) && (edits == null || !edits.hasWritten(number));
-        if (spareKeys.size() == keys.size()) {
-            spareKeys.add(new WrittenKeys());
+        if (keyedChangesPool.size() == keyedChanges.size()) {
+            keyedChangesPool.add(new WrittenKeys());
         }
-        WrittenKeys written = spareKeys.get(keys.size());
-        if (!byKey || !written.lookUp(collection, tokens, edits != null)) {
+        WrittenKeys written = keyedChangesPool.get(keyedChanges.size());
+        if (!byKey || !written.lookUp(collection, tokens, /* allowsStoredKeys= */ edits != null)) {
             return false;
         }
-        table.histories().forget(number);
-        keys.add(written);
+        table.histories().forget(number); // The format allows no edits after changes by key.
+        keyedChanges.add(written);
         output.begin(number, DescriptorTable.CHANGES);
         written.write(to, table.trial());
         output.end();
         return true;
     }
 
-    /** Appends a {@link Numbering}, which keeps other processes from reusing the numbers assigned so far. */
+    /**
+     * Appends a {@link Numbering}, which keeps other processes from reusing the numbers assigned so far.
+     *
+     * @param uniqueSince the position of the journal since which no number has been used for two objects
+     */
     @Internal
     public void reserveNumbers(long uniqueSince) {
-        // Reserves one further number, which no object gets.
+        // The entry poses as an object that does not exist, so it needs a number that no object gets.
         table.numberBehind(table.last() + 1);
         new Numbering(table.last(), uniqueSince).write(output);
     }
@@ -266,13 +282,13 @@ public final class GraphEncoding {
     /** Passes the maps and sets whose changes were written by key to an action, before they are verified. */
     @Internal
     public void forEachKeyed(Consumer<Object> action) {
-        keys.forEach(each -> action.accept(each.collection()));
+        keyedChanges.forEach(each -> action.accept(each.collection()));
     }
 
     /** Flushes the last records to the sink. */
     public void finish() {
         output.flush();
-        table.histories().forgetPrevious();
+        table.histories().dropSetAside(); // A full encoding has not reached the objects of the remaining histories.
     }
 
     /**
@@ -282,7 +298,7 @@ public final class GraphEncoding {
      */
     public SecondLook look(List<byte[]> objects) {
         if (verification == null) {
-            verification = new SecondLook(table, written(), keys, edits == null ? Map.of() : edits.edited());
+            verification = new SecondLook(table, written(), keyedChanges, edits == null ? Map.of() : edits.edited());
         }
         verification.begin(objects);
         return verification;
@@ -312,6 +328,7 @@ public final class GraphEncoding {
                 } else {
                     edits.write(object, number, serializer, isSaved && object == from);
                 }
+                // If other graphs share the object, they must also learn of changes to the arrays and dates in it.
                 table.shareUnmarkedIn(object);
             }
         } catch (Refusal e) {

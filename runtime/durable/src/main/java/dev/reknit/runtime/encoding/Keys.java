@@ -35,7 +35,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how the changed keys of maps and sets are collected and written.
+ * Decides how the changed keys of maps and sets are collected and written. A reader matches changed keys by their
+ * encoded bytes, so it matters whether equal keys always have equal bytes.
  *
  * @hidden Internal; not part of the API.
  */
@@ -75,7 +76,7 @@ public final class Keys {
                     && hasGeneratedEquals(type)
                     && Stream.of(type.getRecordComponents())
                             .map(RecordComponent::getType)
-                            .allMatch(each -> each.isPrimitive() || each.isEnum() || isEqualByBytes(each));
+                            .allMatch(each -> each.isPrimitive() || each.isEnum() || isClassEqualByBytes(each));
         }
     };
 
@@ -114,7 +115,7 @@ public final class Keys {
      * the same bytes.
      */
     public static @Nullable Object token(@Nullable Object key) {
-        return key instanceof Identity || areEqualByBytes(key, /* sorted= */ false) ? key : new Identity(key);
+        return key instanceof Identity || isKeyEqualByBytes(key, /* sorted= */ false) ? key : new Identity(key);
     }
 
     @Internal
@@ -126,16 +127,16 @@ public final class Keys {
     @Internal
     public static boolean isFoundByBytes(Object collection, @Nullable Object key) {
         if (collection instanceof TreeMap<?, ?> map) {
-            return map.comparator() == null && areEqualByBytes(key, /* sorted= */ true);
+            return map.comparator() == null && isKeyEqualByBytes(key, /* sorted= */ true);
         } else if (collection instanceof TreeSet<?> set) {
-            return set.comparator() == null && areEqualByBytes(key, /* sorted= */ true);
+            return set.comparator() == null && isKeyEqualByBytes(key, /* sorted= */ true);
         }
-        return areEqualByBytes(key, /* sorted= */ false);
+        return isKeyEqualByBytes(key, /* sorted= */ false);
     }
 
     @Internal
     public static boolean haveSameBytes(@Nullable Object key, @Nullable Object other) {
-        return areEqualByBytes(key, /* sorted= */ false) && Objects.equals(key, other);
+        return isKeyEqualByBytes(key, /* sorted= */ false) && Objects.equals(key, other);
     }
 
     /**
@@ -143,19 +144,19 @@ public final class Keys {
      *
      * @param sorted whether equality is defined by the natural order instead of {@code equals}
      */
-    private static boolean areEqualByBytes(@Nullable Object key, boolean sorted) {
+    private static boolean isKeyEqualByBytes(@Nullable Object key, boolean sorted) {
         if (key == null || key instanceof String || key instanceof Enum) {
             return true;
         }
         Class<?> type = key.getClass();
-        return EQUAL_BY_BYTES.contains(type) || (!sorted && isEqualByBytes(type));
+        return EQUAL_BY_BYTES.contains(type) || (!sorted && isClassEqualByBytes(type));
     }
 
     /**
      * Returns whether instances of a class are equal by {@code equals} exactly if their bytes are equal. This includes
      * {@code BigDecimal}, although its natural order treats 1.0 and 1.00 as equal.
      */
-    private static boolean isEqualByBytes(Class<?> type) {
+    private static boolean isClassEqualByBytes(Class<?> type) {
         return EQUAL_BY_BYTES.contains(type)
                 || type == BigDecimal.class
                 || (type.isRecord() && IS_RECORD_EQUAL_BY_BYTES.get(type));

@@ -67,6 +67,10 @@ import org.jspecify.annotations.Nullable;
  * <p>An object may be in several graphs, but its mark has only one number. The table whose number is in the mark is the
  * object's <i>owner</i>, and the other tables are its <i>sharers</i>.
  *
+ * <p>Some methods have older names. To <i>forget</i> an object is to mark it as unsaved, to <i>look</i> is to compare,
+ * a <i>print</i> is a fingerprint, and to <i>let go</i> is to hold weakly. A <i>foreign</i> object may be in other
+ * graphs.
+ *
  * @hidden Internal; not part of the API.
  */
 public final class ObjectTable extends Numbers {
@@ -117,8 +121,10 @@ public final class ObjectTable extends Numbers {
 
     // ---- data of single features, which the numbering does not depend on
 
-    /** The fingerprints of the saved woven objects, for an {@link Audit}. */
-    private Fingerprints fingerprints = new Fingerprints();
+    /**
+     * The fingerprints of the saved woven objects. Unlike those in {@link #compared}, only an {@link Audit} reads them.
+     */
+    private Fingerprints auditFingerprints = new Fingerprints();
 
     /** The newly numbered objects that other graphs may still contain, until {@link #takeForeign}. */
     private List<Marked> sharedWithOthers = new ArrayList<>(0);
@@ -174,7 +180,7 @@ public final class ObjectTable extends Numbers {
             return false;
         }
 
-        /** Returns whether the graph may be compared as a whole when it is small. */
+        /** Returns whether every call may compare all compared objects while they are few, as a safety net. */
         default boolean allowsFallbacks() {
             return true;
         }
@@ -265,7 +271,7 @@ public final class ObjectTable extends Numbers {
         nextNumber = Math.max(nextNumber, last + 1);
     }
 
-    // ---- from unknown or unsaved to saved
+    // ---- from unknown or unsaved to saved: writers call findOrAdd, which combines find and add; loads call put
 
     /** Returns whether an object is saved, or is being saved. */
     public boolean isSaved(Object object) {
@@ -351,7 +357,7 @@ public final class ObjectTable extends Numbers {
         }
         keeper.listener.numbered(object);
         if (reloaded != null) {
-            reloaded.numbered(object);
+            reloaded.removeReplaced(object);
         }
     }
 
@@ -362,14 +368,14 @@ public final class ObjectTable extends Numbers {
         histories.setAside(); // The full encoding takes over those of the objects that it reaches.
         classesInLog = 0;
         saved = new NumberSet();
-        fingerprints = new Fingerprints();
+        auditFingerprints = new Fingerprints();
     }
 
     /** Marks an object as unsaved, as after a merge has dropped it. It is written again if it becomes reachable. */
     public void forget(long number) {
         histories.forget(number);
         saved.remove(number);
-        fingerprints.remove(number);
+        auditFingerprints.remove(number);
     }
 
     /** Marks the given objects as unsaved if their number is above {@code last}. They are still watched. */
@@ -428,7 +434,7 @@ public final class ObjectTable extends Numbers {
      * Causes each collection to be written whole at its next change, since a committed checkpoint has become invalid.
      */
     public void forgetEdits() {
-        histories.forgetAll();
+        histories.forgetEdits();
         classesInLog = 0;
     }
 
@@ -470,8 +476,7 @@ public final class ObjectTable extends Numbers {
     }
 
     /**
-     * Starts to track writes to an object that may join the graph, if possible. The object is numbered when it is
-     * saved.
+     * Starts to track writes to an object that may join the graph, and may have no number until it is saved.
      *
      * @return whether the object has a mark that identifies it later
      */
@@ -479,7 +484,8 @@ public final class ObjectTable extends Numbers {
         if (!(object instanceof Marked marked)) {
             return false;
         }
-        return (isWatched(marked) && keeper.keeps(marked)) || keeper.keep(marked, keeper.number(marked));
+        boolean isWatchedForThisTable = isWatched(marked) && keeper.keeps(marked);
+        return isWatchedForThisTable || keeper.keep(marked, keeper.number(marked));
     }
 
     /** Makes a numbered object report its next write. Does nothing for an object without a mark. */
@@ -488,8 +494,9 @@ public final class ObjectTable extends Numbers {
         if (!(object instanceof Marked marked)) {
             return;
         }
+        // The result of keep() only says whether the mark holds the number, which put() has already dealt with.
         if (!isWatched(marked) && keeper.number(marked) == number) {
-            boolean unused = keeper.keep(marked, number);
+            boolean unused = keeper.keep(marked, number); // A write to this table's object has ended the watch.
         } else if (!isReadOnly && Keeper.isShared(marked)) {
             // The mark of a shared object may belong to another table, so only the watch is renewed.
             boolean unused = keeper.keep(marked, keeper.number(marked));
@@ -505,7 +512,7 @@ public final class ObjectTable extends Numbers {
 
     /** Returns whether any object must be compared to detect its changes. */
     public boolean compares() {
-        return compared.places() > 0 || keeper.hasCounted();
+        return compared.places() > 0 || keeper.hasExposedKeySets();
     }
 
     /** Returns whether the compared objects are few and small enough to compare them on every call. */
@@ -522,15 +529,15 @@ public final class ObjectTable extends Numbers {
         return !reportsWrites(object) && ComparedObjects.isCompared(object);
     }
 
-    /** Returns whether an object is savable, and can change without reporting it. */
+    /** Returns whether an object that was handed out is savable, and can then change without reporting it. */
     public boolean changesUnnoticed(Object object) {
         if (object instanceof TrackedCollection) {
-            return true; // A tracked collection is exposed only as a whole, or where it cannot record its changes.
+            return true; // It is handed out only as the holder of exposed elements, or if it cannot record a change.
         }
         Serializer serializer = Serializers.of(object);
         Descriptor type = serializer.descriptor();
         // An inline value never changes. A fixed type changes only if it is a view that shows another object.
-        boolean changes = !type.kind().inline && (!type.isFixed() || serializer.shown(object) != null);
+        boolean changes = !type.kind().inline && (!type.isFixed() || serializer.isView(object));
         return changes && !reportsWrites(object) && !isOtherDurableObject(object);
     }
 
@@ -562,7 +569,7 @@ public final class ObjectTable extends Numbers {
      */
     public void compare(Predicate<Object> known, Consumer<Object> changed) {
         // Concurrent maps can change through their key sets, which only a KeyCount detects.
-        keeper.compareCounted(changed);
+        keeper.compareKeyCounts(changed);
         compared.compare(trial, known, changed);
     }
 
@@ -581,7 +588,8 @@ public final class ObjectTable extends Numbers {
     }
 
     /**
-     * Returns whether an object differs from its last fingerprint. An unknown object counts as unchanged.
+     * Returns whether an object differs from its last fingerprint, and renews that, so each change is reported once. An
+     * unknown object counts as unchanged.
      *
      * @param otherwise the result if comparing cannot decide, because the object cannot be saved or only an undo log
      *     records its changes
@@ -590,6 +598,7 @@ public final class ObjectTable extends Numbers {
         if (needsComparison(object)) {
             return compared.isChanged(trial, object, otherwise);
         }
+        // For a concurrent map whose key set was handed out, the size serves as the fingerprint.
         boolean isChangedThroughKeySet = KeyCount.isKept(object) && KeyCount.takeChanged(object);
         return isChangedThroughKeySet || otherwise;
     }
@@ -636,7 +645,7 @@ public final class ObjectTable extends Numbers {
     public void expect(Object object) {
         long number = wovenNumber(object);
         if (number != 0 && trial.write(object)) {
-            fingerprints.put(number, trial.print());
+            auditFingerprints.put(number, trial.print());
         }
     }
 
@@ -645,7 +654,7 @@ public final class ObjectTable extends Numbers {
         long number = wovenNumber(object);
         if (number != 0) {
             if (saved.has(number)) {
-                fingerprints.put(number, trial.print());
+                auditFingerprints.put(number, trial.print());
             }
             return;
         }
@@ -661,7 +670,7 @@ public final class ObjectTable extends Numbers {
     }
 
     Fingerprints fingerprints() {
-        return fingerprints;
+        return auditFingerprints;
     }
 
     /** Returns a fingerprint of an object that does not depend on object numbers; 0 if the object cannot be saved. */
@@ -699,11 +708,7 @@ public final class ObjectTable extends Numbers {
      * objects.
      */
     public boolean reaches(Object root, Object part) {
-        GraphWalk walk = new GraphWalk(this, root);
-        while (!walk.isDone() && walk.next() != part) {
-            boolean unused = walk.read();
-        }
-        return !walk.isDone();
+        return new GraphWalk(this, root).reaches(part);
     }
 
     /**
@@ -717,16 +722,7 @@ public final class ObjectTable extends Numbers {
      */
     public void search(Object root, Set<Object> parts, Consumer<Object> reached) {
         GraphWalk walk = new GraphWalk(this, root);
-        while (!walk.isDone() && !parts.isEmpty()) {
-            Object next = walk.next();
-            if (parts.remove(next)) {
-                if (next instanceof Marked marked && keeper.number(marked) != 0) {
-                    boolean unused = keeper.takeOver(marked, keeper.number(marked));
-                }
-                reached.accept(next);
-            }
-            boolean unused = walk.read();
-        }
+        keeper.takeOverReachable(walk, parts, reached);
         // An unreadable object may refer to any of the remaining parts, so all of them count as reachable.
         if (walk.isIncomplete()) {
             parts.forEach(reached);

@@ -175,7 +175,7 @@ public final class SecondLook {
     }
 
     private void skipEntry() {
-        int unused = in.skip(in.count());
+        int unused = in.skipBlock();
     }
 
     /**

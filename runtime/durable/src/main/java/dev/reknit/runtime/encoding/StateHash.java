@@ -29,7 +29,9 @@ import java.util.zip.CRC32C;
  * indistinguishable within two references.
  *
  * @param value the hash of the graph
- * @param classes a hash of the field names of each class, by class name
+ * @param classes what two processes must agree on for their hashes to be comparable: a hash of the field names of each
+ *     class, by class name. The entry for {@link Descriptor#CONSTRUCTOR_VALUE} hashes the names under which comparators
+ *     and clocks were saved instead
  * @hidden Internal; not part of the API.
  */
 public record StateHash(long value, Map<String, Integer> classes) {
@@ -49,6 +51,7 @@ public record StateHash(long value, Map<String, Integer> classes) {
 
         private final StateTree tree = new StateTree();
         private final StoredGraph stored = tree.stored();
+        /** The {@link StateHash#classes} of the result. Hashing an object enters its class here. */
         private final Map<String, Integer> classes = new HashMap<>();
 
         /** The hashes of the previous round, by the index (slot) of each object in {@link #stored}. */
@@ -61,8 +64,8 @@ public record StateHash(long value, Map<String, Integer> classes) {
         private final Set<Long> comparatorNames = new HashSet<>();
 
         /**
-         * Whether the names under which comparators are saved are left out. The same comparator may be named after a
-         * field or a constant, depending on when each process has saved it.
+         * Whether the names of comparators are left out of {@link StateHash#value}; they always count in {@link
+         * #classes}. It is set only during {@link #build}, so {@link #finalValues} includes the names.
          */
         private boolean ignoresComparatorNames;
 
@@ -78,6 +81,8 @@ public record StateHash(long value, Map<String, Integer> classes) {
 
         /** Returns the hash of all objects. */
         public StateHash build() {
+            // A name with a fallback shows that both a field and a constant hold a comparator. Which of them names it
+            // depends on when each process has saved it.
             ignoresComparatorNames = stored.classes().stream()
                     .anyMatch(each -> each.descriptor.name().equals(Descriptor.CONSTRUCTOR_VALUE)
                             && each.descriptor.equals(ConstructorValues.WITH_FALLBACK.descriptor()));
@@ -96,7 +101,8 @@ public record StateHash(long value, Map<String, Integer> classes) {
             for (int slot = 0; slot < next.length; slot++) {
                 Descriptor type = stored.typeOf(slot).descriptor;
                 long number = stored.slots().number(slot);
-                boolean hasPrimitiveElements = type.contents().size != 0;
+                boolean hasPrimitiveElements = type.contents().size != 0; // The width of an element; 0 for references.
+                // A library's object may be stored as its serialized form, whose bytes are the first element.
                 if (Form.of(type) != null) {
                     next[slot] = ofSerializedForm(((StateNode.Elements) tree.node(number)).elements());
                 } else if (!hasPrimitiveElements) {
@@ -189,6 +195,7 @@ public record StateHash(long value, Map<String, Integer> classes) {
             return hasIdentityText ? 1 : Digest.mix(1, Digest.of(plain.value()));
         }
 
+        /** Hashes an object with fields, after removing the ignored ones from its node. */
         private long hashObject(StateNode.Fields object) {
             if (!ignoredFields.isEmpty()) {
                 object.fields().keySet().removeIf(each -> ignoredFields.contains(object.type() + '.' + each));

@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateReader extends ByteInput {
     /** The nesting that inline values may add to {@link ReadContext#MAX_DEPTH}. Valid data stays far below it. */
-    private static final int MAX_DEPTH = 200;
+    private static final int MAX_INLINE_DEPTH = 200;
 
     /** A stored size up to this number is trusted without checking it against the length of the input. */
     private static final int MAX_TRUSTED_SIZE = 1 << 16;
@@ -350,8 +350,7 @@ public final class StateReader extends ByteInput {
             return;
         }
         if (isRestoredInPlace(existing)) {
-            at++;
-            graph.refill(number(), existing);
+            graph.refill(objectNumber(), existing);
         } else {
             graph.stored().scan().skip('L', this, /* numbers= */ null);
         }
@@ -363,10 +362,10 @@ public final class StateReader extends ByteInput {
      * one.
      */
     private boolean isRestoredInPlace(@Nullable Object existing) {
-        boolean isNumbered = at < end && bytes[at] == Tag.OBJECT;
+        boolean isNumbered = at < end && isAtObject();
         return isNumbered
-                && graph.claim(slot, existing)
-                && !graph.isReplaced(new ByteInput(bytes, at + 1, end).number(), existing);
+                && graph.claimAsState(slot, existing)
+                && !graph.skipsFilling(new ByteInput(bytes, at + 1, end).number(), existing);
     }
 
     /**
@@ -379,7 +378,7 @@ public final class StateReader extends ByteInput {
         if (one() != Tag.OBJECT) {
             throw damaged("expected a reference");
         }
-        return graph.into(number(), empty);
+        return graph.bindIfAbsent(number(), empty);
     }
 
     // ---- decoding the stored value at the current position
@@ -427,7 +426,7 @@ public final class StateReader extends ByteInput {
     /** Reads a value that is stored in place: the index of its class, and then its fields or enum constant. */
     private Object inlineValue() {
         StoredClass type = graph.stored().stored(count());
-        if (!type.descriptor.kind().inline || depth > MAX_DEPTH + ReadContext.MAX_DEPTH) {
+        if (!type.descriptor.kind().inline || depth > MAX_INLINE_DEPTH + ReadContext.MAX_DEPTH) {
             throw damaged("values nested too deep, or an object where a value should be");
         }
         type = graph.readAs(type, this);
@@ -441,9 +440,9 @@ public final class StateReader extends ByteInput {
         begin(type);
         Object made = serializer.make(this);
         // Removed fields may hold objects of classes that no longer exist.
-        boolean wasLenient = graph.lenient(true);
+        boolean wasLenient = graph.setLenient(true);
         keepUnknown(made);
-        graph.lenient(wasLenient);
+        graph.setLenient(wasLenient);
         passFields();
         depth--;
         stored = outer;
@@ -458,7 +457,7 @@ public final class StateReader extends ByteInput {
      * reading fields.
      */
     public void constructing(Object object) {
-        graph.constructing(slot, object);
+        graph.bindUnderConstruction(slot, object);
     }
 
     /** Returns whether the current object must exist before its own contents can be created. */
@@ -476,13 +475,13 @@ public final class StateReader extends ByteInput {
     /** Notes that the immutable set or map under construction has treated saved keys as equal. */
     @Internal
     public void mergedKeys(String collection) {
-        graph.mergedKeys(slot, collection);
+        graph.noteMergedKeys(slot, collection);
     }
 
     /** Notes that the constructor of the current record uses its components. Returns true the first time. */
     @Internal
     public boolean foundEager() {
-        return graph.foundEager(slot);
+        return graph.markEager(slot);
     }
 
     // ---- reading contents
@@ -531,7 +530,7 @@ public final class StateReader extends ByteInput {
      */
     @Internal
     public boolean mustWait() {
-        if (graph.defersContents() && bytes[at] == Tag.OBJECT) {
+        if (graph.defersContents() && isAtObject()) {
             isDeferred = true;
         }
         return isDeferred;
@@ -573,8 +572,8 @@ public final class StateReader extends ByteInput {
     }
 
     /**
-     * As {@link #mustWait}, for the changes of a map or set. Changes of other keys are applied at once, so that the
-     * comparators of deferred collections see them.
+     * As {@link #mustWait}, for the changes by key of a map or set. If all their keys are inline values, they are
+     * applied at once, so that the comparators of deferred collections see them.
      */
     @Internal
     public boolean mustWaitForChanges(Descriptor type) {
@@ -596,7 +595,10 @@ public final class StateReader extends ByteInput {
 
     // ---- services for single serializers
 
-    /** Reverses a comparator. Reversing the result returns the same object, which keeps its name. */
+    /**
+     * Reverses a comparator. Reversing the last result returns the original object, so that it can still be saved by
+     * the name of its field.
+     */
     @Internal
     public Comparator<?> reverse(@Nullable Comparator<?> order) {
         if (order == null) {

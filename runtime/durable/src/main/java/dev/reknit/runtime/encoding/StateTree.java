@@ -117,7 +117,7 @@ public final class StateTree {
         this.numbersInState = numbersInState;
         ByteInput in = new ByteInput(bytes, 0, bytes.length);
         Map<String, StateNode> arguments = fields(call.descriptor(), in);
-        stored.only(bytes, in);
+        stored.replaceObjects(bytes, in);
         return arguments;
     }
 

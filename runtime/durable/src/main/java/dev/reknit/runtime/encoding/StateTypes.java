@@ -46,15 +46,18 @@ import org.jspecify.annotations.Nullable;
  * class is instantiated, whatever the stored bytes name. Thread-safe.
  *
  * <p>The list starts with the given classes and the declared types of their fields, and grows on demand: {@link #named}
- * <i>admits</i> a further class if a rule allows it. {@link #find} is the entry point for reading. Writers ask it too,
- * so that they reject an object which could not be recovered.
+ * <i>admits</i> a further class if one of three rules allows it: for the application's classes, for library classes, or
+ * for classes that the agent has woven later. Admitting a class also admits the declared types of its fields. {@link
+ * #find} is the entry point for reading. Writers ask it too, so that they reject an object which could not be
+ * recovered.
  *
  * <p>{@link #ofDurable} builds the list for a durable class, and {@link #with} derives the instance for one of its
  * objects. These instances share the admitted classes, but each has its own {@link #owners}.
  *
- * <p>The instance of an object also records which comparators its constructor has set. A comparator may be
- * {@linkplain ConstructorValues saved by the name of its field}, so writers check with {@link #mayHaveConstructed} that
- * the constructor provides it.
+ * <p>A comparator may be {@linkplain ConstructorValues saved by the name of its field}, and is then recoverable only if
+ * the constructor of the durable object sets it. So the instance of an object also lists those comparators, and writers
+ * ask {@link #mayHaveConstructed}. Each is represented by a <i>token</i>, an object that stands for its identity
+ * without keeping it alive.
  *
  * @hidden Internal; not part of the API.
  */
@@ -78,13 +81,13 @@ public final class StateTypes {
     /** The class of the durable object; null if there is none. */
     private final @Nullable Class<?> root;
 
-    /** Whether any constructor has named a comparator. Until then, the classes for that are not loaded. */
+    /**
+     * Set by {@link ConstructorValues} once any constructor has named a comparator. It is declared here, so that other
+     * programs never load the classes for such names.
+     */
     static volatile boolean hasNamedComparators;
 
-    /**
-     * For each comparator that the durable object's constructor has set, a <i>token</i> that stands for its identity;
-     * null if they are not known.
-     */
+    /** The tokens of the comparators that the durable object's constructor has set; null if they are not known. */
     private volatile @Nullable Map<ConstructorValues.Name, Object> comparatorTokens;
 
     private StateTypes(
@@ -232,7 +235,8 @@ public final class StateTypes {
     }
 
     /**
-     * Returns the serializer of an allowed class. For a library format, returns the one that matches the stored data.
+     * Returns the serializer of an allowed class. An unwoven class may have been stored field by field or through its
+     * serialized form, and is read that way even if it has a codec or is woven now.
      */
     private static Serializer inStoredFormat(Class<?> type, Descriptor stored) {
         Serializer current = Serializers.of(type);
@@ -310,7 +314,11 @@ public final class StateTypes {
      * canonical constructors and class initializers.
      */
     private @Nullable Class<?> admitApplicationClass(String name) {
-        return owners == StateOwners.NONE ? null : admitIf(name, StateTypes::isRecordEnumOrWoven);
+        return allowsApplicationClasses() ? loadAndAdmitIf(name, StateTypes::isRecordEnumOrWoven) : null;
+    }
+
+    private boolean allowsApplicationClasses() {
+        return owners != StateOwners.NONE;
     }
 
     private static boolean isRecordEnumOrWoven(Class<?> type) {
@@ -319,7 +327,7 @@ public final class StateTypes {
 
     /**
      * Admits the library classes of a store before any of them is needed, since the fields of one class may lead to
-     * another.
+     * another. Admitting one class may allow another that was tried before, so this repeats until nothing is added.
      */
     @Internal
     public void admit(List<StoredClass> stored) {
@@ -337,7 +345,7 @@ public final class StateTypes {
     }
 
     private @Nullable Class<?> admitLibraryClass(String name) {
-        return name.startsWith("java.") ? null : admitIf(name, this::isAllowedLibrary);
+        return name.startsWith("java.") ? null : loadAndAdmitIf(name, this::isAllowedLibrary);
     }
 
     /**
@@ -353,11 +361,12 @@ public final class StateTypes {
 
     /** Returns whether a class is a subtype of an allowed class, or shares the package of an allowed library class. */
     private static boolean isAllowedThrough(Class<?> type, Class<?> allowed) {
-        return allowed.isAssignableFrom(type) || (CapturableTypes.isLibrary(allowed) && sharesPackage(type, allowed));
+        return allowed.isAssignableFrom(type)
+                || (CapturableTypes.isLibrary(allowed) && hasLevelInPackageOf(type, allowed));
     }
 
     /** Returns whether a class, or one of its superclasses, is in the package of another class. */
-    private static boolean sharesPackage(Class<?> type, Class<?> other) {
+    private static boolean hasLevelInPackageOf(Class<?> type, Class<?> other) {
         return FieldsSerializer.levels(type).stream()
                 .anyMatch(each -> each.getPackageName().equals(other.getPackageName()));
     }
@@ -379,7 +388,7 @@ public final class StateTypes {
     }
 
     /** Loads a class, and admits it with the classes that it declares, if it is allowed and can be saved. */
-    private @Nullable Class<?> admitIf(String name, Predicate<Class<?>> allowed) {
+    private @Nullable Class<?> loadAndAdmitIf(String name, Predicate<Class<?>> allowed) {
         try {
             Class<?> type = loader == null ? null : Class.forName(name, false, loader);
             if (type == null || !allowed.test(type) || Serializers.of(type) instanceof RefusedSerializer) {
@@ -443,7 +452,12 @@ public final class StateTypes {
         if (type.isArray()) {
             return isAllowedInForm(type.getComponentType(), host);
         }
-        return isPlatform(type) || sharesPackage(host, type) || named(type.getName()) == type || isAllowedLibrary(type);
+        // The second test accepts the classes beside the host or one of its superclasses, such as a serialization
+        // proxy.
+        return isPlatform(type)
+                || hasLevelInPackageOf(host, type)
+                || named(type.getName()) == type
+                || isAllowedLibrary(type);
     }
 
     /** Loads a class that the serialized form of a library object names, without initializing it. */
@@ -499,9 +513,10 @@ public final class StateTypes {
     public StateReadException unknown(String name) {
         try {
             Class<?> type = Class.forName(name, false, loader);
-            if (owners != StateOwners.NONE
-                    && (UnwovenParts.isUnwoven(type) || (root != null && UnwovenParts.isLeftOut(type, root)))) {
-                return UnwovenParts.failure(type);
+            if (allowsApplicationClasses()
+                    && (UnwovenParts.isUnwovenAndUnsaveable(type)
+                            || (root != null && UnwovenParts.isLeftOut(type, root)))) {
+                return UnwovenParts.noLongerWoven(type);
             }
         } catch (ClassNotFoundException | LinkageError gone) {
             if (LibraryTypes.isKnown(name)) {

@@ -27,9 +27,16 @@ import org.jspecify.annotations.Nullable;
  * object to the {@link #queue} if it is new. The creator of the writer takes objects from that queue and has their
  * serializers write them, until the queue is empty. So cycles and long chains need no recursion.
  *
- * <p>The runtime also uses writers to walk objects, and then discards the bytes: with a {@link #trace} to find the path
- * to an unsaveable value, with a {@linkplain #unsaveable visitor} to find comparators and clocks, or as a subclass that
- * hashes or collects the values.
+ * <p>The runtime also uses writers to walk objects, and then discards the bytes. There are three such modes:
+ *
+ * <ul>
+ *   <li>With a {@link #trace}, it finds the path to an unsaveable value.
+ *   <li>After {@link #unsaveable}, it is a <i>search</i>, and passes comparators and clocks to a visitor.
+ *   <li>A subclass hashes or collects the values.
+ * </ul>
+ *
+ * <p>A lambda has no data to save. A comparator or clock may therefore be written as the name of the field that holds
+ * it; {@link ConstructorValues} has the rules.
  *
  * @hidden Linkage for woven code; not part of the API.
  */
@@ -41,13 +48,16 @@ public class StateWriter extends ByteOutput {
     /** Records how each object was reached, for an error message; usually null. */
     private @Nullable ReferencePath trace;
     /** Set only if this writer searches a value instead of saving it; see {@link #unsaveable}. */
-    private @Nullable Predicate<Object> unsaveableVisitor;
-    /** Whether the final fields of a durable object are being written. Beans and locks in them become null. */
-    private boolean setByConstructor;
+    private @Nullable Predicate<Object> searchVisitor;
+    /**
+     * Whether the final fields of a durable object are being written. Their values are <i>given</i> by its constructor
+     * during recovery, so beans and locks in them are written as null.
+     */
+    private boolean areFieldsGiven;
 
-    /** The sorted collection whose comparator is being written; null for none. */
+    /** The collection whose comparator is being written, or null. {@link ConstructorValues} chooses the name by it. */
     @Nullable
-    Object sorted;
+    Object sortedCollection;
 
     /** The class of the last serializer lookup, whose result is {@link #serializer}. */
     private @Nullable Class<?> lastType;
@@ -68,7 +78,7 @@ public class StateWriter extends ByteOutput {
     /** Writes null, an inline value, or the number of an object. Counts the reference, so errors can name its field. */
     public void putReference(@Nullable Object value) {
         references++;
-        if (value == null || (setByConstructor && SaveableSerializer.isSupplied(value))) {
+        if (value == null || (areFieldsGiven && SaveableSerializer.isSupplied(value))) {
             putByte((byte) Tag.NULL);
         } else if (value instanceof String text) {
             putText(text);
@@ -78,9 +88,10 @@ public class StateWriter extends ByteOutput {
             putTagged(Tag.INT, (long) number << 1 ^ number >> 31);
         } else {
             Serializer ofValue = formOf(value.getClass());
-            // A comparator or clock, such as a lambda, may be saved as the name of the field that holds it.
+            // Try the name of a whole comparator, and then that of a value whose class is excluded. A lambda without a
+            // whole name is left to its serializer, which tries the remaining names.
             boolean isWrittenByName = (ofValue.isComparator && putByWholeName(value))
-                    || (ofValue.isComparatorOrClock && putByName(value, ofValue));
+                    || (ofValue.isComparatorOrClock && putIfExcluded(value, ofValue));
             if (!isWrittenByName) {
                 ofValue.put(value, this);
             }
@@ -128,8 +139,8 @@ public class StateWriter extends ByteOutput {
     }
 
     /**
-     * Returns the serializer of a class. The last result is cached, since consecutive objects mostly have the same
-     * class.
+     * Returns the serializer of a class; the name is unrelated to serialized forms. The last result is cached, since
+     * consecutive objects mostly have the same class.
      */
     @Internal
     public Serializer formOf(Class<?> type) {
@@ -160,10 +171,13 @@ public class StateWriter extends ByteOutput {
 
     // ---- the fields of a woven object
 
-    /** Announces the woven object whose fields are written next. */
+    /**
+     * Announces the woven object whose fields are written next. A call may have assigned a new sorted collection to one
+     * of them, which must be noted before its comparator is named.
+     */
     @Internal
     public void beginFields(Object holder) {
-        if (StateTypes.hasNamedComparators && unsaveableVisitor == null) {
+        if (StateTypes.hasNamedComparators && searchVisitor == null) {
             NamedValueFields.noteBeforeSave(holder);
         }
     }
@@ -171,13 +185,13 @@ public class StateWriter extends ByteOutput {
     /** Sets whether the next values belong to fields that a constructor will already have set during recovery. */
     @Internal
     public void given(boolean isSet) {
-        setByConstructor = isSet;
+        areFieldsGiven = isSet;
     }
 
     /** Returns whether the current fields are ones that a constructor sets; see {@link #given}. */
     @Internal
     public boolean isGiven() {
-        return setByConstructor;
+        return areFieldsGiven;
     }
 
     // ---- comparators and clocks
@@ -185,26 +199,27 @@ public class StateWriter extends ByteOutput {
     /** Writes the comparator of a sorted collection of the JDK. */
     @Internal
     public void putComparator(Object collection, @Nullable Comparator<?> order) {
-        sorted = collection;
+        sortedCollection = collection;
         try {
             putReference(order);
         } finally {
-            sorted = null;
+            sortedCollection = null;
         }
     }
 
     /** Writes a comparator by the name of the field or constant that holds it as a whole, if it has such a name. */
     private boolean putByWholeName(Object comparator) {
-        return unsaveableVisitor == null && ConstructorValues.putWhole(comparator, this);
+        return searchVisitor == null && ConstructorValues.putByWholeName(comparator, this);
     }
 
     /**
-     * Writes a comparator or clock by the name of a field, if recovery could not instantiate its class. In a search,
-     * asks the visitor instead. Returns false if the value is left to its serializer.
+     * Writes a comparator or clock by the name of a field, if recovery could not instantiate its class. A search writes
+     * nothing, and returns true if its visitor skips the value. Returns false if the value is left to its serializer.
      */
-    private boolean putByName(Object value, Serializer ofValue) {
-        if (unsaveableVisitor != null) {
-            return !(ofValue instanceof RefusedSerializer) && unsaveableVisitor.test(value);
+    private boolean putIfExcluded(Object value, Serializer ofValue) {
+        if (searchVisitor != null) {
+            // A refused value reaches the visitor through its serializer, which calls passToSearch.
+            return !(ofValue instanceof RefusedSerializer) && searchVisitor.test(value);
         }
         return isExcluded(value) && ConstructorValues.putExcluded(value, this);
     }
@@ -218,24 +233,24 @@ public class StateWriter extends ByteOutput {
     // ---- searching a value instead of saving it
 
     /**
-     * Passes values without a serializer to a visitor, instead of rejecting them. The visitor also receives the other
-     * comparators and clocks from outside the JDK, and returns whether to skip their contents.
+     * Makes this writer a search, which passes unsaveable values to a visitor instead of rejecting them. The visitor
+     * also receives the other comparators and clocks from outside the JDK, and returns whether to skip their contents.
      */
     @Internal
     public void unsaveable(Predicate<Object> to) {
-        unsaveableVisitor = to;
+        searchVisitor = to;
     }
 
-    boolean collectsUnsaveable() {
-        return unsaveableVisitor != null;
+    boolean isSearching() {
+        return searchVisitor != null;
     }
 
     /** Passes a value to the {@linkplain #unsaveable visitor}. Returns false if there is no visitor. */
-    boolean takesUnsaveable(Object value) {
-        if (unsaveableVisitor != null) {
-            boolean unused = unsaveableVisitor.test(value);
+    boolean passToSearch(Object value) {
+        if (searchVisitor != null) {
+            boolean unused = searchVisitor.test(value);
         }
-        return unsaveableVisitor != null;
+        return searchVisitor != null;
     }
 
     // ---- values that cannot be saved
@@ -261,7 +276,7 @@ public class StateWriter extends ByteOutput {
     /** As {@link #refusal(String)}, for the case that no object of {@code type} can be saved. */
     @Internal
     public RuntimeException refusal(String found, @Nullable Class<?> type) {
-        return numbers instanceof CallNumbers && trace == null
+        return isForCall() && trace == null
                 ? new StateCaptureException(
                         "An argument" + (call == null ? "" : " of " + call) + " holds " + withoutRemedy(found)
                                 + "; pass data",

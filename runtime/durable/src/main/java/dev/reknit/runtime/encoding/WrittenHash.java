@@ -34,11 +34,15 @@ import org.jspecify.annotations.Nullable;
  * up to three woven objects deep. It is a sum, so it does not depend on the order of hash tables, on field names, or on
  * an added field whose value is 0.
  *
- * <p>A false mismatch would prevent the application from starting, so the hash can be inconclusive. It is
- * {@linkplain #UNKNOWN unknown} if the call touched an object of another state, or more than {@value #MAX_VALUES}
- * values. It also includes the number of reported writes. That number differs if only one of two processes has a
- * tracked collection, or a checkpoint with an array, and such hashes are not compared. For a replayed call,
- * {@link #isWhole} says whether the hash covers all writes.
+ * <p>A false mismatch would prevent the application from starting, so the hash can be inconclusive. It is {@linkplain
+ * #UNKNOWN unknown} if the call touched an object of another state, or more than {@value #MAX_VALUES} values. It also
+ * includes the number of reported writes. That number differs if only one of two processes has a tracked collection, or
+ * a checkpoint with an array, and such hashes are not compared. For a replayed call, {@link #isWhole} says whether the
+ * hash covers all writes.
+ *
+ * <p>So each reported write can affect three results. It adds its value to {@link #sum}, and its <i>weight</i> to
+ * {@link #writeCount}. If the contents of a value are skipped, it clears {@link #coversAllWrites}. Each value also uses
+ * up some of the {@link #budget}, and the hash is unknown once that is negative.
  *
  * <p>One instance serves all calls on a state, one at a time:
  *
@@ -67,14 +71,15 @@ public final class WrittenHash implements WrittenValues {
     private static final long COUNT_MASK = (1L << COUNT_BITS) - 1;
 
     /**
-     * The weight of an array write in the count. Each kind of write has its own weight, so that they do not cancel out.
+     * The weight of an array write in the count; an ordinary write has the weight 1. The weights are unrelated numbers,
+     * so that one more write of one kind and one less of another still change the count.
      */
     private static final int ARRAY_WEIGHT = 251;
 
     /** The weight of an object that is hashed at the end of the call. */
     private static final int DEFERRED_WEIGHT = 2;
 
-    /** The weight of a copied object. */
+    /** The weight of an untracked object that is hashed by its contents: a copied one, or a plain container. */
     private static final int COPIED_WEIGHT = 4_099;
 
     /** Added once if any fields were copied, since another weaving mode may record them in the undo log instead. */
@@ -195,7 +200,7 @@ public final class WrittenHash implements WrittenValues {
 
     private void add(long hash, int weight) {
         writeCount += weight;
-        sum += spread(hash + 1);
+        sum += spread(hash + 1); // The 1 makes a write of the value 0 count.
     }
 
     /**
@@ -295,7 +300,7 @@ public final class WrittenHash implements WrittenValues {
     @Override
     public void fields(Object holder, @Nullable Object[] before, int from, int to) {
         HashedClass type = classOf(holder);
-        if (type.isWoven && spendBudget() && checkOwned(holder, type)) {
+        if (type.isWoven && spendBudget() && isOwnedElseMarkUnknown(holder, type)) {
             add(fields.ofChanging((Saveable) holder, MAX_DEPTH, before, from, to), 1);
         }
     }
@@ -349,7 +354,9 @@ public final class WrittenHash implements WrittenValues {
      */
     @Override
     public void replaced(Object holder, @Nullable Object old, @Nullable Object now) {
-        if (checkOwned(holder, classOf(holder))) {
+        if (isOwnedElseMarkUnknown(holder, classOf(holder))) {
+            // A mutable old value is hashed without its contents. Any other is hashed like the new one, so that equal
+            // copies cancel out.
             long before = old != null && keepsIdentity(old) ? ofOld(old) : ofField(old);
             long difference = spread(ofField(now)) - spread(before);
             sum += difference;
@@ -369,7 +376,7 @@ public final class WrittenHash implements WrittenValues {
                 : of(value, MAX_DEPTH);
     }
 
-    /** Returns the hash of the value that a field had before the call. */
+    /** Returns the hash of an object that a field had before the call, without following its references. */
     @Internal
     public long ofOld(Object value) {
         return spendBudget() ? Digest.of(value) : 0;
@@ -392,7 +399,7 @@ public final class WrittenHash implements WrittenValues {
      * Returns whether this state is notified when an object is changed from elsewhere. If it is not, a replay may see
      * different values, so this method marks the hash as unknown.
      */
-    private boolean checkOwned(Object woven, HashedClass type) {
+    private boolean isOwnedElseMarkUnknown(Object woven, HashedClass type) {
         // A mark of 0 means that no state has the object yet.
         if (type.isMarked
                 && (((Marked) woven).reknit$mark() == 0 || table.keeper().keeps((Marked) woven))) {
@@ -402,7 +409,7 @@ public final class WrittenHash implements WrittenValues {
         return false;
     }
 
-    // ---- hashing values
+    // ---- hashing values: of() handles a direct value, and ofObject() chooses the method for any other kind
 
     /** Returns the hash of a value and of the objects reachable from it within a depth. */
     @Internal
@@ -423,7 +430,8 @@ public final class WrittenHash implements WrittenValues {
 
     /**
      * Hashes the contents of a record, woven object or container, but not those of another durable object. {@code
-     * depth} counts down, so {@link #MAX_DEPTH} means that the call itself has stored this value.
+     * depth} counts down, so {@link #MAX_DEPTH} means that the call itself has stored this value. The result includes
+     * {@link #OPAQUE}, so that an object with empty contents differs from null.
      */
     private long ofObject(Object value, int depth) {
         HashedClass type = classOf(value);
@@ -432,12 +440,13 @@ public final class WrittenHash implements WrittenValues {
         }
         if (type.isWoven) {
             boolean isDurable = type.hasLock && InstanceLock.listenerOf(value) instanceof StateOwner;
-            if (isDurable || !checkOwned(value, type)) {
+            if (isDurable || !isOwnedElseMarkUnknown(value, type)) {
                 return OPAQUE;
             }
             return OPAQUE + fields.ofAll((Saveable) value, depth - WOVEN_DEPTH_COST);
         }
-        return OPAQUE + (depth == MAX_DEPTH ? ofUntracked(value) : ofImmutableContainer(value, depth - 1));
+        boolean isStoredByCall = depth == MAX_DEPTH;
+        return OPAQUE + (isStoredByCall ? ofUntracked(value) : ofImmutableContainer(value, depth - 1));
     }
 
     /**

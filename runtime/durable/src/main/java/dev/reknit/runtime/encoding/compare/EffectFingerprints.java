@@ -38,7 +38,9 @@ import org.jspecify.annotations.Nullable;
  * the changed keys or index ranges. Where those are unknown, it covers the whole collection and lists its label, so
  * that other processes do the same.
  *
- * <p>Guarded by the lock of the state.
+ * <p>A {@link Part} here is one field, element or entry of an object. A label hashes the position at which its object
+ * first became reachable, and a <i>salt</i> that tells it from the earlier objects at that position. Guarded by the
+ * lock of the state.
  *
  * <p>A replica runs calls tentatively, in one scope. It calls {@link #begin} before them, {@link #take} while the undo
  * log still has their changes, and {@link #end} after the commit or rollback. When the calls start, every object of the
@@ -55,13 +57,18 @@ public final class EffectFingerprints {
     /** For each large ordered collection, the recorder of its changed index ranges, the <i>splices</i>. */
     private final Map<Object, SpliceRecorder> recorders = new IdentityHashMap<>(0);
 
-    /** The objects that the last fingerprint covers. */
+    /**
+     * The objects that {@link #take} has hashed. {@link #end} restarts their recorders after a commit, and clears the
+     * list.
+     */
     private final List<Object> covered = new ArrayList<>(0);
 
-    /** Whether every object of the state has a label. A call without a fingerprint may add objects that have none. */
+    /**
+     * Whether every object of the state has a label. {@link #changedOtherwise} clears it, and {@link #begin} sets it.
+     */
     private boolean allLabeled;
 
-    /** Whether recorders may hold splices that were rolled back. */
+    /** Whether recorders may hold splices that were rolled back. {@link #begin} then restarts all recorders. */
     private boolean staleSplices;
 
     /** Creates the fingerprints for a state whose objects are numbered in the given table. */
@@ -89,7 +96,7 @@ public final class EffectFingerprints {
         if (recorder != null) {
             recorders.put(object, recorder);
         } else if (!recorders.isEmpty() && recorders.remove(object) != null) {
-            SpliceRecorder.distrust(object);
+            SpliceRecorder.distrust(object); // Stops the recorder, which is still attached to the collection.
         }
     }
 
@@ -129,6 +136,7 @@ public final class EffectFingerprints {
             if (changes.hasUnknownChange) {
                 labels.labelAll(salt).forEach(changes::changed);
             }
+            // The set begins with the labels that the other process has listed. Hashing adds those of this process.
             Set<Long> hashedInFull = new TreeSet<>();
             for (int at = Long.BYTES; otherFingerprint != null && at < otherFingerprint.length; at += Long.BYTES) {
                 hashedInFull.add(ByteBuffer.wrap(otherFingerprint).getLong(at));
@@ -176,7 +184,10 @@ public final class EffectFingerprints {
         return Digest.mix(Digest.mix(labels.label(object), ObjectLabels.ofType(object)), labels.hash(parts));
     }
 
-    /** Returns the fields, elements or entries to hash: only the changed ones of a large object, if known. */
+    /**
+     * Returns the parts of an old object to hash: only the changed ones of a large object, if they are known. Otherwise
+     * adds the label of a large object to {@code hashedInFull}.
+     */
     private List<Part> changedParts(Object object, @Nullable Set<@Nullable Object> keys, Set<Long> hashedInFull) {
         if (ObjectLabels.size(object) > ObjectLabels.MAX_SMALL && !hashedInFull.contains(labels.label(object))) {
             SpliceRecorder recorder = recorders.get(object);
@@ -187,7 +198,7 @@ public final class EffectFingerprints {
             }
             hashedInFull.add(labels.label(object));
         }
-        return labels.parts(object, /* withFinalFields= */ false);
+        return labels.parts(object, /* withFinalFields= */ false); // The calls cannot have changed those.
     }
 
     /** Returns for each splice its index and the number of removed elements, followed by the inserted ones. */
@@ -233,7 +244,8 @@ public final class EffectFingerprints {
 
     /** Returns the labels of the objects that a whole encoding has written. */
     public byte[] saveLabels(GraphEncoding whole) {
-        return labels.save(whole.written(), covered.isEmpty());
+        boolean isCommitted = covered.isEmpty(); // No calls are between take() and end().
+        return labels.save(whole.written(), isCommitted);
     }
 
     /** Applies the result of {@link #saveLabels} to the objects of a state that was just loaded. */
@@ -254,6 +266,7 @@ public final class EffectFingerprints {
             hasUnknownChange |= object instanceof Undo;
             if (labels.isOld(object)) {
                 keys.put(object, null);
+                // A change through a view is a change of the collection that the view shows.
                 Object backing = Serializers.of(object).shown(object);
                 if (backing != null) {
                     changed(backing);

@@ -296,6 +296,7 @@ final class ObjectLabels {
      *     discarded
      */
     byte[] save(List<Object> written, boolean isCommitted) {
+        // A state without committed labels gets an empty buffer, which also skips the loop.
         ByteBuffer to = ByteBuffer.allocate(committed.isEmpty() ? 0 : 2 * Long.BYTES * written.size());
         Map<Object, Long> kept = new IdentityHashMap<>(4);
         for (int i = 0; i < written.size() && to.hasRemaining(); i++) {

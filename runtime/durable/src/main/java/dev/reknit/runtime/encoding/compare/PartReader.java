@@ -131,7 +131,7 @@ final class PartReader extends StateWriter {
         } finally {
             values = new ArrayList<>();
             cutTo(0);
-            given(false);
+            given(false); // A failure within the final fields of a durable object leaves this flag set.
         }
     }
 

@@ -12,7 +12,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -27,21 +26,19 @@ final class Comparators {
         constant("java.util.Comparator.naturalOrder", Comparator.<Integer>naturalOrder());
         constant("java.util.Comparator.reverseOrder", Collections.reverseOrder());
         constant("java.lang.String.CASE_INSENSITIVE_ORDER", String.CASE_INSENSITIVE_ORDER);
-        addWrapping(
+        addWrapper(
                 "java.util.Collections.reverseOrder",
-                "",
-                (order, to) -> {},
-                from -> from::reverse,
+                /* fields= */ "",
+                /* write= */ (order, to) -> {},
+                /* make= */ from -> from::reverse,
                 Collections.reverseOrder(String.CASE_INSENSITIVE_ORDER));
-        addWrapping(
+        // One class serves nullsFirst and nullsLast. Only a comparison reveals which of them an instance is.
+        addWrapper(
                 "java.util.Comparator.nullsFirst",
-                "=first Z\n",
-                (order, to) -> to.putBoolean(order.compare(null, "") < 0),
-                from -> from.takeBoolean() ? Comparator::nullsFirst : Comparator::nullsLast,
+                /* fields= */ "=first Z\n",
+                /* write= */ (order, to) -> to.putBoolean(order.compare(null, "") < 0),
+                /* make= */ from -> from.takeBoolean() ? Comparator::nullsFirst : Comparator::nullsLast,
                 Comparator.nullsFirst(null));
-        ALL.compute(
-                Comparator.nullsFirst(null).getClass(), (type, plain) -> new Wrapper(Objects.requireNonNull(plain)));
-        ALL.compute(REVERSED, (type, plain) -> new Wrapper(Objects.requireNonNull(plain)));
     }
 
     private Comparators() {}
@@ -55,8 +52,8 @@ final class Comparators {
         if (order.getClass() == REVERSED) {
             return order.reversed();
         }
-        List<Object> of = Shown.by(order);
-        return of.isEmpty() ? null : of.get(0);
+        List<Object> serializedFields = Shown.by(order);
+        return serializedFields.isEmpty() ? null : serializedFields.get(0);
     }
 
     /**
@@ -90,11 +87,13 @@ final class Comparators {
                 innermost = inner((Comparator<?>) innermost);
             }
             // If the innermost comparator cannot be saved, first try to save the wrapper by the name of its constant.
-            if (innermost == null
-                    || !(to.formOf(innermost.getClass()) instanceof RefusedSerializer)
-                    || !ConstructorValues.putWrapper(object, innermost, to)) {
-                select(object).put(object, to);
+            if (innermost != null && to.formOf(innermost.getClass()) instanceof RefusedSerializer) {
+                boolean isWrittenByName = ConstructorValues.putWrapper(object, innermost, to);
+                if (isWrittenByName) {
+                    return;
+                }
             }
+            select(object).put(object, to);
         }
 
         @Override
@@ -109,34 +108,36 @@ final class Comparators {
     }
 
     /**
-     * Registers a comparator that wraps another. It is stored as its own fields, followed by the wrapped comparator.
+     * Registers a {@link Wrapper} for a comparator that wraps another. It is stored as its own fields, followed by the
+     * wrapped comparator.
      *
+     * @param fields its own fields, a line each: {@code =} for final, the name, and the JVM's descriptor of the type
      * @param write writes its own fields
      * @param make reads those fields, and returns the function that wraps a comparator
      * @param sample an instance, which supplies the JDK's private class
      */
-    private static void addWrapping(
+    private static void addWrapper(
             String name,
             String fields,
             java.util.function.BiConsumer<Comparator<@Nullable Object>, StateWriter> write,
             Function<StateReader, Function<@Nullable Comparator<Object>, Comparator<?>>> make,
             Comparator<?> sample) {
-        ALL.put(
+        Serializer plain = BuiltIn.<Comparator<@Nullable Object>>object(
                 sample.getClass(),
-                BuiltIn.<Comparator<@Nullable Object>>object(
-                        sample.getClass(),
-                        name,
-                        fields + "=of Ljava/util/Comparator;",
-                        (order, to) -> {
-                            write.accept(order, to);
-                            if (order.getClass() == REVERSED) {
-                                ConstructorValues.putReversed(order, to);
-                            } else {
-                                to.putReference(inner(order));
-                            }
-                        },
-                        from -> cast(make.apply(from).apply(takeWrapped(from))),
-                        (made, from) -> {}));
+                name,
+                fields + "=of Ljava/util/Comparator;",
+                (order, to) -> {
+                    write.accept(order, to);
+                    if (order.getClass() == REVERSED) {
+                        // A field may name only the reversing wrapper, and not the comparator inside it.
+                        ConstructorValues.putReversed(order, to);
+                    } else {
+                        to.putReference(inner(order));
+                    }
+                },
+                from -> cast(make.apply(from).apply(takeWrapped(from))),
+                (made, from) -> {}); // All its fields are final, so nothing is loaded later.
+        ALL.put(sample.getClass(), new Wrapper(plain));
     }
 
     @SuppressWarnings("unchecked") // The stored comparator accepts the elements of its collection.

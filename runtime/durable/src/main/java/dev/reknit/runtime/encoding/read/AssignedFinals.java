@@ -5,7 +5,6 @@ import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Form;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.Shape;
-import dev.reknit.runtime.encoding.stored.Tag;
 import dev.reknit.runtime.encoding.types.Conversion;
 import dev.reknit.runtime.encoding.types.Instances;
 import dev.reknit.runtime.encoding.types.SaveableSerializer;
@@ -75,30 +74,30 @@ final class AssignedFinals {
     }
 
     /** Assigns one field of the object in a slot, if necessary. The input is at the saved value. */
-    void assign(Field field, Object existing, int holderSlot, Shape.Field stored, StateReader in) {
+    void assign(Field field, Object holder, int holderSlot, Shape.Field stored, StateReader in) {
         boolean isGenerated = generatedSlots.get(holderSlot) || isGenerated(field);
-        if (stored.letter() == 'L' && in.bytes[in.at] == Tag.OBJECT) {
-            in.at++;
-            assignObject(field, existing, isGenerated, in.number());
-        } else if (isGenerated && Serializers.isInline(Instances.get(field, existing))) {
+        if (stored.letter() == 'L' && in.isAtObject()) {
+            assignObject(field, holder, isGenerated, in.objectNumber());
+        } else if (isGenerated && Serializers.isInline(Instances.get(field, holder))) {
             Object value = in.boxed(stored.letter());
             Instances.set(
                     field,
-                    existing,
+                    holder,
                     Conversion.to(Conversion.letter(field.getType().descriptorString()), value, stored));
         }
     }
 
-    private void assignObject(Field field, Object existing, boolean isGenerated, long number) {
+    private void assignObject(Field field, Object holder, boolean isGenerated, long number) {
         int slot = loader.stored().slot(number);
         Descriptor saved = loader.stored().typeOf(slot).descriptor;
         if (Form.of(saved) == Form.RESOLVED || (isGenerated && saved.isFixed())) {
+            // The constructed object cannot be filled: only readResolve creates it, or it is generated and immutable.
             replacedSlots.set(slot);
-            afterFinals.add(() -> Instances.set(field, existing, loader.object(number)));
+            afterFinals.add(() -> Instances.set(field, holder, loader.object(number)));
         } else if (isGenerated) {
             generatedSlots.set(slot);
         } else if (saved.isFixed() && saved.kind() != Kind.OBJECT && Verification.isOn()) {
-            Object constructed = Instances.get(field, existing);
+            Object constructed = Instances.get(field, holder);
             if (constructed != null && !SaveableSerializer.isSupplied(constructed)) {
                 afterFinals.add(() -> kept.add(new Kept(field, constructed, loader.object(number))));
             }

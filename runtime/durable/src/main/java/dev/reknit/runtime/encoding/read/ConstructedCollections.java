@@ -62,15 +62,16 @@ final class ConstructedCollections {
             return true;
         }
         // A set that is backed by a map accepts contents, unless it is a key set without a value for new keys.
-        return serializer.shown(backing) != null
+        return serializer.isView(backing)
                 && !(backing instanceof KeySetView<?, ?> keys && keys.getMappedValue() == null);
     }
 
     /** Returns the collection behind all views, or the object itself. A set that is backed by a map is no view. */
     static Object backing(Object existing) {
         if (Serializers.of(existing) instanceof Views view) {
-            Object shown = view.shown(existing);
-            return (shown instanceof Map<?, ?>) == (existing instanceof Map<?, ?>) ? backing(shown) : existing;
+            Object behind = view.shown(existing);
+            boolean isSameFamily = (behind instanceof Map<?, ?>) == (existing instanceof Map<?, ?>);
+            return isSameFamily ? backing(behind) : existing;
         }
         return existing;
     }
@@ -136,7 +137,7 @@ final class ConstructedCollections {
         if (!hasOnlyContents(recovered) || !canReceive(target, recovered)) {
             return false;
         }
-        loader.outdated(); // No checkpoint has the constructed collection.
+        loader.noteDiffersFromStored(); // No checkpoint has the constructed collection.
         Object earlier = sources.putIfAbsent(target, recovered);
         // Several fields may share the target, but it can take the contents of only one saved collection.
         return earlier == null || backing(earlier) == backing(recovered);

@@ -33,33 +33,39 @@ import org.jspecify.annotations.Nullable;
  * into final fields. Not thread-safe.
  *
  * <p>A final field keeps its object, so that object is <i>paired</i> with the saved one: it takes the saved object's
- * slot, and receives its data. {@link AssignedFinals} has the exceptions, or {@link RecoveredFinals} if the class sets
- * {@code recoverFinals}. The loader calls these methods in order:
+ * slot, and receives its data. A <i>fixed</i> object cannot change after its creation, so only the mutable objects
+ * within it are paired.
+ *
+ * <p>Some final fields are assigned their saved value instead. One of two rules selects them: {@link RecoveredFinals}
+ * if the class sets {@code recoverFinals}, and otherwise {@link AssignedFinals}. The loader calls these methods in
+ * order:
  *
  * <ol>
- *   <li>{@link #begin} chooses between those two.
- *   <li>{@link #refill} pairs the root. For each final field, the root's serializer then asks {@link #isReplaced}, and
- *       if the answer is no, calls {@link #refill} again with the field's object.
+ *   <li>{@link #begin} chooses the rule.
+ *   <li>{@link #refill} pairs the root. For each final field, the root's serializer then asks {@link #skipsFilling},
+ *       and if the answer is no, calls {@link #refill} again with the field's object.
  *   <li>{@link #finish} assigns the replaced fields. That creates saved objects, so it waits for the pairing: a
  *       reference to a slot that is not yet paired would create a second object for it.
  *   <li>{@link #complete} follows once the loader has filled the collections.
  * </ol>
  */
-final class ConstructedObjects {
+public final class ConstructedObjects {
     /** The final fields, as {@code Class.field}, whose constructed value differs from the saved one. */
     private final List<String> differing = new ArrayList<>(0);
 
     /** The classes of the saved objects whose mutable contents are lost, because a final field keeps another one. */
     private final List<String> skipped = new ArrayList<>(0);
 
-    /** Actions to run once all final fields have been paired with saved objects. */
+    /**
+     * The assignments that must wait for the pairing. Both rules add to it, and {@link #finish} runs the newest first.
+     */
     private final List<Runnable> afterFinals = new ArrayList<>(0);
 
     private final ObjectLoader loader;
     private final StoredGraph stored;
     private final Slots slots;
     private final StateReader reader;
-    /** Restores the mutable objects inside immutable (<i>fixed</i>) ones. */
+    /** Restores the mutable objects within fixed ones. */
     private final FixedParts fixed;
 
     private final AssignedFinals assigned;
@@ -93,8 +99,8 @@ final class ConstructedObjects {
     }
 
     /** Returns whether the object in a final field must not be filled from a slot, usually since it is replaced. */
-    boolean isReplaced(int slot, @Nullable Object existing) {
-        return recovered != null ? recovered.isReplaced(slot, existing) : assigned.isReplaced(slot);
+    boolean skipsFilling(int slot, @Nullable Object existing) {
+        return recovered != null ? recovered.skipsFilling(slot, existing) : assigned.isReplaced(slot);
     }
 
     /** Binds a number to the object in a final field, and restores the saved state into that object. */
@@ -106,7 +112,7 @@ final class ConstructedObjects {
                     + " for it. Let the constructor set it" + FinalFields.OR_RECOVER);
         }
         if (loader.bindIfDurable(slot, existing)) {
-            return;
+            return; // Another durable object recovers its own state.
         }
         Serializer serializer = loader.serializerFor(slot, existing);
         if (slots.objects[slot] == existing) {
@@ -114,18 +120,21 @@ final class ConstructedObjects {
         }
         FinalFields.checkStillWoven(serializer, type.descriptor);
         watchIfStatic(number, existing);
-        // An immutable library object stays as constructed. Only the mutable objects within it are filled.
         if (Form.of(serializer.descriptor()) == Form.IMMUTABLE && type.descriptor.isFixed()) {
+            // A library's immutable object stays as constructed, and only the mutable objects within it are filled.
             if (fixed.reachesMutable(number)) {
                 fixed.refill(slot, existing);
             }
-            return;
+        } else if (serializer.fillsLater()) {
+            refillInPlace(slot, existing, type, serializer);
+        } else {
+            // A record or List.of, for example, is complete when it is created.
+            refillWithin(slot, existing, serializer);
         }
-        // Such a serializer creates its objects complete, and cannot fill an existing one.
-        if (!serializer.fillsLater()) {
-            refillImmutable(slot, existing, serializer);
-            return;
-        }
+    }
+
+    /** Pairs a constructed object that can be filled, and queues it to receive the saved data. */
+    private void refillInPlace(int slot, Object existing, StoredClass type, Serializer serializer) {
         Serializer saved = loader.serializer(type);
         if (saved instanceof LegacySerializer) {
             return; // The earlier version stored this type as immutable, so there is nothing to restore.
@@ -136,14 +145,14 @@ final class ConstructedObjects {
             assignFinals(slot, existing, serializer);
             return;
         }
-        // Empty the object, pair or assign its final fields, and leave its other data for the loader.
-        serializer.clear(existing);
+        serializer.clear(existing); // The loader adds the saved contents later.
         StateReader.Place place = loader.enterToConstruct(slot);
         reader.begin(type);
         assignFinals(slot, existing, serializer);
+        // This pairs the objects in the final fields, except those that the rule has just chosen to replace.
         serializer.refill(existing, reader);
         loader.loadLater(slot, place);
-        // An immutable JDK holder, such as an Optional, may hold a mutable object.
+        // A fixed JDK holder, such as an Optional, has nothing left to load, but may hold a mutable object.
         if (serializer instanceof BuiltIn && type.descriptor.isFixed()) {
             fixed.refill(slot, existing);
         }
@@ -152,9 +161,9 @@ final class ConstructedObjects {
     /** Gives a slot to a constructed object, or throws if that object cannot take the saved data. */
     private void pair(int slot, Object existing, StoredClass type, Serializer saved, Serializer current) {
         Serializer savedWoven = saved instanceof SaveableSerializer ? saved : null;
-        FinalFields.check(existing, slots.objects[slot], type.descriptor, savedWoven, current);
-        if (!FinalFields.isSameKind(loader, slot, existing, current)) {
-            loader.outdated(); // Later changes must not build on the record of another kind of collection.
+        FinalFields.checkFillable(existing, slots.objects[slot], type.descriptor, savedWoven, current);
+        if (FinalFields.isOtherCollection(loader, slot, existing, current)) {
+            loader.noteDiffersFromStored(); // Later changes must not build on the record of another kind of collection.
         }
         loader.bindConstructed(slot, existing);
     }
@@ -184,8 +193,7 @@ final class ConstructedObjects {
                         loader,
                         (field, saved, in) -> recoverAll.assign(field, existing, saved, in));
             }
-        } else if (serializer instanceof SaveableSerializer
-                || (serializer instanceof FieldsSerializer && !LibraryTypes.isKnown(serializer.type()))) {
+        } else if (isApplicationClass(serializer)) {
             FinalFields.forEach(
                     serializer,
                     type,
@@ -194,6 +202,12 @@ final class ConstructedObjects {
                     (field, saved, in) -> assigned.assign(field, existing, slot, saved, in));
             differing.addAll(FinalFields.differing(existing, type, reader, loader));
         }
+    }
+
+    /** Returns whether a class is saved field by field, woven or not, and is not of a supported library. */
+    private static boolean isApplicationClass(Serializer serializer) {
+        return serializer instanceof SaveableSerializer
+                || (serializer instanceof FieldsSerializer && !LibraryTypes.isKnown(serializer.type()));
     }
 
     /** Runs the actions that had to wait until all final fields were paired with saved objects. */
@@ -216,7 +230,7 @@ final class ConstructedObjects {
     // ---- constructed objects that cannot be filled
 
     /** Keeps an immutable object as the constructor created it, but restores the mutable objects that it holds. */
-    private void refillImmutable(int slot, Object existing, Serializer current) {
+    private void refillWithin(int slot, Object existing, Serializer current) {
         StoredClass type = stored.typeOf(slot);
         String name = type.descriptor.name();
         boolean isOtherClass = !name.equals(current.descriptor().name());
@@ -227,7 +241,8 @@ final class ConstructedObjects {
                 pairFixedSizeList(slot, existing);
             }
         } else if (!type.descriptor.isFixed()) {
-            // The saved object is mutable, but the constructed one cannot take its data.
+            // The saved object is mutable, but the constructed one cannot take its data. That is reported only if the
+            // class is another one, or has become a record.
             if (existing instanceof Record && type.descriptor.kind() == Kind.OBJECT) {
                 throw new StateReadException("A final field leads to a record, and the saved state has a mutable "
                         + name + " for it. Make the field not final" + FinalFields.OR_RECOVER);
@@ -271,31 +286,32 @@ final class ConstructedObjects {
             Collections.copy(list, saved);
         } else {
             differing.add("a list of Arrays.asList");
-            loader.outdated(); // The current elements are not in any checkpoint.
+            loader.noteDiffersFromStored(); // The current elements are not in any checkpoint.
         }
     }
 
     private void skip(String savedClass) {
         skipped.add(savedClass);
-        loader.outdated(); // The constructed object is in no checkpoint, so later changes cannot build on one.
+        loader.noteDiffersFromStored(); // The constructed object is in no checkpoint, so later changes cannot build
+        // on one.
     }
 
     // ---- findings
 
     /** Returns the final fields, as {@code Class.field}, whose constructed value differs from the saved one. */
-    List<String> differing() {
+    public List<String> differing() {
         List<String> ofObjects = assigned.differing();
         return ofObjects.isEmpty()
                 ? differing
                 : Stream.concat(differing.stream(), ofObjects.stream()).toList();
     }
 
-    List<String> skipped() {
+    public List<String> skipped() {
         return skipped;
     }
 
     /** Returns the static fields, as {@code Class.field}, that hold an object which filling has changed. */
-    List<String> overwrittenStatics() {
+    public List<String> overwrittenStatics() {
         List<String> names = new ArrayList<>(0);
         for (Map.Entry<Field, BooleanSupplier> each : statics.entrySet()) {
             if (each.getValue().getAsBoolean()) {
@@ -308,7 +324,7 @@ final class ConstructedObjects {
     }
 
     /** Returns the final fields, as {@code Class.field}, whose constructed mutable object has been discarded. */
-    List<String> replaced() {
+    public List<String> discarded() {
         return recovered == null ? List.of() : recovered.discarded();
     }
 }

@@ -24,9 +24,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the properties that a JDK collection receives at its creation with the saved ones: a comparator, a capacity
- * or length, fairness, access order. Filling the collection changes none of them. The collections within a comparator are
- * not compared. Used once.
+ * Compares the parameters that a JDK collection in a final field has received at its creation with the saved ones: a
+ * comparator, a capacity or length, fairness, access order. Filling the collection changes none of them. So if they
+ * differ, the filled collection is not the one that the store describes, and later changes must not build on its
+ * record. Used once.
+ *
+ * <p>Only a proven difference counts. A value that cannot be compared, such as a lambda or a collection within a
+ * comparator, <i>may match</i>.
  */
 final class ConstructionParameters {
     private final ObjectLoader loader;
@@ -38,18 +42,21 @@ final class ConstructionParameters {
         this.stored = loader.stored();
     }
 
-    /** Returns false only if a constructed collection is of the saved class, but has other parameters. */
-    static boolean areSaved(ObjectLoader loader, int slot, Object existing, Serializer current) {
+    /** Returns whether a constructed collection is of the saved class, but has other parameters. */
+    static boolean differ(ObjectLoader loader, int slot, Object existing, Serializer current) {
         // The length of a bit set follows its contents. An enum collection stores a sample of its keys, whose type the
         // field declares.
-        return existing instanceof BitSet
-                || existing instanceof EnumMap<?, ?>
-                || existing instanceof EnumSet<?>
-                || !current.descriptor().equals(loader.stored().typeOf(slot).descriptor)
-                || new ConstructionParameters(loader).fieldsMatchSaved(slot, existing, current);
+        if (existing instanceof BitSet || existing instanceof EnumMap<?, ?> || existing instanceof EnumSet<?>) {
+            return false;
+        }
+        return current.descriptor().equals(loader.stored().typeOf(slot).descriptor)
+                && !new ConstructionParameters(loader).fieldsMayMatch(slot, existing, current);
     }
 
-    private boolean fieldsMatchSaved(int slot, Object existing, Serializer current) {
+    /**
+     * Compares the fields of a live object with its record. The size of a collection is no parameter, and is ignored.
+     */
+    private boolean fieldsMayMatch(int slot, Object existing, Serializer current) {
         boolean isCollection = current.descriptor().contents() != Contents.NONE;
         Fields fields = new Fields();
         if (isCollection) {
@@ -57,14 +64,15 @@ final class ConstructionParameters {
         } else {
             current.write(existing, fields);
         }
-        Iterator<@Nullable Object> references = fields.values.iterator();
-        ByteInput liveBytes = new ByteInput(fields.bytes(), 0, fields.length());
+        // The record has all fields in order. Of the live object, the references and the primitives are kept apart.
+        Iterator<@Nullable Object> liveReferences = fields.values.iterator();
+        ByteInput livePrimitives = new ByteInput(fields.bytes(), 0, fields.length());
         ByteInput savedBytes = stored.input(slot);
         savedBytes.at = stored.slots().starts[slot];
         for (Shape.Field each : current.descriptor().fields()) {
             boolean isSame = each.letter() == 'L'
-                    ? references.hasNext() && matchesSaved(references.next(), next('L', savedBytes))
-                    : Arrays.equals(bytes(next(each.letter(), liveBytes)), bytes(next(each.letter(), savedBytes)));
+                    ? liveReferences.hasNext() && mayMatch(liveReferences.next(), next('L', savedBytes))
+                    : Arrays.equals(bytes(next(each.letter(), livePrimitives)), bytes(next(each.letter(), savedBytes)));
             if (!isSame && !(isCollection && each.name().equals("size"))) {
                 return false;
             }
@@ -72,21 +80,21 @@ final class ConstructionParameters {
         return true;
     }
 
-    /** Returns whether a comparator, or a part of one, is the saved one. */
-    private boolean matchesSaved(@Nullable Object value, ByteInput saved) {
+    /** Returns whether a comparator, or a part of one, may be the saved one. */
+    private boolean mayMatch(@Nullable Object value, ByteInput saved) {
         ByteInput in = new ByteInput(saved.bytes, saved.at, saved.end);
         byte tag = in.one();
         if (tag == Tag.OBJECT) {
-            return value != null && matchesSavedObject(value, stored.slot(in.number()));
+            return value != null && objectMayMatch(value, stored.slot(in.number()));
         }
         if (tag == Tag.VALUE && stored.stored(in.count()).descriptor.name().equals(Descriptor.CONSTRUCTOR_VALUE)) {
-            return value != null; // Only the name of a lambda is saved.
+            return value != null; // A lambda is saved only as the name of its field.
         }
         if (tag == Tag.NULL || value == null) {
             return tag == Tag.NULL && value == null;
         }
         if (value.getClass().isAnnotationPresent(Checkpointed.class)) {
-            return true; // Reading the name would construct that durable object.
+            return true; // Reading a reference to a durable object would construct that object.
         }
         StateReader reader = new StateReader(loader);
         reader.enter(saved.bytes, saved.at, saved.end, /* slotOfObject= */ -1);
@@ -98,16 +106,19 @@ final class ConstructionParameters {
     }
 
     /** Compares a value with the object in a slot: by identity if the slot has one, and otherwise with its record. */
-    private boolean matchesSavedObject(Object value, int slot) {
+    private boolean objectMayMatch(Object value, int slot) {
         Object bound = stored.slots().objects[slot];
-        if (bound != null || visited.get(slot)) {
-            return bound == null || bound == value;
+        if (bound != null) {
+            return bound == value;
+        }
+        if (visited.get(slot)) {
+            return true; // The slot is compared elsewhere, perhaps further up in a cycle.
         }
         visited.set(slot);
         Descriptor saved = stored.typeOf(slot).descriptor;
         Serializer current = Serializers.of(value);
         return saved.equals(current.descriptor())
-                && (saved.contents() != Contents.NONE || fieldsMatchSaved(slot, value, current));
+                && (saved.contents() != Contents.NONE || fieldsMayMatch(slot, value, current));
     }
 
     /** Advances over a value, and returns an input that has only that value. */

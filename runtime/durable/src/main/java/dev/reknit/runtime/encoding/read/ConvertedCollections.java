@@ -9,7 +9,6 @@ import dev.reknit.runtime.encoding.stored.Contents;
 import dev.reknit.runtime.encoding.stored.Descriptor;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
-import dev.reknit.runtime.encoding.stored.Tag;
 import dev.reknit.runtime.encoding.types.ChangedFields;
 import dev.reknit.runtime.encoding.types.Serializers;
 import dev.reknit.runtime.state.collections.TrackedArrayList;
@@ -46,9 +45,16 @@ final class ConvertedCollections {
 
     private final ObjectLoader loader;
     private final StoredGraph stored;
+    /**
+     * The conversions, under the slot of the saved collection. For a set that a map backs, the slot of that map has an
+     * entry too, since it receives the contents. Only the entry of a slot with contents has a copy task.
+     */
     private final Map<Integer, Converted> bySlot = new HashMap<>();
 
-    /** True while a saved set is created to be copied. A {@link ReadRehearsal} then substitutes no comparator. */
+    /**
+     * True while a saved set is created to be copied to a list. A {@link ReadRehearsal} must then not assume that the
+     * constructor supplies the set's comparator, since the field is no longer a set.
+     */
     boolean isCreatingSet;
 
     /** The converted value of a field. {@code copy} updates it after its slot has been filled. */
@@ -66,7 +72,9 @@ final class ConvertedCollections {
         if (!toSet && !LISTS.contains(descriptor)) {
             return in.boxed('L');
         }
-        if (in.bytes[in.at] == Tag.OBJECT) {
+        if (in.isAtObject()) {
+            // Only peek, so that an unconverted reference can still be read. The caller moves on to the next field
+            // anyway.
             Object converted = convert(new ByteInput(in.bytes, in.at + 1, in.end).number(), field, toSet);
             return converted != null ? converted : in.boxed('L');
         }
@@ -78,7 +86,8 @@ final class ConvertedCollections {
     }
 
     /**
-     * Converts a saved list to a set, or else a saved set to a list. Returns null if that is needless or impossible.
+     * Converts a saved list to a set, or else a saved set to a list. Returns null to leave the saved object as it is:
+     * if it is no such collection of the JDK, or if another holder has already received it.
      */
     private @Nullable Collection<?> convert(long number, String field, boolean toSet) {
         int slot = stored.slot(number);
@@ -94,11 +103,14 @@ final class ConvertedCollections {
         if (!convertible.isAssignableFrom(saved.type())) {
             return null;
         }
-        // These are the numbered elements of an immutable collection, or the collection behind a view. An immutable
-        // list with such elements is not copied into a set now, because they may be too incomplete to be hashed.
+
         List<Long> neededToCreate = new ArrayList<>();
-        stored.scan().made(stored.typeOf(slot), stored.atFields(slot), neededToCreate::add);
-        if (isImmutable(saved) && (!toSet || neededToCreate.isEmpty())) {
+        stored.scan().neededToCreate(stored.typeOf(slot), stored.atFields(slot), neededToCreate::add);
+        // An immutable collection is created from its elements. Objects among them may be too incomplete to be hashed
+        // yet.
+        boolean wouldHashObjects = toSet && !neededToCreate.isEmpty();
+        if (isImmutable(saved) && !wouldHashObjects) {
+            // The loader returns null here if it postpones the collection. It then reads the field again later.
             return copyOfImmutable((Collection<?>) loader.referred(number), field, toSet);
         }
         if (stored.slots().objects[slot] != null) {
@@ -114,7 +126,8 @@ final class ConvertedCollections {
             return null;
         }
         if (value != null) {
-            bySlot.putIfAbsent(slot, new Converted(field, value, () -> {}));
+            // Keeps the entry with a copy task if convertToList has added one for this slot.
+            bySlot.putIfAbsent(slot, new Converted(field, value, /* copy= */ () -> {}));
         }
         return value;
     }
@@ -147,7 +160,7 @@ final class ConvertedCollections {
     /** Creates an empty set that takes the slot of a saved list, so that the loader fills it. */
     private Set<?> convertToSet(long number, Serializer saved) {
         Set<?> set = isConcurrent(saved) ? new TrackedCopyOnWriteArraySet<>() : linkedSet();
-        loader.refill(number, set);
+        loader.refill(number, set); // As if a constructor had put the set into a final field.
         if (isImmutable(saved)) {
             return Collections.unmodifiableSet(set);
         }
@@ -163,7 +176,7 @@ final class ConvertedCollections {
         Collection<?> saved;
         isCreatingSet = true;
         try {
-            saved = (Collection<?>) loader.object(number);
+            saved = (Collection<?>) loader.object(number); // Creates the saved set, which the loader fills later.
         } finally {
             isCreatingSet = false;
         }

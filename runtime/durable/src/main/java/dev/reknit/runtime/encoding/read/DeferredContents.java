@@ -35,12 +35,15 @@ import java.util.function.IntPredicate;
  * <ol>
  *   <li>The loader calls {@link #fillFrom} for each object with contents. If the serializer stops before a key, the
  *       collection is {@link Waiting}.
- *   <li>After everything else is loaded, {@link #fillAll} resumes the waiting collections, starting with those that
+ *   <li>After everything else is loaded, {@link #resumeAll} resumes the waiting collections, starting with those that
  *       another collection's keys refer to. An eager object, such as a {@code Set.of}, needs complete keys earlier, so
- *       {@link LoadOrder} resumes some ahead of time, by {@link #fillAllBut} and {@link #fillIfWaiting}.
- *   <li>If collections refer to each other, some key is inevitably hashed before it is complete. So at the end,
- *       {@link #refillDefective} refills the collections that cannot find their keys.
+ *       {@link LoadOrder} resumes some ahead of time, by {@link #resumeAllBut} and {@link #resumeIfWaiting}.
+ *   <li>If collections refer to each other, some key is inevitably hashed before it is complete. So at the end, {@link
+ *       #refillDefective} refills the <i>defective</i> collections: those that lack entries, or cannot find their keys.
  * </ol>
+ *
+ * <p>The contents of an object begin in its own record, and may continue in further <i>pieces</i>. A piece has either
+ * more elements, or changes by key.
  */
 final class DeferredContents {
     private static final int MAX_PASSES = 10;
@@ -50,22 +53,31 @@ final class DeferredContents {
 
     private final ObjectLoader loader;
     private final StoredGraph stored;
+    // ---- step 1 adds the waiting collections, and step 2 removes them
+
     /** The deferred collections whose filling has not resumed, by slot. */
     private final Map<Integer, Waiting> waiting = new HashMap<>();
     /** The collections in the order of their deferral. One that has left {@link #waiting} meanwhile is skipped. */
-    private final Deque<Waiting> order = new ArrayDeque<>();
-    /** The collections that {@link #fillAllBut} has taken from {@link #order}, and left for {@link #fillAll}. */
+    private final Deque<Waiting> waitingInOrder = new ArrayDeque<>();
+    /**
+     * The collections that {@link #resumeAllBut} has taken from {@link #waitingInOrder}, and left for {@link
+     * #resumeAll}.
+     */
     private final Deque<Waiting> postponed = new ArrayDeque<>();
-    /** The slots that {@link #resume} has visited in its search for the collections that keys refer to. */
-    private final BitSet seen = new BitSet();
+    /**
+     * The slots that {@link #fillDependenciesFirst} has visited in its search for the collections that keys refer to.
+     */
+    private final BitSet visited = new BitSet();
 
-    /** The collections that were filled late since the last {@link #refillDefective}. */
-    private final BitSet filled = new BitSet();
+    // ---- the collections that step 3 examines; it then clears both sets
+
+    /** The collections that step 2 has filled. */
+    private final BitSet filledLate = new BitSet();
 
     /** The collections that lack entries, because keys were treated as equal, or hashing or comparing them threw. */
     private final BitSet lacking = new BitSet();
 
-    /** While this is set, serializers add their keys instead of deferring again. */
+    /** Set while steps 2 and 3 fill a collection. Serializers then add their keys instead of deferring again. */
     private boolean filling;
 
     DeferredContents(ObjectLoader loader, StoredGraph stored) {
@@ -81,10 +93,10 @@ final class DeferredContents {
 
     void clear() {
         waiting.clear();
-        order.clear();
+        waitingInOrder.clear();
         postponed.clear();
-        seen.clear();
-        filled.clear();
+        visited.clear();
+        filledLate.clear();
         lacking.clear();
         filling = false;
     }
@@ -126,45 +138,48 @@ final class DeferredContents {
         List<Piece> pieces = stored.pieces(slot);
         int added = count;
         ListOfKeys keys = null;
-        loader.lenient(loader.isLenient(slot));
-        StateReader.Place place = reader.leave();
+        // The contents of a removed field's collection may have unknown classes.
+        loader.setLenient(loader.isLenient(slot));
+        StateReader.Place place = reader.leave(); // The reader returns to this position after each piece.
         for (int i = first; i < pieces.size(); i++) {
             Piece piece = i == OWN_RECORD
                     ? new Piece(DescriptorTable.MORE, slots.parts[slot], at, slots.ends[slot])
                     : pieces.get(i);
             reader.enter(stored.part(piece.part()), i == first ? at : piece.from(), piece.to(), /* slotOfObject= */ -1);
-            reader.begin(StoredClass.NONE);
+            reader.begin(StoredClass.NONE); // Contents have no fields.
             if (piece.kind() == DescriptorTable.MORE) {
                 added = addElements(slot, made, serializer, added);
             } else if (!reader.mustWaitForChanges(stored.typeOf(slot).descriptor)) {
+                // A final field that held a set may hold a list now. Its changes by key go through a temporary set.
                 if (keys == null && made instanceof List<?> list) {
                     keys = new ListOfKeys(list);
                 }
                 serializer.change(keys == null ? made : keys.set, reader);
             }
             int reached = reader.at;
-            boolean waits = reader.takeWaiting();
+            boolean waits = reader.takeWaiting(); // True if the reading has stopped before an incomplete key.
             reader.goBack(place);
             if (waits) {
                 defer(new Waiting(slot, i, reached, added));
                 break;
             }
         }
-        loader.lenient(false);
+        loader.setLenient(false);
         if (keys != null) {
             keys.copyToList();
         }
         if (loader.conversions != null) {
-            loader.conversions.filled(slot);
+            loader.conversions.filled(slot); // A list that was converted from this set copies the new contents.
         }
     }
 
     /** Adds the elements or entries of one piece to the {@code count} earlier ones, and returns the new total. */
     private int addElements(int slot, Object made, Serializer serializer, int count) {
+        // A library's serialized form is read at once, into an object that may still be blank, so it is not counted.
         int keysBefore = serializer instanceof FormSerializer ? -1 : keyCount(made);
         int total = serializer.fill(made, loader.reader, count);
         if (keysBefore >= 0 && keyCount(made) - keysBefore < total - count) {
-            collapsed(slot); // Keys were equal, perhaps only because they are still incomplete.
+            markLacking(slot); // Keys were equal, perhaps only because they are still incomplete.
         }
         return total;
     }
@@ -179,40 +194,40 @@ final class DeferredContents {
 
     private void defer(Waiting collection) {
         waiting.put(collection.slot, collection);
-        order.add(collection);
+        waitingInOrder.add(collection);
     }
 
-    /** Notes that a map or set has treated two keys as equal. */
-    void collapsed(int slot) {
+    /** Has step 3 refill a map or set, because it has treated two keys as equal or does not find a key. */
+    void markLacking(int slot) {
         lacking.set(slot);
     }
 
     // ---- step 2: resuming the waiting collections
 
     /** Fills all deferred collections. */
-    void fillAll() {
-        while (!order.isEmpty() || !postponed.isEmpty()) {
-            fillIfWaiting((order.isEmpty() ? postponed : order).removeFirst().slot, any -> false);
+    void resumeAll() {
+        while (!waitingInOrder.isEmpty() || !postponed.isEmpty()) {
+            resumeIfWaiting((waitingInOrder.isEmpty() ? postponed : waitingInOrder).removeFirst().slot, any -> false);
         }
     }
 
-    /** Fills the deferred collections, except those that match {@code later}, which are left for {@link #fillAll}. */
-    void fillAllBut(IntPredicate later) {
-        while (!order.isEmpty()) {
-            Waiting next = order.removeFirst();
+    /** Fills the deferred collections, except those that match {@code later}, which are left for {@link #resumeAll}. */
+    void resumeAllBut(IntPredicate later) {
+        while (!waitingInOrder.isEmpty()) {
+            Waiting next = waitingInOrder.removeFirst();
             if (waiting.containsKey(next.slot) && later.test(next.slot)) {
                 postponed.add(next);
             } else {
-                fillIfWaiting(next.slot, later);
+                resumeIfWaiting(next.slot, later);
             }
         }
     }
 
     /** Fills one deferred collection, after those that its keys refer to, except any that match {@code later}. */
-    void fillIfWaiting(int slot, IntPredicate later) {
+    void resumeIfWaiting(int slot, IntPredicate later) {
         Waiting next = waiting.get(slot);
         if (next != null) {
-            resume(loadKeys(next), later);
+            fillDependenciesFirst(loadKeys(next), later);
         }
     }
 
@@ -220,16 +235,16 @@ final class DeferredContents {
      * Fills a collection after all deferred collections that its keys refer to. Avoids recursion, since sets of
      * neighbours can chain through a whole graph.
      */
-    private void resume(PendingFill first, IntPredicate later) {
+    private void fillDependenciesFirst(PendingFill first, IntPredicate later) {
         Deque<PendingFill> stack = new ArrayDeque<>(List.of(first));
         for (PendingFill last = stack.peek(); last != null; last = stack.peek()) {
             if (last.toVisit.isEmpty()) {
-                addContents(stack.pop().waiting);
+                addRemainingContents(stack.pop().waiting);
                 continue;
             }
             int slot = last.toVisit.remove(last.toVisit.size() - 1);
-            if (!seen.get(slot)) {
-                seen.set(slot);
+            if (!visited.get(slot)) {
+                visited.set(slot);
                 collectReferences(slot, last.toVisit);
                 Waiting inner = waiting.get(slot);
                 if (inner != null && !later.test(slot)) {
@@ -271,8 +286,8 @@ final class DeferredContents {
     }
 
     /** Adds the remaining contents of a collection, and loads the objects that this has created. */
-    private void addContents(Waiting next) {
-        filled.set(next.slot);
+    private void addRemainingContents(Waiting next) {
+        filledLate.set(next.slot);
         boolean before = setFilling(true);
         if (!tryToFillFrom(next.slot, next.piece, next.at, next.count)) {
             lacking.set(next.slot);
@@ -291,11 +306,12 @@ final class DeferredContents {
             fillFrom(slot, first, at, count);
             return true;
         } catch (RuntimeException thrown) {
+            // Another depth means that the creation of an object has failed, which cannot be attempted again.
             if (thrown instanceof StateReadException || loader.depth() != depth) {
                 throw thrown;
             }
             loader.reader.goBack(place);
-            loader.lenient(false);
+            loader.setLenient(false);
             return false;
         }
     }
@@ -306,27 +322,31 @@ final class DeferredContents {
      * Refills the collections that were filled too early. Called when all objects are loaded.
      *
      * @param constructed the slots of the objects that their own constructors have created
-     * @param broken receives the names of the maps and sets that still lack entries, or cannot find them
+     * @param stillDefective receives the names of the maps and sets that still lack entries, or cannot find them
      */
-    void refillDefective(BitSet constructed, Consumer<String> broken) {
-        if (filled.isEmpty() && lacking.isEmpty()) {
+    void refillDefective(BitSet constructed, Consumer<String> stillDefective) {
+        if (filledLate.isEmpty() && lacking.isEmpty()) {
             return;
         }
-        filled.or(lacking);
-        int[] all = filled.stream().toArray();
-        int[] defective = refillWhileImproving(clearCachedHashes(constructed) ? all : defective(all), all);
+        filledLate.or(lacking);
+        int[] all = filledLate.stream().toArray();
+        // Any table may have used a cached hash code that is now cleared.
+        boolean hadCachedHashes = clearCachedHashes(constructed);
+        int[] suspects = hadCachedHashes ? all : defective(all);
+        int[] defective = refillWhileImproving(suspects, all);
         for (int each : all) {
             // A queue's order cannot be tested, so refill it. A comparator that still throws is now reported.
             if (lacking.get(each) || stored.slots().objects[each] instanceof Queue) {
-                fillAgain(each, /* isLast= */ true);
+                refill(each, /* isLast= */ true);
             }
         }
         if (loader.conversions != null) {
             Arrays.stream(defective).forEach(loader.conversions::lostElements);
         }
         Arrays.stream(defective)
-                .forEach(each -> broken.accept(stored.typeOf(each).descriptor.name()));
-        filled.clear();
+                .forEach(each ->
+                        stillDefective.accept(stored.typeOf(each).descriptor.name()));
+        filledLate.clear();
         lacking.clear();
     }
 
@@ -338,7 +358,7 @@ final class DeferredContents {
         int[] defective = suspects;
         for (int pass = 0; pass < MAX_PASSES && defective.length > 0; pass++) {
             int before = defective.length;
-            Arrays.stream(defective).forEach(each -> fillAgain(each, /* isLast= */ false));
+            Arrays.stream(defective).forEach(each -> refill(each, /* isLast= */ false));
             defective = defective(all);
             // The first pass need not reduce the count: a second one follows if any collection is still defective.
             if (pass > 0 && defective.length >= before) {
@@ -349,7 +369,9 @@ final class DeferredContents {
     }
 
     /**
-     * Clears the hash codes that objects may have cached while they were incomplete. Returns whether there were any.
+     * Clears the hash codes that objects may have cached while they were incomplete, and returns whether there were
+     * any. This concerns the objects that this load has created field by field, except those of the supported
+     * libraries.
      */
     private boolean clearCachedHashes(BitSet constructed) {
         boolean any = false;
@@ -380,7 +402,7 @@ final class DeferredContents {
      *
      * @param isLast whether an exception from hashing or comparing propagates, instead of leaving entries missing
      */
-    private void fillAgain(int slot, boolean isLast) {
+    private void refill(int slot, boolean isLast) {
         lacking.clear(slot);
         int at = empty(slot);
         boolean before = setFilling(true);
@@ -391,7 +413,7 @@ final class DeferredContents {
         }
         filling = before;
         loader.drain();
-        fillAll();
+        resumeAll();
     }
 
     /** Clears an object, and returns the offset at which its stored contents begin. */

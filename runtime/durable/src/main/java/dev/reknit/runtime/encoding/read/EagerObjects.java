@@ -18,12 +18,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the <i>eager</i> objects of a stored graph, which use their parts during construction, and so cannot be
- * {@linkplain DeferredContents filled later}: a {@code Set.of} or {@code Map.of} whose keys are objects, and a record
- * whose constructor copies or checks its components. Objects are addressed by <i>slot</i>, their index in the stored
- * graph. Not thread-safe.
+ * {@linkplain DeferredContents filled later}. Objects are addressed by <i>slot</i>, their index in the stored graph.
+ * Not thread-safe. There are three kinds, each eager only if it has parts with a slot of their own:
  *
- * <p>An object is <i>instantiated</i> from its final fields, and <i>filled</i> with its other fields and contents
- * later. {@link LoadOrder} asks which of these two steps would create an eager object, in order to postpone them.
+ * <ul>
+ *   <li>a {@code Set.of} or {@code Map.of}, which hashes its keys;
+ *   <li>a Java record whose constructor copies or checks its components;
+ *   <li>a library object that only deserialization can create ({@link Form#isEager}).
+ * </ul>
+ *
+ * <p>An object is <i>created</i> from its final fields, and <i>filled</i> with its other fields and contents later. The
+ * loader postpones a step for which an eager object {@link #isNeededToCreate} or {@link #isNeededToFill}. Before it
+ * catches up on that step, {@link #fillingNeedsOneOf} tells whether the step would close a cycle.
  */
 final class EagerObjects {
     /** The stored names of the collections that hash their keys when they are created. */
@@ -36,14 +42,14 @@ final class EagerObjects {
     private final StoredGraph stored;
 
     /** The record classes that are known so far to be eager. */
-    private final Set<StoredClass> records = new HashSet<>();
+    private final Set<StoredClass> eagerRecordClasses = new HashSet<>();
 
     private final BitSet eagerSlots = new BitSet();
 
     /** The slots for which {@link #needingEager} has been computed. */
     private final BitSet examined = new BitSet();
 
-    /** The slots whose objects are eager, or cannot be instantiated without an eager object. */
+    /** The slots whose objects are eager, or cannot be created without an eager object. */
     private final BitSet needingEager = new BitSet();
 
     /** Whether {@link #eagerSlots} is up to date. */
@@ -65,7 +71,7 @@ final class EagerObjects {
 
     /** Notes that the instances of a record class are eager. */
     void add(StoredClass record) {
-        records.add(record);
+        eagerRecordClasses.add(record);
         clear();
     }
 
@@ -79,7 +85,7 @@ final class EagerObjects {
     }
 
     private void findEagerSlots() {
-        Set<StoredClass> types = new HashSet<>(records);
+        Set<StoredClass> types = new HashSet<>(eagerRecordClasses);
         for (StoredClass each : stored.classes()) {
             boolean hashesKeys = each.fields().isEmpty() && HASHING.contains(each.descriptor.name());
             if (Form.isEager(each.descriptor) || hashesKeys) {
@@ -90,8 +96,8 @@ final class EagerObjects {
             return;
         }
         for (int slot = 0; slot < stored.slots().count(); slot++) {
-            boolean hasRecord = stored.slots().classes[slot] != 0;
-            if (hasRecord && types.contains(stored.typeOf(slot)) && !parts(slot).isEmpty()) {
+            boolean isStored = stored.slots().classes[slot] != 0; // A slot may have only a number, or only changes.
+            if (isStored && types.contains(stored.typeOf(slot)) && !parts(slot).isEmpty()) {
                 eagerSlots.set(slot);
             }
         }
@@ -111,22 +117,27 @@ final class EagerObjects {
         return parts;
     }
 
-    /** Returns whether filling an object's fields and contents requires instantiating an eager object. */
-    boolean isNeededBy(int slot) {
-        return isAny() && refersTo(slot, this::needsEagerToCreate);
+    /** Returns whether filling an object's fields and contents requires creating an eager object. */
+    boolean isNeededToFill(int slot) {
+        return isAny() && refersTo(slot, this::isNeededToCreate);
     }
 
-    /** Returns whether filling an object requires one of the objects that are currently being instantiated. */
-    boolean needsOneOf(int slot, BitSet underWay) {
+    /** Returns whether filling an object requires one of the objects that are currently being created. */
+    boolean fillingNeedsOneOf(int slot, BitSet underWay) {
         Set<Integer> seen = new HashSet<>();
-        return refersTo(slot, target -> needsEagerToCreate(target) && needsOneToCreate(target, underWay, seen));
+        return refersTo(slot, target -> isNeededToCreate(target) && creatingNeedsOneOf(target, underWay, seen));
     }
 
-    /** Searches the missing objects that instantiating one requires, except those already {@code seen}. */
-    private boolean needsOneToCreate(int slot, BitSet underWay, Set<Integer> seen) {
+    /** Returns whether creating an object requires one that is under way. Adds the searched slots to {@code seen}. */
+    private boolean creatingNeedsOneOf(int slot, BitSet underWay, Set<Integer> seen) {
         boolean[] found = {false};
         IntPredicate isPending = each -> stored.slots().objects[each] == null && !found[0] && !seen.contains(each);
-        FinalFields.deepestFirst(stored, slot, isPending, each -> found[0] |= seen.add(each) && underWay.get(each));
+        // The search visits the missing objects without creating them, and ends at the first match.
+        FinalFields.deepestFirst(stored, slot, isPending, each -> {
+            if (seen.add(each) && underWay.get(each)) {
+                found[0] = true;
+            }
+        });
         return found[0];
     }
 
@@ -136,8 +147,8 @@ final class EagerObjects {
         return found[0];
     }
 
-    /** Returns whether an object is not yet instantiated, and instantiating it requires an eager object. */
-    boolean needsEagerToCreate(int slot) {
+    /** Returns whether an object is not yet created, and creating it requires an eager object. */
+    boolean isNeededToCreate(int slot) {
         if (stored.slots().objects[slot] != null || !isAny()) {
             return false;
         }
@@ -154,7 +165,7 @@ final class EagerObjects {
         if (eagerSlots.get(slot)) {
             needingEager.set(slot);
         }
-        stored.scan().made(stored.typeOf(slot), stored.input(slot), each -> {
+        stored.scan().neededToCreate(stored.typeOf(slot), stored.input(slot), each -> {
             if (needingEager.get(stored.slot(each))) {
                 needingEager.set(slot);
             }
@@ -168,6 +179,7 @@ final class EagerObjects {
     void forEachBroken(BitSet constructed, Consumer<String> to) {
         @Nullable Object[] objects = stored.slots().objects;
         for (int slot = eagerSlots.nextSetBit(0); slot >= 0; slot = eagerSlots.nextSetBit(slot + 1)) {
+            // This load has not hashed the keys of a constructed collection, and the parts of a form are not only keys.
             if (constructed.get(slot) || Form.of(stored.typeOf(slot).descriptor) != null) {
                 continue;
             }

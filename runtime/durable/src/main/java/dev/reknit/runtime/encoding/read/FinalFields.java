@@ -50,6 +50,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>In an object that the application has <i>constructed</i>, they keep their values. A mutable value must then be
  *       able to take the saved data, and an immutable one may differ from the saved one.
  * </ul>
+ *
+ * <p>Before a constructed object is filled, {@link #checkStillWoven} and {@link #checkFillable} throw if it cannot take
+ * the saved data; {@link #checkRoot} does that for the durable object. {@link #fits} is their test of the class. An
+ * object that fits may still be {@linkplain #isOtherCollection another collection} than the saved one.
  */
 final class FinalFields {
     /** The remedy for every constructed value that does not match the saved one. */
@@ -105,8 +109,11 @@ final class FinalFields {
         }
     }
 
-    /** Reads the key in an embedded copy of a durable object; null if its class has none. */
-    static @Nullable String key(ObjectLoader loader, int slot, StoredClass type, Class<?> declared) {
+    /**
+     * Reads the key of another durable object from the copy of it that an earlier version has embedded in this graph,
+     * where only a reference is stored now. Returns null if its class has no key.
+     */
+    static @Nullable String keyOfEmbeddedCopy(ObjectLoader loader, int slot, StoredClass type, Class<?> declared) {
         Field keyField = SaveableSerializer.keyField(declared);
         Object key = null;
         StateReader.Place place = loader.enter(slot);
@@ -146,7 +153,7 @@ final class FinalFields {
             } else {
                 // First visit: push the objects that are needed to create this one. The second visit creates it.
                 seen.add(slot);
-                stored.scan().made(stored.typeOf(slot), stored.input(slot), number -> {
+                stored.scan().neededToCreate(stored.typeOf(slot), stored.input(slot), number -> {
                     int to = stored.slot(number);
                     if (isPending.test(to) && !seen.contains(to)) {
                         stack.push(to);
@@ -182,7 +189,7 @@ final class FinalFields {
                         loader,
                         (field, saved, in) -> stored.scan().skip(saved.letter(), in, follow));
             } else {
-                stored.scan().made(type, stored.input(next), follow);
+                stored.scan().neededToCreate(type, stored.input(next), follow);
             }
         }
         return seen.get(slot);
@@ -191,34 +198,35 @@ final class FinalFields {
     // ---- whether a constructed object can take the saved data
 
     /**
-     * Throws if the object in a final field cannot be filled with the saved state.
+     * Throws if the constructed object in a final field cannot be filled with the saved state.
      *
-     * @param made the object that already represents the saved one, or null
-     * @param savedWoven the serializer of the saved object's class, if that is woven
+     * @param bound the object that already represents the saved one, or null
+     * @param savedWoven as for {@link #fits}
+     * @param current the serializer of the constructed object
      */
-    static void check(
-            Object existing,
-            @Nullable Object made,
-            Descriptor asSaved,
+    static void checkFillable(
+            Object constructed,
+            @Nullable Object bound,
+            Descriptor saved,
             @Nullable Serializer savedWoven,
             Serializer current) {
-        if (made != null) {
-            throw new StateReadException("Two final fields refer to two objects of " + asSaved.name()
+        if (bound != null) {
+            throw new StateReadException("Two final fields refer to two objects of " + saved.name()
                     + ", and the saved state has one object for both. Let the constructor set both to the same"
                     + OR_RECOVER);
         }
-        if (!fits(current, asSaved, savedWoven)) {
+        if (!fits(current, saved, savedWoven)) {
             throw new StateReadException("A final field refers to a "
-                    + existing.getClass().getName() + ", and the saved state has a " + asSaved.name()
+                    + constructed.getClass().getName() + ", and the saved state has a " + saved.name()
                     + " for it. Create that type in the constructor" + OR_RECOVER);
         }
     }
 
-    /** As {@link #check}, for the durable object itself. */
-    static void checkRoot(Object existing, Descriptor asSaved, @Nullable Serializer savedWoven) {
-        if (!fits(GeneratedSubclassSerializer.ofThere(existing), asSaved, savedWoven)) {
-            String now = existing.getClass().getName();
-            throw new StateReadException("it was saved as " + asSaved.name() + ", and is constructed as " + now
+    /** As {@link #checkFillable}, for the durable object itself. */
+    static void checkRoot(Object constructed, Descriptor saved, @Nullable Serializer savedWoven) {
+        if (!fits(GeneratedSubclassSerializer.ofExisting(constructed), saved, savedWoven)) {
+            String now = constructed.getClass().getName();
+            throw new StateReadException("it was saved as " + saved.name() + ", and is constructed as " + now
                     + " now. Construct the former, or give " + now + " a @Checkpointed(name = \"...\") of its own");
         }
     }
@@ -227,57 +235,69 @@ final class FinalFields {
      * Throws if a final field refers to an object that cannot be filled, although an object was saved for it.
      * Keeping what the constructor created would discard the saved values.
      */
-    static void checkStillWoven(Serializer current, Descriptor asSaved) {
+    static void checkStillWoven(Serializer current, Descriptor saved) {
         if (current instanceof RefusedSerializer refused) {
             throw UnwovenParts.unreadable(refused);
         }
-        if (current instanceof CodecSerializer && asSaved.kind() == Kind.OBJECT && !asSaved.isFixed()) {
-            throw UnwovenParts.failure(current.type());
+        if (current instanceof CodecSerializer && saved.kind() == Kind.OBJECT && !saved.isFixed()) {
+            throw UnwovenParts.noLongerWoven(current.type());
         }
-    }
-
-    /** Returns whether an object can take the saved data. The parameters are those of {@link #check}. */
-    static boolean fits(Serializer current, Descriptor asSaved, @Nullable Serializer savedWoven) {
-        Descriptor now = current.descriptor();
-        if (current instanceof FormSerializer || current instanceof FieldsSerializer || Form.of(asSaved) != null) {
-            return current.shapes().get(current.shapes().size() - 1).isNamed(asSaved.name())
-                    && now.kind() == asSaved.kind();
-        }
-        return savedWoven == null
-                ? now.kind() == asSaved.kind() && now.contents() == asSaved.contents()
-                : savedWoven == current;
     }
 
     /**
-     * Returns false for a JDK collection that differs from the saved one in more than its elements: in its class, or in
-     * its {@link ConstructionParameters}.
+     * Returns whether the class of a constructed object can take the saved data.
+     *
+     * @param current the serializer of the constructed object
+     * @param saved the stored class of the saved object
+     * @param savedWoven the current serializer of that class if it is woven; otherwise null
      */
-    static boolean isSameKind(ObjectLoader loader, int slot, Object existing, Serializer current) {
+    static boolean fits(Serializer current, Descriptor saved, @Nullable Serializer savedWoven) {
+        Descriptor now = current.descriptor();
+        // An unwoven class must have the saved name, now or formerly, and still be saved by fields or by its form.
+        if (current instanceof FormSerializer || current instanceof FieldsSerializer || Form.of(saved) != null) {
+            Shape ownShape = current.shapes().get(current.shapes().size() - 1);
+            return ownShape.isNamed(saved.name()) && now.kind() == saved.kind();
+        }
+        // A woven class must be the same. Each class has only one serializer.
+        if (savedWoven != null) {
+            return savedWoven == current;
+        }
+        // A JDK class only needs the same kind of contents, so an ArrayList can take those of a LinkedList.
+        return now.kind() == saved.kind() && now.contents() == saved.contents();
+    }
+
+    /**
+     * Returns whether an object is a JDK collection that differs from the saved one in more than its elements: in its
+     * class, or in its {@link ConstructionParameters}.
+     */
+    static boolean isOtherCollection(ObjectLoader loader, int slot, Object constructed, Serializer current) {
         Descriptor now = current.descriptor();
         // A version above 0 means a library's serialized form.
         boolean isJdkCollection = now.kind() == Kind.BUILT_IN
                 && now.contents() != Contents.NONE
                 && now.version() <= 0
-                && !existing.getClass().isArray();
+                && !constructed.getClass().isArray();
         if (!isJdkCollection) {
-            return true;
+            return false;
         }
-        // The final fields of a JDK collection are its parameters, unless the last of them is only its size.
+        // A JDK collection is stored with pseudo-fields: usually its size, and then any parameters such as a
+        // comparator.
         boolean hasParameters =
                 now.finals() > 0 && !now.fields().get(now.finals() - 1).name().equals("size");
-        return now.name().equals(loader.stored().typeOf(slot).descriptor.name())
-                && (!hasParameters || ConstructionParameters.areSaved(loader, slot, existing, current));
+        return !now.name().equals(loader.stored().typeOf(slot).descriptor.name())
+                || (hasParameters && ConstructionParameters.differ(loader, slot, constructed, current));
     }
 
     // ---- comparing constructed values with saved ones
 
     /**
-     * Returns the final fields of a constructed object whose values differ from the saved ones, each as
-     * {@code Class.field}.
+     * Returns the final fields of a constructed object whose values differ from the saved ones, each as {@code
+     * Class.field}. Unlike {@link #forEach}, this finds the fields by reflection under their stored names, so it
+     * accepts an object of any class.
      *
      * @param saved positioned at the saved fields; not advanced
      */
-    static List<String> differing(Object existing, StoredClass type, ByteInput saved, ObjectLoader loader) {
+    static List<String> differing(Object constructed, StoredClass type, ByteInput saved, ObjectLoader loader) {
         List<String> names = new ArrayList<>(0);
         StateReader in = new StateReader(loader);
         in.enter(saved.bytes, saved.at, saved.end, /* slotOfObject= */ -1);
@@ -287,9 +307,10 @@ final class FinalFields {
             int to = in.at;
             // Only primitives and inline values are compared, not references to numbered objects.
             boolean isNumbered = each.letter() == 'L' && saved.bytes[from] == Tag.OBJECT;
-            Field field = isNumbered ? null : BY_NAME.get(existing.getClass()).get(each.name());
+            Field field =
+                    isNumbered ? null : BY_NAME.get(constructed.getClass()).get(each.name());
             in.at = from;
-            if (field != null && differs(field, existing, in, each.letter())) {
+            if (field != null && differs(field, constructed, in, each.letter())) {
                 names.add(field.getDeclaringClass().getSimpleName() + '.' + field.getName());
             }
             in.at = to;
@@ -301,20 +322,20 @@ final class FinalFields {
      * Returns whether a field differs from its saved value. Also compares the string forms, since numbers may have been
      * widened, and not all values define {@code equals}.
      */
-    static boolean differs(Field field, Object existing, StateReader in, char letter) {
+    static boolean differs(Field field, Object constructed, StateReader in, char letter) {
         try {
             field.setAccessible(true);
-            Object now = field.get(existing);
+            Object now = field.get(constructed);
             if (now != null
                     && (!Serializers.isInline(now)
                             || now instanceof InstantSource
                             || SaveableSerializer.isInjected(now))) {
-                // Do not read the saved value: it may be another durable object, for example, and reading would
-                // construct that object.
+                // Clocks, beans and objects with an identity are not compared. Do not read their saved value: it may be
+                // another durable object, for example, and reading would construct that object.
                 return false;
             }
-            Object asSaved = in.boxed(letter);
-            return !Objects.equals(now, asSaved) && !String.valueOf(now).equals(String.valueOf(asSaved));
+            Object saved = in.boxed(letter);
+            return !Objects.equals(now, saved) && !String.valueOf(now).equals(String.valueOf(saved));
         } catch (IllegalAccessException | RuntimeException unreadable) {
             return false; // The value is not needed, so this failure must not end the recovery.
         }

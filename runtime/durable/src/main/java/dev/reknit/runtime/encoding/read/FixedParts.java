@@ -34,6 +34,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link #refill} chooses the rule: the components of a record pair by name, the values of a map by key, the
  * elements of a set by class and final fields, and everything else by position. Each rule ends in {@link #pair}.
+ *
+ * <p>There are two modes. Without a {@link Pairing}, the immutable object stays in its field, so each mutable part must
+ * be filled, and one without a counterpart fails the load. With a {@code Pairing}, the immutable object will be
+ * replaced, so a part without a counterpart is simply created from its record.
  */
 final class FixedParts {
     /** The largest set whose elements are paired; pairing takes quadratic time. */
@@ -76,7 +80,7 @@ final class FixedParts {
         } else if (existing instanceof Record record) {
             refillRecord(type, in, record);
         } else if (existing instanceof Map<?, ?> map && map.size() > 1) {
-            refillMap(in, map);
+            refillMap(in, map); // A single entry has no order to differ in, and pairs by position below.
         } else {
             refillElements(type, in, existing);
         }
@@ -108,24 +112,36 @@ final class FixedParts {
      */
     private void refillForm(StoredClass type, ByteInput in, Object existing) {
         List<Long> saved = new ArrayList<>();
-        stored.scan().made(type, new ByteInput(in.bytes, in.at, in.end), saved::add);
-        List<@Nullable Object> contents = FormSerializer.contents(existing);
-        // The first value is the form's bytes; the references follow.
-        stored.scan().skip('L', in, /* numbers= */ null);
-        boolean isAligned = true;
-        for (Object each : contents.subList(Math.min(1, contents.size()), contents.size())) {
-            isAligned = isAligned && !in.atEnd() && matches(in, each);
+        ByteInput lookahead = new ByteInput(in.bytes, in.at, in.end);
+        stored.scan().neededToCreate(type, lookahead, saved::add);
+        if (hasSameValuesBetweenParts(in, FormSerializer.contents(existing))) {
+            pair(saved, partsOf(existing), existing);
+        } else {
+            leaveUnpaired(saved, existing);
         }
-        pair(saved, isAligned ? partsOf(existing) : List.of(), existing);
+    }
+
+    /** Compares the values of a saved and a constructed form, except the first of each, which has the form's bytes. */
+    private boolean hasSameValuesBetweenParts(ByteInput in, List<@Nullable Object> constructed) {
+        stored.scan().skip('L', in, /* numbers= */ null);
+        for (int i = 1; i < constructed.size(); i++) {
+            if (in.atEnd() || !matches(in, constructed.get(i))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Reads a saved value, and returns whether it fits a constructed one. Inline values must be equal. */
     private boolean matches(ByteInput in, @Nullable Object value) {
-        boolean isObject = in.bytes[in.at] == Tag.OBJECT;
-        if (isObject || in.bytes[in.at] == Tag.NULL || !Serializers.isInline(value)) {
-            return readReferences('L', in).isEmpty() == Serializers.isInline(value);
+        boolean isSavedInline = !in.isAtObject() && in.bytes[in.at] != Tag.NULL;
+        if (isSavedInline && Serializers.isInline(value)) {
+            return loader.value(in).equals(value);
         }
-        return loader.value(in).equals(value);
+        // Parts are not compared, but must be at the same positions in both forms.
+        boolean isSavedPart = !readReferences('L', in).isEmpty();
+        boolean isConstructedPart = !Serializers.isInline(value);
+        return isSavedPart == isConstructedPart;
     }
 
     private void refillRecord(StoredClass type, ByteInput in, Record existing) {
@@ -157,7 +173,7 @@ final class FixedParts {
             ByteInput key = new ByteInput(in.bytes, in.at, in.end);
             List<Long> ofKey = readReferences('L', in);
             List<Long> saved = readReferences('L', in);
-            pair(ofKey, List.of(), existing); // A mutable key cannot be paired; this throws if it has to be.
+            leaveUnpaired(ofKey, existing); // A key that is an object cannot be looked up.
             if (saved.stream().anyMatch(this::reachesMutable)) {
                 boolean isInlineKey = ofKey.isEmpty() && key.bytes[key.at] != Tag.NULL;
                 Object value = isInlineKey ? existing.get(loader.value(key)) : null;
@@ -169,7 +185,7 @@ final class FixedParts {
     /** Fills the objects that any other holder is created from: by position, or by likeness if it is a set. */
     private void refillElements(StoredClass type, ByteInput in, Object existing) {
         List<Long> saved = new ArrayList<>();
-        stored.scan().made(type, in, saved::add);
+        stored.scan().neededToCreate(type, in, saved::add);
         List<Object> held = partsOf(existing);
         if (existing instanceof Set && (saved.size() > 1 || held.size() > 1)) {
             saved.stream()
@@ -225,6 +241,13 @@ final class FixedParts {
         }
     }
 
+    /**
+     * Handles saved parts without counterparts: throws if one leads to mutable state and there is no {@link Pairing}.
+     */
+    private void leaveUnpaired(List<Long> saved, Object holder) {
+        pair(saved, List.of(), holder);
+    }
+
     private StateReadException ambiguous(Object holder, long saved) {
         return new StateReadException("A final field leads to a "
                 + Serializers.of(holder).descriptor().name()
@@ -247,6 +270,8 @@ final class FixedParts {
     /** Returns the objects that a write action refers to, in the order in which they are written. */
     private static List<Object> referredObjects(Consumer<StateWriter> write) {
         List<Object> held = new ArrayList<>();
+        // The writer asks for the number of each object. A made-up one keeps it from queuing the object, and the bytes
+        // are discarded.
         StateWriter to = new StateWriter(new ClassTable(), new Numbers() {
             @Override
             public long find(Object object) {
@@ -263,8 +288,8 @@ final class FixedParts {
             write.accept(to);
         } catch (Refusal refusal) {
             Class<?> type = refusal.type();
-            throw type != null && UnwovenParts.isUnwoven(type)
-                    ? UnwovenParts.failure(type)
+            throw type != null && UnwovenParts.isUnwovenAndUnsaveable(type)
+                    ? UnwovenParts.noLongerWoven(type)
                     : new StateReadException("A final field leads to " + refusal.getMessage());
         }
         return held;

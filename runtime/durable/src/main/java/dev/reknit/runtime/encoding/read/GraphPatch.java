@@ -22,11 +22,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A patch takes time in proportion to the objects that it changes. It declines whatever it cannot apply exactly as a
  * recovery would; {@link PatchClasses} and {@link PatchEntries} have the conditions. The graph may be partly changed by
- * then, so the caller has to recover it.
+ * then, so it has to be recovered.
  *
- * <p>The caller checks {@link #isPossible}, calls {@link #apply} for each encoding, and then {@link #finish}. A
- * collection that a caller may be iterating over is copied, and the copy is changed; {@link #publish} puts it in place
- * of the original. Between patches, {@link #written} and {@link #forgetObjects} keep {@link #objects} up to date.
+ * <p>Check {@link #isPossible}, call {@link #apply} for each encoding, and then {@link #finish}. A collection is
+ * <i>returned</i> if a method may have passed it to application code, which may still be iterating over it. Such a
+ * collection is copied, and the copy is changed; {@link #publish} puts it in place of the original.
+ *
+ * <p>An encoding names objects by number, so this class keeps an <i>index</i> of the saved objects. {@link #objects()}
+ * builds it on first use. From then on, {@link #add} enters each object that a patch changes, and {@link #written} each
+ * that this process commits. {@link #forgetObjects} discards the index.
  *
  * <p>Guarded by the graph's lock.
  */
@@ -36,6 +40,8 @@ public final class GraphPatch {
     private final Object root;
     private final InstanceLock lock;
     private final PatchClasses classes;
+
+    // ---- the index; forgetObjects resets these four fields together
 
     /** The saved objects by number. Null until a patch needs another object than the root. */
     private @Nullable Map<Long, Object> objects;
@@ -111,7 +117,7 @@ public final class GraphPatch {
 
     /** Returns the object that receives the changes of a saved one: that object, or its copy. */
     Object toChange(Object object, ReturnedCollections returned) {
-        if (object != root) {
+        if (object != root) { // The root is not treated as a possible key of a hash table.
             keys.beforeChange(object);
         }
         if (returned.isAlwaysChangedInPlace(object)) {
@@ -148,7 +154,7 @@ public final class GraphPatch {
     public Map<Long, Object> takeObjects(long highest) {
         Map<Long, Object> all = objects == null ? new HashMap<>() : objects;
         forgetObjects();
-        addReachable(all);
+        addReachable(all); // Also refills keys and numbers, which no longer matter without a further patch.
         all.keySet().removeIf(number -> number == 0 || number > highest);
         return all;
     }
@@ -168,9 +174,10 @@ public final class GraphPatch {
 
     private void addReachable(Map<Long, Object> to) {
         for (GraphWalk walk = new GraphWalk(table, root); !walk.isDone(); walk.read()) {
-            long number = table.number(walk.next());
-            to.put(number, walk.next());
-            keys.add(number, walk.next());
+            Object object = walk.next();
+            long number = table.number(object);
+            to.put(number, object);
+            keys.add(number, object);
             numbers.add(number);
         }
     }
@@ -182,6 +189,7 @@ public final class GraphPatch {
             return root;
         }
         Object found = objects().get(number);
+        // The index never drops single objects, so an entry may have become unsaved, or have lost that number.
         return found != null && table.isSaved(found) && table.number(found) == number ? found : null;
     }
 
@@ -208,7 +216,7 @@ public final class GraphPatch {
     public void written(GraphEncoding encoding) {
         if (objects != null) {
             encoding.written().forEach(this::add);
-            encoding.forEachKeyed(this::add);
+            encoding.forEachKeyed(this::add); // The maps and sets that were written by key are listed separately.
         }
     }
 

@@ -19,11 +19,16 @@ import java.util.List;
  * be loaded first. The set's serializer therefore calls {@link #finishPartsOf} in the middle of its work, which
  * re-enters {@link #drain}. Loading the customer may create another eager object, so these calls nest. Postponing the
  * holders of eager objects keeps the nesting low: a nested call loads only those that its own parts lead to.
+ *
+ * <p>A part can also be unfinished in a second way: a hashed or sorted collection <i>waits</i> in {@link
+ * DeferredContents} until its keys are complete. {@link #finishPartsOf} resumes such collections too, unless they need
+ * an eager object.
  */
 final class LoadOrder {
     /**
-     * The nesting depth up to which eager objects receive completely loaded arguments. Beyond it, woven objects among
-     * the arguments lack the fields that need another eager object.
+     * The nesting depth up to which eager objects receive completely loaded arguments. Beyond it, the nesting must end
+     * to protect the stack. So the inner eager objects are created first, and the arguments that are saved field by
+     * field lack the fields that need another eager object.
      */
     private static final int MAX_NESTED = 8;
 
@@ -41,10 +46,10 @@ final class LoadOrder {
 
     private final FillQueue postponedInOrder = new FillQueue();
 
-    /** The slots that were visited as reachable from an eager object. */
+    /** The slots that {@link #finishPartsOf} has visited. All its calls share the set, so each slot is visited once. */
     private final BitSet reached = new BitSet();
 
-    /** The slots that {@link #makeDeepestFirst} has visited. */
+    /** The same for {@link #makeDeepestFirst}. */
     private final BitSet visitedDeepestFirst = new BitSet();
 
     /** The number of eager objects under construction. */
@@ -74,7 +79,7 @@ final class LoadOrder {
     /** Loads all queued objects. While an eager object is under construction, skips those that need another one. */
     void drain() {
         // Even if the caller is filling a deferred collection, those that are loaded here must wait for their keys.
-        boolean before = loader.deferred().setFilling(false);
+        boolean before = loader.deferred.setFilling(false);
         do {
             while (!queue.isEmpty() || (nested == 0 && !postponedInOrder.isEmpty())) {
                 if (queue.isEmpty()) {
@@ -83,12 +88,13 @@ final class LoadOrder {
                     loadOrPostpone(queue.take());
                 }
             }
-        } while (loader.reuse != null && loader.reuse.updateNext()); // Updating a live object may queue more work.
-        boolean unused = loader.deferred().setFilling(before);
+            // A reload of a shared object then updates the live parts that it keeps. Each may queue more work.
+        } while (loader.reuse != null && loader.reuse.updateNext());
+        boolean unused = loader.deferred.setFilling(before);
     }
 
     private void loadOrPostpone(int slot) {
-        if (!eager.isNeededBy(slot)) {
+        if (!eager.isNeededToFill(slot)) {
             loader.load(slot);
             return;
         }
@@ -111,38 +117,49 @@ final class LoadOrder {
         nested++;
         loadAndFill();
         List<Integer> parts = eager.parts(slot);
-        if (nested > MAX_NESTED) {
+        if (isNestedTooDeep()) {
             makeDeepestFirst(parts);
         }
         Deque<Integer> toVisit = new ArrayDeque<>(parts);
         for (Integer next = toVisit.poll(); next != null; next = toVisit.poll()) {
             boolean isCreated = stored.slots().objects[next] != null;
-            if (reached.get(next) || !isCreated || (nested > MAX_NESTED && isWoven(next))) {
+            if (reached.get(next) || !isCreated || (isNestedTooDeep() && isSavedByFields(next))) {
                 continue;
             }
             reached.set(next);
-            // Complete an unfinished part now, unless that needs an object whose creation is waiting for this call.
-            boolean isUnfinished = postponed.get(next) || loader.deferred().isWaiting(next);
-            if (isUnfinished && !eager.needsOneOf(next, underWay)) {
-                loadIfPostponed(next);
-                loader.deferred().fillIfWaiting(next, eager::isNeededBy);
-                loadAndFill();
-            }
+            finishIfPossible(next);
             stored.scan().object(stored, next, each -> toVisit.add(stored.slot(each)));
         }
         nested--;
     }
 
-    /** Creates the innermost records first, since records and lists can nest deeper than the stack allows. */
+    /** Completes a postponed or waiting part, unless that needs an object whose creation is waiting for this call. */
+    private void finishIfPossible(int slot) {
+        boolean isUnfinished = postponed.get(slot) || loader.deferred.isWaiting(slot);
+        if (isUnfinished && !eager.fillingNeedsOneOf(slot, underWay)) {
+            loadIfPostponed(slot);
+            loader.deferred.resumeIfWaiting(slot, eager::isNeededToFill);
+            loadAndFill();
+        }
+    }
+
+    private boolean isNestedTooDeep() {
+        return nested > MAX_NESTED;
+    }
+
+    /**
+     * Creates the eager objects that some parts lead to, innermost first, since records and collections can nest deeper
+     * than the stack allows. The search stops at objects that are saved field by field.
+     */
     private void makeDeepestFirst(List<Integer> parts) {
         Deque<Integer> open = new ArrayDeque<>(parts);
         for (Integer next = open.poll(); next != null; next = open.poll()) {
             if (next < 0) { // The complement of a slot, pushed below: all that it refers to has been visited.
                 int slot = ~next;
-                if (eager.has(slot) && !underWay.get(slot) && !eager.needsOneOf(slot, underWay)) {
-                    Object unused = loader.object(stored.slots().number(slot));
+                if (eager.has(slot) && !underWay.get(slot) && !eager.fillingNeedsOneOf(slot, underWay)) {
+                    Object unused = loader.object(stored.slots().number(slot)); // Creates and queues the object.
                 }
-            } else if (!visitedDeepestFirst.get(next) && !isWoven(next)) {
+            } else if (!visitedDeepestFirst.get(next) && !isSavedByFields(next)) {
                 visitedDeepestFirst.set(next);
                 open.push(~next);
                 stored.scan().object(stored, next, each -> open.push(stored.slot(each)));
@@ -150,12 +167,13 @@ final class LoadOrder {
         }
     }
 
+    /** Loads the queued objects, and then fills the waiting collections that need no eager object. */
     private void loadAndFill() {
         drain();
-        loader.deferred().fillAllBut(eager::isNeededBy);
+        loader.deferred.resumeAllBut(eager::isNeededToFill);
     }
 
-    private boolean isWoven(int slot) {
+    private boolean isSavedByFields(int slot) {
         return stored.typeOf(slot).descriptor.kind() == Kind.OBJECT;
     }
 }

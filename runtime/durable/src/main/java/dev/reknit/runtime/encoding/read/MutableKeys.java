@@ -19,8 +19,11 @@ import java.util.SortedSet;
  *
  * <p>The patch reports tables to {@link #add}, and calls {@link #beforeChange} to remember the hash code of each part
  * that it changes. After a series of patches, {@link #verify()} compares these hash codes. Only if one differs does it
- * look up keys, and it leaves each table at the first key of a class without such a difference. Nothing is repaired
- * here: a key that is not found makes the caller reload the graph.
+ * look up keys.
+ *
+ * <p>To save time, the search assumes that the keys of a table have one class: it leaves a table at the first key whose
+ * class has no changed hash code. It can therefore miss a key among those of other classes, unless {@link
+ * #verifyAllNext} was called. Nothing is repaired here: a key that is not found makes the caller reload the graph.
  */
 final class MutableKeys {
     private static final ClassValue<Boolean> HAS_HASH_CODE = new ClassValue<>() {
@@ -40,8 +43,8 @@ final class MutableKeys {
     /** The hash codes that the changed parts had before. */
     private final Map<Object, Integer> hashes = new IdentityHashMap<>(0);
 
-    /** Whether a collection has changed that may be inside a key, which {@link #hashes} would not show. */
-    private boolean mayHaveMoved;
+    /** Set until the next {@link #verify()} if a collection has changed that may be inside a key. */
+    private boolean verifiesAllKeys;
 
     /** Returns whether a key keeps its place in a collection, whatever happens to its fields. */
     static boolean isFoundByIdentity(Object collection, Object key) {
@@ -69,7 +72,7 @@ final class MutableKeys {
 
     /** Has the next {@link #verify()} check the keys of all classes, since a hash code may have changed unnoticed. */
     void verifyAllNext() {
-        mayHaveMoved = true;
+        verifiesAllKeys = true;
     }
 
     private static int hash(Object part) {
@@ -89,34 +92,33 @@ final class MutableKeys {
             }
         });
         hashes.clear();
-        if (mayHaveMoved || !classesWithNewHash.isEmpty()) {
+        if (verifiesAllKeys || !classesWithNewHash.isEmpty()) {
+            // The check throws at a lost key. Otherwise its result only says whether the table stays in the map.
             tables.values().removeIf(each -> !verifyTable(each, classesWithNewHash));
         }
-        mayHaveMoved = false;
+        verifiesAllKeys = false;
     }
 
-    /**
-     * Throws if a table does not find a key. Returns whether to keep checking the table after later patches: false at
-     * the first key whose hash cannot change, so that a table of strings costs nothing, unless the table is known to
-     * have held other keys too.
-     */
+    /** Throws if a table does not find a key. Returns whether to check the table again after later patches. */
     private boolean verifyTable(Object table, Set<Class<?>> classesWithNewHash) {
         Set<?> keys = table instanceof Map<?, ?> map ? map.keySet() : (Set<?>) table;
         for (Object each : keys) {
-            if (each != null && (CopyRules.isStable(each) || !HAS_HASH_CODE.get(each.getClass()))) {
-                if (!StoredKey.hasHeldUnstableKey(table)) {
-                    return false;
-                } else if (mayHaveMoved) {
-                    continue;
-                }
+            boolean isStable = each != null && hasStableHash(each);
+            if (isStable && !StoredKey.hasHeldUnstableKey(table)) {
+                return false; // The table is taken to have only such keys, so that a table of strings costs nothing.
             }
-            if (each != null && !mayHaveMoved && !classesWithNewHash.contains(each.getClass())) {
-                return true;
+            if (each != null && !verifiesAllKeys && !classesWithNewHash.contains(each.getClass())) {
+                return true; // The other keys are taken to have the same class.
             }
-            if (!keys.contains(each)) {
+            boolean needsLookup = !(isStable && verifiesAllKeys);
+            if (needsLookup && !keys.contains(each)) {
                 throw PatchEntries.declined("a key whose hash code has changed");
             }
         }
-        return !keys.isEmpty();
+        return !keys.isEmpty(); // An empty table is reported to add() again when it changes.
+    }
+
+    private static boolean hasStableHash(Object key) {
+        return CopyRules.isStable(key) || !HAS_HASH_CODE.get(key.getClass());
     }
 }

@@ -58,9 +58,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #finish} runs all queued work, and completes the objects.
  * </ol>
  *
- * <p>Two kinds of object skip the first step: those that are {@link #given} by a constructor of the application, and
- * live ones that {@link PartReuse} or a {@link GraphPatch} keeps. An <i>eager</i> object needs its parts complete when
- * it is created; see {@link EagerObjects}.
+ * <p>Two kinds of object skip the first step: those that the application has <i>constructed</i>, and live ones that
+ * {@link PartReuse} or a {@link GraphPatch} keeps. Their slots are <i>bound</i> to the existing objects. An
+ * <i>eager</i> object needs its parts complete when it is created; see {@link EagerObjects}.
  */
 public final class ObjectLoader implements ReadContext {
     /** Stands for no slot, or no depth. */
@@ -72,16 +72,18 @@ public final class ObjectLoader implements ReadContext {
 
     private final Slots slots = stored.slots();
 
-    // ---- the state of each slot
+    // ---- the progress of each slot, which is first begun and finally restored
 
     /** The slots whose objects are created or under construction. */
     private final BitSet begun = new BitSet();
 
-    /** The slots whose objects were created by application constructors, and are only refilled. */
-    final BitSet given = new BitSet();
-
     /** The slots whose objects are completely restored. */
     private final BitSet restored = new BitSet();
+
+    // ---- the slots that need special treatment
+
+    /** The slots that are bound to constructed or live objects, which are only refilled. */
+    final BitSet constructedSlots = new BitSet();
 
     /** The slots of objects that have their own durable state, but that an earlier version saved in this graph. */
     private final BitSet durableSlots = new BitSet();
@@ -96,7 +98,7 @@ public final class ObjectLoader implements ReadContext {
 
     final StateReader reader = new StateReader(this);
 
-    private final DeferredContents deferred = new DeferredContents(this, stored);
+    final DeferredContents deferred = new DeferredContents(this, stored);
 
     private final LibraryTables libraryTables = new LibraryTables();
 
@@ -125,7 +127,7 @@ public final class ObjectLoader implements ReadContext {
     private @Nullable Object root;
 
     /** The comparators and clocks that the root's constructor has set. */
-    private Map<ConstructorValues.Name, Object> constructed = Map.of();
+    private Map<ConstructorValues.Name, Object> namedValues = Map.of();
 
     /** Whether the state refers to a comparator or clock by name. */
     private boolean hasNamedValues;
@@ -133,7 +135,10 @@ public final class ObjectLoader implements ReadContext {
     /** Whether {@link dev.reknit.AfterRecovery} methods are called. */
     private boolean runsCallbacks;
 
-    /** Whether unknown classes are accepted, because the value of a removed field is being read. */
+    /**
+     * Whether the value of a removed field is being read. Such a value is only preserved, so its classes may be
+     * unknown. Each method that reads values sets this flag first, and resets it afterwards.
+     */
     private boolean lenient;
 
     /** The number of nested calls of {@link #make}, which recurses through final fields. */
@@ -238,12 +243,12 @@ public final class ObjectLoader implements ReadContext {
         return values;
     }
 
-    /** Admits the stored classes, and collects the {@link #constructed} values if the state names any. */
+    /** Admits the stored classes, and collects the {@link #namedValues} values if the state names any. */
     void prepare(Object durable) {
         types.admit(stored.classes());
         for (StoredClass each : stored.classes()) {
             if (each.descriptor.name().equals(Descriptor.CONSTRUCTOR_VALUE)) {
-                constructed = ConstructorValues.of(durable, types);
+                namedValues = ConstructorValues.of(durable, types);
                 hasNamedValues = true;
             }
         }
@@ -254,7 +259,7 @@ public final class ObjectLoader implements ReadContext {
             byte[] bytes, int from, int to, StoredClass call, List<Shape.Field> current, Map<Integer, Object> bound) {
         ByteInput in = new ByteInput(bytes, from, to);
         stored.scan().fields(call.descriptor, in, /* numbers= */ null);
-        stored.only(bytes, in);
+        stored.replaceObjects(bytes, in);
         bound.forEach((number, object) -> slots.objects[slots.of(number)] = object);
         forgetPreviousCall();
         return (@Nullable Object[]) ApplicationCode.run(() -> {
@@ -271,7 +276,7 @@ public final class ObjectLoader implements ReadContext {
     /** Resets the loader, which is reused for the arguments of many calls. */
     private void forgetPreviousCall() {
         begun.clear();
-        given.clear();
+        constructedSlots.clear();
         durableSlots.clear();
         restored.clear();
         lenientSlots.clear();
@@ -305,17 +310,17 @@ public final class ObjectLoader implements ReadContext {
 
     // ---- step 1: creating an object
 
-    /** Like {@link #object}, but in {@link #loadWithoutEager} returns null instead of creating an eager object. */
+    /** Like {@link #object}, but returns null instead of creating an eager object while {@link #avoidsEager}. */
     @Override
     public @Nullable Object referred(long number) {
         if (conversions != null) {
             conversions.checkReference(stored.slot(number));
         }
-        return depthWithoutEager == depth && eager.needsEagerToCreate(stored.slot(number)) ? null : object(number);
+        return avoidsEager() && eager.isNeededToCreate(stored.slot(number)) ? null : object(number);
     }
 
     @Override
-    public @Nullable Object retyped(StateReader in, String field, String descriptor) {
+    public @Nullable Object takeRetyped(StateReader in, String field, String descriptor) {
         if (conversions == null) {
             conversions = new ConvertedCollections(this);
         }
@@ -333,7 +338,7 @@ public final class ObjectLoader implements ReadContext {
             return made;
         }
         // Avoid a stack overflow: create a long chain of final fields from its far end.
-        if (depth > MAX_DEPTH / 2) {
+        if (depth > ReadContext.MAX_DEPTH / 2) {
             FinalFields.deepestFirst(stored, slot, each -> slots.objects[each] == null && !begun.get(each), this::make);
             made = slots.objects[slot];
             return made != null ? made : make(slot);
@@ -357,8 +362,9 @@ public final class ObjectLoader implements ReadContext {
             lenientSlots.set(slot);
         }
         Serializer serializer = serializer(type);
+        // An earlier version may have embedded a copy of another durable object. That object is looked up instead.
         if (serializer instanceof SaveableSerializer saveable
-                && saveable.owns()
+                && saveable.isDurableClass()
                 && types.owners() != StateOwners.NONE) {
             return findOwner(slot, type, serializer.type());
         }
@@ -378,7 +384,7 @@ public final class ObjectLoader implements ReadContext {
 
     /** Resolves an embedded copy of a durable object to the live object, using the key stored in the copy. */
     private Object findOwner(int slot, StoredClass type, Class<?> declared) {
-        Object owner = types.owners().find(declared, FinalFields.key(this, slot, type, declared));
+        Object owner = types.owners().find(declared, FinalFields.keyOfEmbeddedCopy(this, slot, type, declared));
         if (rehearsal == null) {
             refill(slots.number(slot), owner);
         } else {
@@ -388,7 +394,7 @@ public final class ObjectLoader implements ReadContext {
     }
 
     @Override
-    public void constructing(int slot, Object object) {
+    public void bindUnderConstruction(int slot, Object object) {
         if (slot >= 0) {
             slots.objects[slot] = object;
         }
@@ -405,6 +411,7 @@ public final class ObjectLoader implements ReadContext {
 
     @Override
     public boolean isInFinalCycle(int slot) {
+        // The stored final fields must form a cycle, and so must those of them that are still declared final.
         return FinalFields.isInCycle(this, slot, /* asDeclared= */ false)
                 && FinalFields.isInCycle(this, slot, /* asDeclared= */ true);
     }
@@ -412,7 +419,7 @@ public final class ObjectLoader implements ReadContext {
     // ---- instead of step 1: binding a slot to an existing object
 
     @Override
-    public Object into(long number, Object empty) {
+    public Object bindIfAbsent(long number, Object empty) {
         Object existing = slots.objects[stored.slot(number)];
         if (existing != null) {
             return existing;
@@ -426,16 +433,18 @@ public final class ObjectLoader implements ReadContext {
      * holds it; the bean then remains part of the state, or the next checkpoint would discard that data.
      */
     @Override
-    public boolean claim(int holder, @Nullable Object existing) {
-        if (existing instanceof Saveable && SaveableSerializer.isInjected(existing) && slots.objects[holder] == root) {
+    public boolean claimAsState(int holderSlot, @Nullable Object existing) {
+        if (existing instanceof Saveable
+                && SaveableSerializer.isInjected(existing)
+                && slots.objects[holderSlot] == root) {
             Host.keepAsState(existing);
         }
         return !SaveableSerializer.isInjected(existing);
     }
 
     @Override
-    public boolean isReplaced(long number, @Nullable Object existing) {
-        return finals.isReplaced(stored.slot(number), existing);
+    public boolean skipsFilling(long number, @Nullable Object existing) {
+        return finals.skipsFilling(stored.slot(number), existing);
     }
 
     @Override
@@ -443,7 +452,10 @@ public final class ObjectLoader implements ReadContext {
         finals.refill(number, existing);
     }
 
-    /** Returns whether an object has its own durable state and takes no saved data. If so, binds the slot to it. */
+    /**
+     * Binds a slot to another durable object and returns true, so that an embedded copy of that object is ignored.
+     * Returns false for any other object, and for a durable one that adopts the copy since it has no stored state yet.
+     */
     boolean bindIfDurable(int slot, Object existing) {
         if (existing == root || !SaveableSerializer.isOwner(existing)) {
             return false;
@@ -459,7 +471,7 @@ public final class ObjectLoader implements ReadContext {
     /** Binds a slot to an object that an application constructor has created. */
     void bindConstructed(int slot, Object existing) {
         slots.objects[slot] = existing;
-        given.set(slot);
+        constructedSlots.set(slot);
         begun.set(slot);
     }
 
@@ -498,9 +510,14 @@ public final class ObjectLoader implements ReadContext {
         depthWithoutEager = NONE;
     }
 
+    /** Returns whether {@link #loadWithoutEager} is reading a field itself, and not creating the field's value. */
+    private boolean avoidsEager() {
+        return depthWithoutEager == depth;
+    }
+
     /** Loads the non-final fields and the contents of an object. */
     void load(int slot) {
-        if (reuse != null && reuse.load(slot, depthWithoutEager == depth, lenientSlots.get(slot))) {
+        if (reuse != null && reuse.load(slot, avoidsEager(), lenientSlots.get(slot))) {
             return;
         }
         StoredClass type = typeOf(slot);
@@ -510,12 +527,13 @@ public final class ObjectLoader implements ReadContext {
         reader.begin(type);
         reader.passFinalFields();
         lenient = lenientSlots.get(slot);
-        if (given.get(slot)) {
+        if (constructedSlots.get(slot)) {
             serializer.reload(made, reader);
         } else {
             serializer.load(made, reader);
         }
-        hasInitializedFields |= reader.isMapped() && AddedFields.initialize(serializer, made, given.get(slot), reader);
+        hasInitializedFields |=
+                reader.isMapped() && AddedFields.initialize(serializer, made, constructedSlots.get(slot), reader);
         if (serializer instanceof FieldsSerializer) {
             libraryTables.add(made);
         }
@@ -537,18 +555,21 @@ public final class ObjectLoader implements ReadContext {
 
     /** Loads all that is pending, repairs hash tables, converts elements, and calls {@code AfterRecovery} methods. */
     void finish() {
+        // Assigning the final fields creates objects, so it precedes the loading of all that is pending.
         finals.finish();
         drain();
-        deferred.fillAll();
+        deferred.resumeAll();
+        // All keys are complete now, so the tables that have hashed a key too early can be repaired.
         if (reuse != null) {
             reuse.finish();
         }
-        deferred.refillDefective(given, collapsed::add);
+        deferred.refillDefective(constructedSlots, collapsed::add);
         differsFromStored |= libraryTables.rehash(collapsed::add);
+        // The remaining steps copy, check or expose the collections, so they need the repaired contents.
         copies.forEach(CopiedComponent::complete);
         copies.clear();
         finals.complete();
-        eager.forEachBroken(given, collapsed::add);
+        eager.forEachBroken(constructedSlots, collapsed::add);
         settle();
     }
 
@@ -566,8 +587,8 @@ public final class ObjectLoader implements ReadContext {
             }
             restored.set(slot);
             Settling settling = Settling.of(made.getClass());
-            differsFromStored |= settling.convert(made, given.get(slot));
-            boolean isCreatedHere = begun.get(slot) && !given.get(slot);
+            differsFromStored |= settling.convert(made, constructedSlots.get(slot));
+            boolean isCreatedHere = begun.get(slot) && !constructedSlots.get(slot);
             if (runsCallbacks && isCreatedHere && ResolvedClass.of(typeOf(slot)).mapping() != null) {
                 evolved.set(slot);
             }
@@ -593,7 +614,7 @@ public final class ObjectLoader implements ReadContext {
     }
 
     @Override
-    public boolean foundEager(int slot) {
+    public boolean markEager(int slot) {
         if (slot < 0 || eager.parts(slot).isEmpty()) {
             return false;
         }
@@ -606,14 +627,14 @@ public final class ObjectLoader implements ReadContext {
     }
 
     @Override
-    public void mergedKeys(int slot, String collection) {
+    public void noteMergedKeys(int slot, String collection) {
         if (slot < 0 || !eager.has(slot)) { // An eager object is examined once its keys are complete.
             collapsed.add(collection);
         }
     }
 
     @Override
-    public void copied(List<CopiedComponent> components) {
+    public void addCopiedComponents(List<CopiedComponent> components) {
         copies.addAll(components);
     }
 
@@ -636,7 +657,7 @@ public final class ObjectLoader implements ReadContext {
         if (made instanceof UnknownObject unknown) {
             return unknown.serializer;
         }
-        Serializer current = GeneratedSubclassSerializer.ofThere(made);
+        Serializer current = GeneratedSubclassSerializer.ofExisting(made);
         boolean hasLibraryFormat = current instanceof FormSerializer
                 || current instanceof FieldsSerializer
                 || Form.of(stored.typeOf(slot).descriptor) != null;
@@ -644,8 +665,9 @@ public final class ObjectLoader implements ReadContext {
             return current;
         }
         Serializer saved = ResolvedClass.of(stored.typeOf(slot)).serializer(types);
-        boolean fitsSaved = saved.type() == made.getClass() || (slots.objects[slot] == made && !given.get(slot));
-        return fitsSaved ? saved : current;
+        boolean isCreatedFromRecord = slots.objects[slot] == made && !constructedSlots.get(slot);
+        // A constructed object of another class cannot be read in the saved format.
+        return saved.type() == made.getClass() || isCreatedFromRecord ? saved : current;
     }
 
     private StoredClass typeOf(int slot) {
@@ -660,7 +682,7 @@ public final class ObjectLoader implements ReadContext {
     }
 
     @Override
-    public boolean lenient(boolean now) {
+    public boolean setLenient(boolean now) {
         boolean before = lenient;
         lenient = now;
         return before;
@@ -672,12 +694,13 @@ public final class ObjectLoader implements ReadContext {
     }
 
     @Override
-    public Map<ConstructorValues.Name, Object> constructed() {
-        return constructed;
+    public Map<ConstructorValues.Name, Object> namedValues() {
+        return namedValues;
     }
 
     @Override
     public @Nullable Object substitute(ConstructorValues.Name name) {
+        // Only a rehearsal lacks the constructor. A field that is a list now gets no comparator from it anyway.
         if (rehearsal == null || (conversions != null && conversions.isCreatingSet)) {
             return null;
         }
@@ -685,7 +708,7 @@ public final class ObjectLoader implements ReadContext {
     }
 
     private boolean canResolve(StoredClass type, ByteInput in) {
-        return NamedValueLookup.resolve(ConstructorValues.read(type.descriptor, in, types), types, constructed) != null;
+        return NamedValueLookup.resolve(ConstructorValues.read(type.descriptor, in, types), types, namedValues) != null;
     }
 
     // ---- access for the reader and the other classes of the load
@@ -698,10 +721,6 @@ public final class ObjectLoader implements ReadContext {
     @Override
     public StoredGraph stored() {
         return stored;
-    }
-
-    DeferredContents deferred() {
-        return deferred;
     }
 
     @Override
@@ -721,7 +740,7 @@ public final class ObjectLoader implements ReadContext {
 
     /** Returns whether an object was created from its record, rather than by a constructor of the application. */
     boolean isFromRecord(int slot) {
-        return begun.get(slot) && !given.get(slot) && slots.objects[slot] != null;
+        return begun.get(slot) && !constructedSlots.get(slot) && slots.objects[slot] != null;
     }
 
     /** Moves the reader to the next unread field of an object, and returns its previous position. */
@@ -742,19 +761,18 @@ public final class ObjectLoader implements ReadContext {
 
     // ---- findings
 
-    /** Notes that the state differs from the stored bytes, so that the next encoding cannot build on them. */
     @Override
-    public void outdated() {
+    public void noteDiffersFromStored() {
         differsFromStored = true;
     }
 
     @Override
-    public void constant(Field field) {
+    public void noteConstant(Field field) {
         constants.add(field);
     }
 
     @Override
-    public void skippedField() {
+    public void noteSkippedField() {
         hasSkippedField = true;
     }
 
@@ -763,24 +781,9 @@ public final class ObjectLoader implements ReadContext {
         return hasSkippedField;
     }
 
-    /** Returns the final fields, as {@code Class.field}, whose constructed value differs from the saved one. */
-    public List<String> differing() {
-        return finals.differing();
-    }
-
-    /** See {@link GraphDecoding#skippedClasses}. */
-    public List<String> skipped() {
-        return finals.skipped();
-    }
-
-    /** See {@link GraphDecoding#overwrittenStatics}. */
-    public List<String> overwrittenStatics() {
-        return finals.overwrittenStatics();
-    }
-
-    /** See {@link GraphDecoding#replacedFinalFields}. */
-    public List<String> replaced() {
-        return finals.replaced();
+    /** Returns the findings about the final fields of constructed objects. */
+    public ConstructedObjects finals() {
+        return finals;
     }
 
     /** Returns whether the objects are exactly as stored, so that the next encoding can build on the stored bytes. */

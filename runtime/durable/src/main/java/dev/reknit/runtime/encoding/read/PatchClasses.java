@@ -102,8 +102,8 @@ final class PatchClasses {
     private void addFields(Serializer serializer) {
         Class<?> type = serializer.type();
         // Unsaved fields prevent patches, except in a durable class or an independent one.
-        boolean mayHaveUnsaved =
-                independent.contains(type) || (serializer instanceof SaveableSerializer woven && woven.owns());
+        boolean mayHaveUnsaved = independent.contains(type)
+                || (serializer instanceof SaveableSerializer woven && woven.isDurableClass());
         allowPatches &= !Settling.of(type).hasCallbacks();
         for (Class<?> each = type; Settling.hasSavedFields(each); each = each.getSuperclass()) {
             for (Field field : each.getDeclaredFields()) {

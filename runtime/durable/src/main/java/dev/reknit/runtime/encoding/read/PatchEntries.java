@@ -64,31 +64,37 @@ final class PatchEntries {
     /** The collections that calls have returned, over which a caller may still be iterating. */
     private final ReturnedCollections returned;
     /** Receives each object that is changed or created. */
-    private final Consumer<Object> changed;
+    private final Consumer<Object> onChanged;
 
-    /** Whether a collection was copied instead of changed, because a caller may be iterating over it. */
+    /** Set by {@link #targetOfChanges} if a collection is copied, because a caller may be iterating over it. */
     private boolean copiesCollection;
 
-    /** Whether another durable object may hold a changed part. An array has no mark to tell, so it always counts. */
+    /**
+     * Set by {@link #targetOfChanges} if another durable object may hold a changed part. An array has no mark to tell,
+     * so it always counts.
+     */
     private boolean changesSharedPart;
 
     private final StoredGraph stored;
     private final Slots slots;
     private final StateReader reader;
-    private final ForeignEdits edits;
+    private final ForeignEdits foreignEdits;
 
     /** The highest number that the graph had before. */
     private final long highestOldNumber;
 
     private final List<Change> changes = new ArrayList<>(2);
 
-    /** The slots of immutable objects that have an old number, but are not in memory. */
+    /**
+     * The slots of immutable objects that have an old number, but are not in memory. That is harmless only if nothing
+     * refers to them, so the record is declined if the loader creates one.
+     */
     private final BitSet absent = new BitSet(0);
 
     /**
      * An entry that changes some fields, keys or elements of a live object.
      *
-     * @param edited the encoded copy after the edits; null unless the entry has edits
+     * @param editedCopy the encoded copy after the foreignEdits; null unless the entry has edits
      * @param splices those edits, unless they are applied by index
      */
     private record Change(
@@ -96,7 +102,7 @@ final class PatchEntries {
             long number,
             byte kind,
             ByteInput body,
-            @Nullable PieceTable edited,
+            @Nullable PieceTable editedCopy,
             @Nullable OrderedSplices splices) {}
 
     PatchEntries(
@@ -105,17 +111,17 @@ final class PatchEntries {
             ObjectLoader loader,
             InstanceLock lock,
             ReturnedCollections returned,
-            Consumer<Object> changed) {
+            Consumer<Object> onChanged) {
         this.returned = returned;
         this.patch = patch;
         this.table = table;
         this.loader = loader;
         this.lock = lock;
-        this.changed = changed;
+        this.onChanged = onChanged;
         this.stored = loader.stored();
         this.slots = stored.slots();
         this.reader = loader.reader;
-        this.edits = new ForeignEdits(table);
+        this.foreignEdits = new ForeignEdits(table);
         this.highestOldNumber = table.last();
     }
 
@@ -128,10 +134,8 @@ final class PatchEntries {
             }
         }
         bind(wholeCount);
-        // Decline only until an object has been replaced, so that a series of such records does not cause a reload for
-        // each of them.
-        if (changesSharedPart && copiesCollection && !returned.isAnyReplaced()) {
-            throw declined("changes of a part that another object may hold"); // A reload gives each holder its own.
+        if (prefersReload()) {
+            throw declined("changes of a part that another object may hold");
         }
 
         Object unused = ApplicationCode.run(() -> {
@@ -142,6 +146,15 @@ final class PatchEntries {
             throw declined("objects that differ from their stored form");
         }
         register(wholeCount);
+    }
+
+    /**
+     * Returns whether to reload instead. A patch changes a shared part for all its holders, while a reload gives this
+     * graph its own instance. A reload is slow, so it is chosen only if the record also replaces a collection, and is
+     * the first to replace anything since a method has last returned a collection.
+     */
+    private boolean prefersReload() {
+        return changesSharedPart && copiesCollection && !returned.isAnyReplaced();
     }
 
     static StateReadException declined(String found) {
@@ -157,14 +170,15 @@ final class PatchEntries {
             int start = in.at;
             long number = in.number();
             int type = in.count();
-            ByteInput body = new ByteInput(in.bytes, in.skip(in.count()), in.at);
-            // A revision belongs to the whole collection before it.
+            int bodyStart = in.skipBlock();
+            ByteInput body = new ByteInput(in.bytes, bodyStart, in.at);
+            // The first byte of changes is their kind. A revision stays with the whole collection before it.
             boolean isChange =
                     type == DescriptorTable.CHANGES && (body.atEnd() || in.bytes[body.at] != EditEntries.REVISION);
             if (!isChange) {
                 whole.putBytes(in.bytes, start, in.at - start);
             } else if (!body.atEnd()) {
-                // Plain changes by key have no byte for their kind, and are applied like STORED_KEYS.
+                // Plain changes by key have no kind, and begin with 0 or 1. They are applied like STORED_KEYS.
                 byte kind = in.bytes[body.at] < EditEntries.EDITS ? EditEntries.STORED_KEYS : body.one();
                 takeChange(targetOfChanges(liveObject(number)), number, kind, body, whole);
             }
@@ -178,23 +192,24 @@ final class PatchEntries {
      */
     private void takeChange(Object object, long number, byte kind, ByteInput body, ByteOutput whole) {
         if (kind != EditEntries.EDITS) {
-            changes.add(new Change(object, number, kind, body, /* edited= */ null, /* splices= */ null));
+            changes.add(new Change(object, number, kind, body, /* editedCopy= */ null, /* splices= */ null));
             return;
         }
         Serializer serializer = Serializers.of(object);
         boolean hasIndexes =
                 object.getClass().isArray() || (object instanceof List && serializer instanceof ElementsSerializer);
         OrderedSplices splices = hasIndexes ? null : OrderedSplices.of(object, serializer, stored.scan());
-        PieceTable edited = edits.apply(object, number, new ByteInput(body.bytes, body.at, body.end), splices);
-        if (edited == null) {
+        PieceTable editedCopy =
+                foreignEdits.apply(object, number, new ByteInput(body.bytes, body.at, body.end), splices);
+        if (editedCopy == null) {
             throw declined(
                     "edits of another revision of a " + serializer.descriptor().name());
         }
-        if (hasIndexes || (splices != null && splices.isDirect(edited))) {
-            changes.add(new Change(object, number, kind, body, edited, splices));
+        if (hasIndexes || (splices != null && splices.isDirect(editedCopy))) {
+            changes.add(new Change(object, number, kind, body, editedCopy, splices));
         } else {
             int lengthAt = whole.putHead(number, table.classes().add(serializer.descriptor()));
-            whole.putBytes(edited.body(), 0, edited.body().length);
+            whole.putBytes(editedCopy.body(), 0, editedCopy.body().length);
             whole.putLengthAt(lengthAt);
         }
     }
@@ -226,7 +241,8 @@ final class PatchEntries {
         });
         for (int slot = 0; slot < wholeCount; slot++) {
             if (slots.number(slot) > highestOldNumber) {
-                stored.scan().object(stored, slot, stored::slot); // The loader expects that no slot is added later.
+                // Look up each reference now, which binds its target above. The loader expects no new slots later.
+                stored.scan().object(stored, slot, stored::slot);
             } else {
                 bindExisting(slot);
             }
@@ -245,7 +261,7 @@ final class PatchEntries {
         }
         Object object = liveObject(slots.number(slot));
         Serializer serializer = Serializers.of(object);
-        boolean isRefillable = serializer.fillsLater() && serializer.shown(object) == null;
+        boolean isRefillable = serializer.fillsLater() && !serializer.isView(object);
         if (!serializer.descriptor().equals(type) || (!type.isFixed() && !isRefillable)) {
             throw declined("a new state of a " + type.name());
         }
@@ -262,9 +278,10 @@ final class PatchEntries {
         }
         changes.forEach(this::applyChange);
         loader.drain();
-        if (loader.deferred().isAnyWaiting() || loader.eager.isAny()) {
-            // The hash or order of a key may depend on a collection that it holds.
-            patch.publish(returned, changed);
+        if (loader.deferred.isAnyWaiting() || loader.eager.isAny()) {
+            // Keys are about to be hashed or compared, and may read a collection that they hold. So the changed copies
+            // must be in place first.
+            patch.publish(returned, onChanged);
         }
         loader.finish();
     }
@@ -415,10 +432,11 @@ final class PatchEntries {
 
     /** Makes the table treat the new and changed objects as saved. */
     private void register(int wholeCount) {
+        // Number all whole objects first, since a fingerprint includes the numbers that its object refers to.
         for (int slot = 0; slot < wholeCount; slot++) {
             Object object = slots.objects[slot];
             long number = slots.number(slot);
-            table.histories().forget(number);
+            table.histories().forget(number); // The history describes the former contents.
             if (object == null) {
                 table.numberBehind(number); // Reserves the number.
             } else if (number > highestOldNumber) {
@@ -429,28 +447,28 @@ final class PatchEntries {
             Object object = slots.objects[slot];
             if (object != null) {
                 table.expect(object); // Takes its current contents as the saved ones.
-                watch(object, slots.number(slot));
+                markSaved(object, slots.number(slot));
             }
         }
-        table.histories().resume(stored);
+        table.histories().resume(stored); // Begins new histories for the large ones among the whole objects.
 
         for (Change each : changes) {
             switch (each.kind) {
-                case EditEntries.FIELDS -> edits.fieldsChanged(each.object, each.number);
+                case EditEntries.FIELDS -> foreignEdits.fieldsChanged(each.object, each.number);
                 case EditEntries.EDITS ->
-                    edits.record(each.object, each.number, Objects.requireNonNull(each.edited), lock);
+                    foreignEdits.record(each.object, each.number, Objects.requireNonNull(each.editedCopy), lock);
                 default -> table.histories().forget(each.number);
             }
-            watch(each.object, each.number);
+            markSaved(each.object, each.number);
         }
         table.letGo(); // From now on, the table holds the new objects weakly.
     }
 
     /** Watches an object again. For an object that cannot report its writes, that means taking its fingerprint. */
-    private void watch(Object object, long number) {
+    private void markSaved(Object object, long number) {
         table.watch(object, number);
-        boolean unused = table.isChanged(object, /* otherwise= */ false);
+        boolean unused = table.isChanged(object, /* otherwise= */ false); // Renews the fingerprint.
         patch.add(object);
-        changed.accept(object);
+        onChanged.accept(object);
     }
 }

@@ -10,7 +10,6 @@ import dev.reknit.runtime.encoding.stored.Form;
 import dev.reknit.runtime.encoding.stored.Kind;
 import dev.reknit.runtime.encoding.stored.StoredClass;
 import dev.reknit.runtime.encoding.stored.StoredGraph;
-import dev.reknit.runtime.encoding.stored.Tag;
 import dev.reknit.runtime.encoding.types.Difference;
 import dev.reknit.runtime.encoding.types.Difference.Effect;
 import dev.reknit.runtime.encoding.types.FieldDifferences;
@@ -32,6 +31,9 @@ import java.util.function.Consumer;
  * Reports how the objects that a loader has read differ from the stored ones, each finding as a {@link Difference}. It
  * serves a {@link ReadRehearsal}, which runs no constructor, and a real recovery. Only the latter can compare the
  * constructed values of final fields with the stored ones. Not thread-safe.
+ *
+ * <p>A finding is {@code UNREAD} if a stored value does not reach the object, {@code UNSET} if a field lacks the value
+ * that a constructor would give it, and {@code UNCHECKED} if only the application's code decides.
  */
 public final class ReadDifferences {
     private final ObjectLoader loader;
@@ -63,29 +65,48 @@ public final class ReadDifferences {
         reportObjects(isRecovery);
     }
 
+    /** Reports the records and the objects that are saved field by field, except those of the supported libraries. */
     private void reportObjects(boolean isRecovery) {
-        Map<Class<?>, Consumer<Object>> typeArguments = new HashMap<>();
+        Map<Class<?>, Consumer<Object>> typeArgumentChecks = new HashMap<>();
         Set<StoredClass> examined = new HashSet<>();
-        for (int i = 0; i < stored.slots().count(); i++) {
-            Object made = stored.slots().objects[i];
+        for (int slot = 0; slot < stored.slots().count(); slot++) {
+            Object made = stored.slots().objects[slot];
             if (made == null || !Settling.concerns(made)) {
                 continue;
             }
-            boolean isFirstOfClass = !typeArguments.containsKey(made.getClass());
-            if (!isRecovery && isFirstOfClass && Settling.of(made.getClass()).hasCallbacks()) {
-                to.accept(new Difference(
-                        Effect.UNCHECKED, made.getClass().getName(), "Its @AfterRecovery methods were not called."));
+            Consumer<Object> checkTypeArguments = typeArgumentChecks.get(made.getClass());
+            if (checkTypeArguments == null) { // This is the first object of its class.
+                if (!isRecovery) {
+                    reportSkippedCallbacks(made.getClass());
+                }
+                checkTypeArguments = TypeArguments.reporter(made.getClass(), to);
+                typeArgumentChecks.put(made.getClass(), checkTypeArguments);
             }
-            Consumer<Object> reporter =
-                    typeArguments.computeIfAbsent(made.getClass(), type -> TypeArguments.reporter(type, to));
-            if (!loader.isNew(i)) { // An object that is still new is incomplete, because the load has failed.
-                reporter.accept(made);
+            if (!loader.isNew(slot)) { // An object that is still new is incomplete, because the load has failed.
+                checkTypeArguments.accept(made);
             }
-            // Examine each object that a constructor has created. Of the others, a rehearsal examines one per class.
-            if (loader.given.get(i) || (loader.isFromRecord(i) && (isRecovery || examined.add(stored.typeOf(i))))) {
-                boolean isStrict = isRecovery || loader.types().initializesAddedFields();
-                FieldDifferences.ofObject(stored.typeOf(i), loader.types(), made, loader.given.get(i), isStrict, to);
-            }
+            reportAddedFields(slot, made, isRecovery, examined);
+        }
+    }
+
+    private void reportSkippedCallbacks(Class<?> type) {
+        if (Settling.of(type).hasCallbacks()) {
+            to.accept(new Difference(Effect.UNCHECKED, type.getName(), "Its @AfterRecovery methods were not called."));
+        }
+    }
+
+    /**
+     * Reports the added fields of an object that is constructed, or was created from its record. Of the second kind, a
+     * rehearsal examines only one object of each class, and adds that class to {@code examined}.
+     */
+    private void reportAddedFields(int slot, Object made, boolean isRecovery, Set<StoredClass> examined) {
+        boolean isConstructed = loader.constructedSlots.get(slot);
+        if (!isConstructed && !loader.isFromRecord(slot)) {
+            return;
+        }
+        if (isConstructed || isRecovery || examined.add(stored.typeOf(slot))) {
+            boolean unsetFinalFails = isRecovery || loader.types().initializesAddedFields();
+            FieldDifferences.ofObject(stored.typeOf(slot), loader.types(), made, isConstructed, unsetFinalFails, to);
         }
     }
 
@@ -95,7 +116,7 @@ public final class ReadDifferences {
         if (!loader.collapsed.isEmpty()) {
             to.accept(new Difference(Effect.UNREAD, name, describeCollapsed(loader.collapsed)));
         }
-        for (String each : loader.skipped()) {
+        for (String each : loader.finals().skipped()) {
             to.accept(new Difference(
                     Effect.UNREAD,
                     each,
@@ -103,8 +124,9 @@ public final class ReadDifferences {
                             + FinalFields.OR_RECOVER));
         }
         boolean recoversFinals = type.getAnnotation(Checkpointed.class).recoverFinals();
-        for (int slot : loader.given.stream().toArray()) {
+        for (int slot : loader.constructedSlots.stream().toArray()) {
             Object holder = Objects.requireNonNull(stored.slots().objects[slot]);
+            // Only an object that was stored field by field has final fields to compare, unlike a serialized form.
             if (Settling.concerns(holder) && Form.of(stored.typeOf(slot).descriptor) == null) {
                 reportFinalFields(slot, holder, recoversFinals);
             }
@@ -116,7 +138,7 @@ public final class ReadDifferences {
         StoredClass type = stored.typeOf(slot);
         FinalFields.forEach(loader.serializer(type), type, stored.atFields(slot), loader, (field, saved, in) -> {
             if (recoversFinals) {
-                reportIfReplaced(field);
+                reportIfArrayReplaced(field);
             } else if (!field.isAnnotationPresent(Key.class) && isLost(field, holder, saved.letter(), in)) {
                 to.accept(new Difference(
                         Effect.UNREAD,
@@ -127,8 +149,9 @@ public final class ReadDifferences {
         });
     }
 
-    private void reportIfReplaced(Field field) {
-        if (field.getType().isArray() && loader.replaced().contains(name(field))) {
+    /** Reports a final array that recovery has replaced instead of filling it, so that it has the stored length. */
+    private void reportIfArrayReplaced(Field field) {
+        if (field.getType().isArray() && loader.finals().discarded().contains(name(field))) {
             to.accept(
                     new Difference(
                             Effect.UNSET,
@@ -140,18 +163,16 @@ public final class ReadDifferences {
     /** Compares the immutable value of a final field with the stored one. A mutable object has been filled. */
     private boolean isLost(Field field, Object holder, char letter, StateReader in) {
         Object constructed = Instances.get(field, holder);
-        if (letter != 'L' || in.bytes[in.at] != Tag.OBJECT) {
+        if (letter != 'L' || !in.isAtObject()) {
             return FinalFields.differs(field, holder, in, letter);
         }
-        in.at++;
-        long number = in.number();
+        long number = in.objectNumber();
         Descriptor saved = stored.typeOf(stored.slot(number)).descriptor;
-        if (constructed == null
-                || constructed instanceof Comparator
-                || SaveableSerializer.isSupplied(constructed)
-                || !saved.isFixed()
-                || saved.kind() == Kind.OBJECT) {
-            return false;
+        if (constructed == null || constructed instanceof Comparator || SaveableSerializer.isSupplied(constructed)) {
+            return false; // A comparator, a bean and a lock are left to the constructor.
+        }
+        if (!saved.isFixed() || saved.kind() == Kind.OBJECT) {
+            return false; // The object was filled, and any final fields of its own are reported separately.
         }
         try {
             return !Verification.isSame(constructed, loader.read(number));

@@ -42,14 +42,19 @@ import org.jspecify.annotations.Nullable;
  * {@link dev.reknit.AfterRecovery} method. Not thread-safe.
  *
  * <p>Recovery fills the objects that the constructor has put into final fields. This class takes the place of {@link
- * ConstructedObjects}, and assumes that the constructor would create objects like the saved ones, as far as the declared
- * types allow that.
+ * ConstructedObjects}, and assumes that the constructor would create objects like the saved ones, as far as the
+ * declared types allow that.
  *
  * <p>The purpose is to predict whether recovery would accept a stored state, and what it would lose. The caller passes
  * the records to {@link #loader()}, and then calls {@link #fill} and {@link #reportClasses}. What recovery would reject
- * is thrown. What it would ignore is reported as {@code UNREAD}, and what depends on the constructor as
- * {@code UNCHECKED}. A rehearsal must not fail on data that recovery never reads, such as the saved value of a final
- * field that keeps the constructor's value.
+ * is thrown. What it would ignore is reported as {@code UNREAD}, and what depends on the constructor as {@code
+ * UNCHECKED}. A rehearsal must not fail on data that recovery never reads, such as the saved value of a final field
+ * that keeps the constructor's value.
+ *
+ * <p>Recovery assigns the saved value to a final field in three cases: the root sets {@code recoverFinals}; the field
+ * is <i>generated</i>, set from a clock or a random source; or only {@code readResolve} can create the value ({@link
+ * Form#RESOLVED}). Any other field keeps the constructed object, and recovery fills the mutable objects that it leads
+ * to.
  */
 public final class ReadRehearsal {
     private static final Difference ASSUMPTION = new Difference(
@@ -130,7 +135,11 @@ public final class ReadRehearsal {
     @Nullable
     Object substitute(ConstructorValues.Name name) {
         Class<?> owner = loader.types().named(name.owner());
-        if (!isInFinals && (owner == null || !loader.types().isRoot(owner.getName()))) {
+        // Recovery runs only the root's constructor, which sets the root's own fields and creates the objects in its
+        // final ones.
+        boolean isLeftToConstructor =
+                isInFinals || (owner != null && loader.types().isRoot(owner.getName()));
+        if (!isLeftToConstructor) {
             return null;
         }
         findings.accept(new Difference(
@@ -154,6 +163,7 @@ public final class ReadRehearsal {
         FinalFields.forEach(loader.serializer(type), type, fields, loader, (field, saved, in) -> {
             assign(field, blank, saved, in, isGenerated || AssignedFinals.isGenerated(field));
         });
+        // The loader continues where its reader leaves the record, so move that reader past the final fields.
         StateReader.Place place = loader.enterToConstruct(slot);
         loader.reader.begin(type);
         loader.reader.skipFinalFields();
@@ -167,11 +177,10 @@ public final class ReadRehearsal {
         boolean isNull = false;
         if (saved.letter() == 'L') { // A reference, which begins with a tag.
             isNull = in.bytes[in.at] == Tag.NULL;
-            if (in.one() == Tag.OBJECT) {
-                assignObject(field, holder, saved, in.number(), getsSavedValue, isGenerated);
+            if (in.isAtObject()) {
+                assignObject(field, holder, saved, in.objectNumber(), getsSavedValue, isGenerated);
                 return;
             }
-            in.at--; // Steps back over the tag.
         }
         // Report a field that keeps the constructor's value, except for a key, or a final field saved as null.
         if (!getsSavedValue && !isKey && !(isNull && saved.isFinal())) {
@@ -199,8 +208,10 @@ public final class ReadRehearsal {
         Descriptor savedType = stored.typeOf(slot).descriptor;
         boolean isMutable = new FixedParts(loader, /* pairing= */ null).reachesMutable(number);
         boolean keepsConstructed = !getsSavedValue && Form.of(savedType) != Form.RESOLVED;
-        // Recovery would find nothing to fill in the constructed object, so the saved one is not read.
-        if (keepsConstructed && !isMutable && savedType.kind() != Kind.OBJECT) {
+        boolean isSavedByFields = savedType.kind() == Kind.OBJECT;
+        // Recovery would find nothing to fill in the constructed object, so the saved one is not read. An object that
+        // is saved field by field is visited even then, since it has final fields of its own.
+        if (keepsConstructed && !isMutable && !isSavedByFields) {
             reportConstructed(field, saved);
             return;
         }
@@ -208,19 +219,21 @@ public final class ReadRehearsal {
         substituteCollection(number);
         List<Long> parts = new ArrayList<>();
         // If the class of an immutable holder is gone, the field stays unset, and only the remaining parts are read.
-        if (keepsConstructed && !collectParts(number, parts)) {
+        if (keepsConstructed && !prepareFilledParts(number, parts)) {
             parts.forEach(loader::object);
             return;
         }
         // Recovery would fill a constructed woven object, so the same rules apply to the final fields of that object.
+        // Another durable object is left to the loader, which calls restoreOwner.
         boolean wouldBeFilled = stored.slots().objects[slot] == null && (isMutable || !getsSavedValue);
         if (wouldBeFilled
                 && loader.serializer(stored.typeOf(slot)) instanceof SaveableSerializer woven
-                && !woven.owns()) {
+                && !woven.isDurableClass()) {
             restoreBlank(slot, Instances.blank(woven.type()), isGenerated);
         }
         Object value = loader.object(number);
         if (!field.getType().isInstance(value) && isSameFamily(field.getType(), value)) {
+            // The field declares another collection now, which the constructor would create and recovery would fill.
             afterContents.add(() -> checkContents(field, value));
         } else {
             RecoveredFinals.set(field, holder, value);
@@ -228,17 +241,18 @@ public final class ReadRehearsal {
     }
 
     /**
-     * Collects the objects that recovery fills within the immutable ones that it keeps. It skips an immutable object
-     * whose class is gone, with all its parts.
+     * Collects the objects that recovery fills within the immutable ones that it keeps, and {@linkplain
+     * #substituteCollection substitutes} the collections among them where necessary. It skips an immutable object whose
+     * class is gone, with all its parts.
      *
      * @return false if there is such an object
      */
-    private boolean collectParts(long number, List<Long> parts) {
+    private boolean prepareFilledParts(long number, List<Long> parts) {
         int slot = stored.slot(number);
         StoredClass type = stored.typeOf(slot);
-        if (!type.descriptor.isFixed()
-                || type.descriptor.kind() == Kind.OBJECT
-                || stored.slots().objects[slot] != null) {
+        boolean isImmutableHolder = type.descriptor.isFixed() && type.descriptor.kind() != Kind.OBJECT;
+        boolean isCreated = stored.slots().objects[slot] != null;
+        if (!isImmutableHolder || isCreated) {
             substituteCollection(number);
             parts.add(number);
             return true;
@@ -255,10 +269,10 @@ public final class ReadRehearsal {
             return false;
         }
         List<Long> held = new ArrayList<>();
-        stored.scan().made(type, stored.input(slot), held::add);
+        stored.scan().neededToCreate(type, stored.input(slot), held::add);
         boolean all = true;
         for (long each : held) {
-            all &= collectParts(each, parts);
+            all &= prepareFilledParts(each, parts);
         }
         return all;
     }
@@ -285,9 +299,8 @@ public final class ReadRehearsal {
         in.enter(fields.bytes, fields.at, fields.end, /* slotOfObject= */ -1);
         try {
             for (Shape.Field each : type.fields().subList(0, type.finals)) {
-                if (each.letter() == 'L' && in.bytes[in.at] == Tag.OBJECT) {
-                    in.at++;
-                    Serializer unused = loader.serializer(stored.typeOf(stored.slot(in.number())));
+                if (each.letter() == 'L' && in.isAtObject()) {
+                    Serializer unused = loader.serializer(stored.typeOf(stored.slot(in.objectNumber())));
                 } else {
                     Object unused = in.boxed(each.letter());
                 }

@@ -61,7 +61,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>{@link #assign} sees each final field. It sets a plain value at once, and queues an {@link Assignment} for a
  *       reference to an object.
- *   <li>If {@link #isReplaced} returns false, the constructed object takes the slot of the saved one, and is reported
+ *   <li>If {@link #skipsFilling} returns false, the constructed object takes the slot of the saved one, and is reported
  *       to {@link #filled(Object)}. Its assignment will then find the right object in the field, and do nothing.
  *   <li>{@link #pairIndirectly} looks into the other constructed objects. For example, a record is replaced, but the
  *       list in it is filled, and becomes a component of the new record.
@@ -74,19 +74,19 @@ final class RecoveredFinals {
     private final ObjectLoader loader;
     private final StoredGraph stored;
     private final FixedParts fixed;
-    /** The tasks that {@link ConstructedObjects} runs once the constructed objects have taken their slots. */
+    /** The assignments that step 1 queues. {@link ConstructedObjects} runs them as step 4. */
     private final List<Runnable> afterFinals;
 
-    /** The slots of the objects that will be assigned to final fields. */
-    private final BitSet assigned = new BitSet(0);
+    /** The slots of the objects that will be assigned to final fields. Step 1 sets them, and step 2 reads them. */
+    private final BitSet assignedSlots = new BitSet(0);
 
-    /** The constructed objects that already represent a saved one. */
+    /** The constructed objects that already represent a saved one. They are added during steps 2 and 3. */
     private final Set<Object> filled = Collections.newSetFromMap(new IdentityHashMap<>(4));
 
-    /** The assignments whose constructed object may be filled behind a view, or within an immutable object. */
+    /** The assignments that step 3 has yet to examine for objects behind a view, or within a fixed object. */
     private final Deque<Assignment> unpaired = new ArrayDeque<>();
 
-    /** The assignments that have replaced a record whose constructor copies a filled component. */
+    /** The assignments of step 4 whose record has copied a filled component. Step 5 may undo them. */
     private final List<Assignment> withCopiedComponent = new ArrayList<>(0);
 
     private final ConstructedCollections collections;
@@ -119,7 +119,7 @@ final class RecoveredFinals {
         // Tag.OBJECT precedes the number of an object; other values are inline.
         if (isReference && in.one() == Tag.OBJECT) {
             long number = in.number();
-            assigned.set(stored.slot(number));
+            assignedSlots.set(stored.slot(number));
             Assignment assignment = new Assignment(field, holder, number);
             unpaired.add(assignment);
             afterFinals.add(assignment);
@@ -131,7 +131,8 @@ final class RecoveredFinals {
 
     /**
      * Returns whether a saved value stands for the constructed object. That is the case for the values whose contents
-     * are not saved: a lock object, a comparator or clock that is saved by name, and another durable object.
+     * are not saved: a lock object, a comparator or clock that is saved by name, and another durable object. Advances
+     * the input by an unspecified amount.
      */
     private boolean standsForConstructed(Object constructed, StateReader in) {
         boolean isLock = constructed.getClass() == Object.class || constructed instanceof Monitor;
@@ -150,9 +151,11 @@ final class RecoveredFinals {
                 || !loader.serializer(type).type().isInstance(constructed)) {
             return false;
         }
+        if (InstanceLock.listenerOf(constructed) instanceof StateOwner owner) {
+            return tag == Tag.VALUE && Objects.equals(owner.key(), in.boxed('L')); // The value is the saved key.
+        }
         // A durable object has no identity until its constructor returns, and a lookup would construct it again.
-        return !(InstanceLock.listenerOf(constructed) instanceof StateOwner owner)
-                || (tag == Tag.VALUE && Objects.equals(owner.key(), in.boxed('L')));
+        return true;
     }
 
     /** Assigns an inline or primitive value: now, unless it refers to objects or meets a constructed collection. */
@@ -172,7 +175,11 @@ final class RecoveredFinals {
         }
     }
 
-    /** The assignment of a saved object to a final field. */
+    /**
+     * The assignment of a saved object to a final field. Step 3 calls {@link #pair}, which sets the two flags, and step
+     * 4 calls {@link #run}, which reads them. {@code pair} descends through nested fixed objects: {@link #fillParts}
+     * has {@link FixedParts} match their parts, and that passes each pair back to {@link #paired}.
+     */
     private final class Assignment implements Runnable, FixedParts.Pairing {
         private final Field field;
         private final Object holder;
@@ -237,7 +244,7 @@ final class RecoveredFinals {
         void keepIfEqual() {
             if (constructed != null && Verification.isSame(constructed, loader.object(number))) {
                 set(field, holder, constructed);
-                loader.outdated();
+                loader.noteDiffersFromStored();
             } else {
                 discarded.add(name(field));
             }
@@ -247,9 +254,9 @@ final class RecoveredFinals {
     // ---- step 2: deciding whether a constructed object is filled
 
     /** Returns whether a constructed object is not filled: the saved one will take its place, or it is a lock. */
-    boolean isReplaced(int slot, @Nullable Object existing) {
+    boolean skipsFilling(int slot, @Nullable Object existing) {
         return (existing != null && existing.getClass() == Object.class)
-                || (assigned.get(slot) && !canFill(slot, existing));
+                || (assignedSlots.get(slot) && !canFill(slot, existing));
     }
 
     /** Notes that a constructed object has taken the slot of a saved one. */
@@ -282,9 +289,11 @@ final class RecoveredFinals {
                 || current.descriptor().name().equals(Descriptor.AS_LIST)) {
             return collections.canTake(slot, existing, current);
         }
-        if (!hasSavedClass(slot, existing, current)) {
-            return false;
-        }
+        return hasSavedClass(slot, existing, current) && canFillOfSameClass(slot, existing, saved, current);
+    }
+
+    /** Returns whether an object of the saved class is filled, rather than replaced. */
+    private boolean canFillOfSameClass(int slot, Object existing, Descriptor saved, Serializer current) {
         if (existing.getClass().isArray()) {
             return stored.atFields(slot).signedInt() == Array.getLength(existing);
         }
@@ -293,29 +302,38 @@ final class RecoveredFinals {
             return true;
         }
         // The object itself cannot change. It is kept only for the mutable objects in its fields, or behind the view.
-        return saved.kind() == Kind.OBJECT
-                ? fixed.reachesMutable(stored.slots().number(slot)) && ConstantSerializer.ofConstant(existing) == null
-                : canFillBehind(slot, current.shown(existing));
+        if (saved.kind() == Kind.OBJECT) {
+            return fixed.reachesMutable(stored.slots().number(slot)) && !isConstant(existing);
+        }
+        return canFillBehind(slot, current.shown(existing));
+    }
+
+    /** Returns whether a static field holds an object. It is saved by that name, so its parts are not this state's. */
+    private static boolean isConstant(Object existing) {
+        return ConstantSerializer.ofConstant(existing) != null;
     }
 
     /** Returns whether an object has the class of the saved one and, if it is an atomic array, its length. */
     private boolean hasSavedClass(int slot, Object existing, Serializer current) {
         Descriptor saved = stored.typeOf(slot).descriptor;
         Serializer savedWith = loader.serializer(stored.typeOf(slot));
-        return current.fillsLater()
-                && savedWith.fillsLater()
-                && !Form.isEager(saved)
-                && FinalFields.fits(current, saved, savedWith instanceof SaveableSerializer ? savedWith : null)
-                && current.formerDescriptor()
+        if (!current.fillsLater() || !savedWith.fillsLater() || Form.isEager(saved)) {
+            return false; // One of the two gets its data only while it is created.
+        }
+        if (!FinalFields.fits(current, saved, savedWith instanceof SaveableSerializer ? savedWith : null)) {
+            return false;
+        }
+        // Any JDK class with the same kind of contents fits, so compare the names too, as earlier releases store them.
+        return current.formerDescriptor()
                         .name()
                         .equals(savedWith.formerDescriptor().name())
-                && FinalFields.isSameKind(loader, slot, existing, current);
+                && !FinalFields.isOtherCollection(loader, slot, existing, current);
     }
 
     /** Returns whether the collection behind a constructed view can be filled with the one behind the saved view. */
     private boolean canFillBehind(int view, @Nullable Object shown) {
         List<Long> saved = new ArrayList<>(1);
-        stored.scan().made(stored.typeOf(view), stored.atFields(view), saved::add);
+        stored.scan().neededToCreate(stored.typeOf(view), stored.atFields(view), saved::add);
         return saved.size() == 1 && canFill(stored.slot(saved.get(0)), shown);
     }
 
@@ -337,7 +355,7 @@ final class RecoveredFinals {
             return false;
         }
         loader.refill(stored.slots().number(saved), backing);
-        loader.outdated(); // No checkpoint has the constructed view.
+        loader.noteDiffersFromStored(); // No checkpoint has the constructed view.
         return true;
     }
 
@@ -356,7 +374,7 @@ final class RecoveredFinals {
             return;
         }
         Serializer current = loader.serializerFor(slot, existing);
-        boolean isSameClassAndNoView = current == loader.serializer(type) && current.shown(existing) == null;
+        boolean isSameClassAndNoView = current == loader.serializer(type) && !current.isView(existing);
         boolean isAlikeCollection = current instanceof ImmutableCollectionSerializers
                 && current.descriptor().contents() == type.descriptor.contents();
         if (isSameClassAndNoView || isAlikeCollection) {
@@ -392,7 +410,10 @@ final class RecoveredFinals {
                 && !filled.contains(recovered);
     }
 
-    /** Copies the fields of woven classes that are left to the application, except non-final transient ones. */
+    /**
+     * Copies the unsaved fields that must survive a replacement, such as {@code @Ephemeral} and final transient ones. A
+     * non-final transient field is not copied.
+     */
     private static void copyUnsaved(Object from, Object to) {
         for (Class<?> level : FieldsSerializer.levels(from.getClass())) {
             if (!Shape.isWoven(level)) {
@@ -468,8 +489,8 @@ final class RecoveredFinals {
         if (hasNoStateToLose(existing, serializer) || !seen.add(existing)) {
             return false;
         }
-        // shown() is the collection behind a view. An empty array has no state to lose.
-        if (!type.isFixed() || serializer.shown(existing) != null) {
+        // A mutable object or a view has state to lose, unless it is an empty array.
+        if (!type.isFixed() || serializer.isView(existing)) {
             return !existing.getClass().isArray() || Array.getLength(existing) > 0;
         }
         boolean hasFields = serializer instanceof SaveableSerializer || serializer instanceof FieldsSerializer;
@@ -479,7 +500,7 @@ final class RecoveredFinals {
         for (int i = 0; i < type.finals(); i++) {
             Object part = Instances.get(serializer.field(i), existing);
             if (part != null && !filled.contains(part) && isMutable(part, seen)) {
-                return ConstantSerializer.ofConstant(existing) == null;
+                return !isConstant(existing);
             }
         }
         return false;

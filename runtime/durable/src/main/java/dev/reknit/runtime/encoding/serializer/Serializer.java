@@ -125,6 +125,11 @@ public abstract class Serializer {
         return null;
     }
 
+    /** Returns whether an object has no contents of its own, but {@linkplain #shown shows} those of another. */
+    public final boolean isView(Object object) {
+        return shown(object) != null;
+    }
+
     /** Returns whether an existing object can be filled. False if objects receive all their contents at creation. */
     public boolean fillsLater() {
         return descriptor.kind() == Kind.OBJECT || descriptor.kind() == Kind.BUILT_IN;

@@ -47,6 +47,22 @@ public class ByteInput {
         return from;
     }
 
+    /** Skips a length and that many bytes, and returns the offset at which those bytes began. */
+    public int skipBlock() {
+        return skip(count());
+    }
+
+    /** Returns whether the next reference is the number of an object, rather than null or an inline value. */
+    public boolean isAtObject() {
+        return bytes[at] == Tag.OBJECT;
+    }
+
+    /** Reads a reference for which {@link #isAtObject} is true, and returns the number of the object. */
+    public long objectNumber() {
+        at++; // Skips the tag.
+        return number();
+    }
+
     /** Reads one byte. Likewise, {@link #two}, {@link #four} and {@link #eight} read that many. */
     public byte one() {
         if (at >= end) {

@@ -16,7 +16,7 @@ final class EditedFields {
     void read(ByteInput in) {
         while (!in.atEnd()) {
             int index = in.count();
-            int from = in.skip(in.count());
+            int from = in.skipBlock();
             byIndex.put(index, Arrays.copyOfRange(in.bytes, from, in.at));
         }
     }

@@ -99,7 +99,7 @@ public final class PieceTable {
         if (removed > size(root) - index) {
             throw in.damaged("a splice of " + removed + " elements at index " + index + " of " + size(root));
         }
-        int from = in.skip(in.count());
+        int from = in.skipBlock();
         if (observer != null) {
             ByteArrayOutputStream old = new ByteArrayOutputStream();
             copy(root, index, index + removed, old::write);

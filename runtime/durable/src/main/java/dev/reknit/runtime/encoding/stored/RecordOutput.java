@@ -91,7 +91,10 @@ public final class RecordOutput {
         }
     }
 
-    /** Keeps a copy of the current object's body, unless it exceeds the given length. */
+    /**
+     * Keeps a copy of the current object's body for {@link #takeCopy}, unless it exceeds the given length. An edit
+     * history compares the collection with that copy later.
+     */
     public void copyUpTo(long maxBytes) {
         copyLimit = maxBytes;
     }

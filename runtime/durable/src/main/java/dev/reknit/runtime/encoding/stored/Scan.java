@@ -64,7 +64,7 @@ public final class Scan {
                     numbers.accept(number);
                 }
             }
-            case Tag.LATIN -> in.skip(in.count());
+            case Tag.LATIN -> in.skipBlock();
             case Tag.WIDE -> {
                 int length = in.countOfWhatIsLeft();
                 in.skip(length);
@@ -130,8 +130,11 @@ public final class Scan {
         }
     }
 
-    /** Skips the values that are needed to create an object. */
-    public void made(StoredClass type, ByteInput in, LongConsumer numbers) {
+    /**
+     * Skips the values that an object is created from, and reports the objects among them. These are its final fields,
+     * and the contents of a collection that is not filled later.
+     */
+    public void neededToCreate(StoredClass type, ByteInput in, LongConsumer numbers) {
         Descriptor descriptor = type.descriptor;
         for (int i = 0; i < type.finals; i++) {
             skip(descriptor.fields().get(i).letter(), in, numbers);

@@ -14,26 +14,26 @@ import java.util.function.LongToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An index of the records of a graph: the position of each object, and the stored classes. It applies stored
- * changes to an object's bytes when they are first read, and drops superseded bytes. It creates no objects. Not
- * thread-safe.
+ * An index of the records of a graph: the position of each object, and the stored classes. It applies stored changes to
+ * an object's bytes when they are first read, and drops superseded bytes. It creates no objects. Not thread-safe.
  *
- * <p>The caller passes all records to {@link #record}, oldest first, and then reads objects by <i>slot</i>, their
- * index in {@link Slots}. A record of objects is a series of <i>entries</i>, each with an object's number, a type and
- * bytes. The type decides what happens:
+ * <p>The caller passes all records to {@link #record}, oldest first, and then reads objects by <i>slot</i>, their index
+ * in {@link Slots}. A record of objects is a series of <i>entries</i>, each with an object's number, a type and bytes.
+ * The type decides what happens:
  *
  * <ul>
- *   <li>A class number introduces a whole object. {@link #slots} points to this entry, which is called the object's
- *       record, and everything earlier about the object is superseded.
+ *   <li>A class number introduces a whole object. {@link #slots} points to this entry, which is called the <i>object's
+ *       record</i>, unlike the records that the caller passes, and everything earlier about the object is superseded.
  *   <li>Further contents, and puts and removals by key, are appended to the object's {@link #pieces}. The reader goes
  *       through them after the object's record.
- *   <li>Splices are collected in {@link #edited}, and changed fields in {@link #editedFields}. At the next read,
- *       {@link #applyEdits} turns them into a new record of the object, so the reader never sees them. It does the same
- *       with the changes by key of the slots in {@link #byStoredKey}.
+ *   <li>Splices are collected in {@link #edited}, and changed fields in {@link #editedFields}. At the next read, {@link
+ *       #applyEdits} turns them into a new record of the object, so the reader never sees them. It does the same with
+ *       the changes by key of the slots in {@link #byStoredKey}.
  * </ul>
  *
  * <p>So {@link #slot(long)}, {@link #typeOf}, {@link #input(int)} and {@link #pieces(int)} may move an object's bytes.
- * Its offsets in {@link Slots} and its {@link #body} are current only after one of them has been called.
+ * Its offsets in {@link Slots} and its {@link #body} are current only after one of them has been called. {@link
+ * #bodyLength}, {@link #body} and {@link #firstPiece} never apply edits themselves.
  */
 public final class StoredGraph {
     /** The minimum number of superseded bytes that justifies a compaction. */
@@ -49,10 +49,16 @@ public final class StoredGraph {
     /** The further chunks of each object that has any. The keys of this map and the next two are slots. */
     private final Map<Integer, List<Piece>> pieces = new HashMap<>();
 
+    /** The collections with splices. An entry outlives {@link #applyEdits}, since it also has the revision. */
     private final Map<Integer, EditedCollection> edited = new HashMap<>();
+
+    /** The changed fields that {@link #applyEdits} has yet to apply. */
     private final Map<Integer, EditedFields> editedFields = new HashMap<>();
 
-    /** The slots that have had an {@link EditEntries#STORED_KEYS} entry since their last full record. */
+    /**
+     * The slots that have had an {@link EditEntries#STORED_KEYS} entry since their last whole entry. A slot stays set
+     * after its changes are merged, so that {@link #bodyLength} still keeps edits from building on it.
+     */
     private final BitSet byStoredKey = new BitSet();
 
     /** The slots whose edits are not yet applied to their records. They are applied on the first read. */
@@ -123,8 +129,11 @@ public final class StoredGraph {
         }
     }
 
-    /** Replaces all objects with those in the given bytes. The classes are kept. */
-    public void only(byte[] bytes, ByteInput objects) {
+    /**
+     * Replaces all objects with those that the arguments of another call refer to, so that one graph serves many calls.
+     * The classes are kept, and {@link #held} and {@link #hasEdits} are not reset.
+     */
+    public void replaceObjects(byte[] bytes, ByteInput objects) {
         parts.clear();
         parts.add(bytes);
         if (slots.count() > 0) {
@@ -174,7 +183,8 @@ public final class StoredGraph {
             if (observer != null) {
                 observer.entry(slot, type, new ByteInput(in.bytes, from, from + length));
             }
-            // A first byte below EDITS begins plain changes by key, which are kept as a piece.
+            // The first byte of changes is their kind. Plain changes by key have none: they begin with 0 or 1, which is
+            // below EDITS, and are kept as a piece.
             if (type == DescriptorTable.CHANGES && length > 0 && in.bytes[from] >= EditEntries.EDITS) {
                 collectEdit(slot, part, new ByteInput(in.bytes, from, from + length));
             } else if (type < DescriptorTable.FIRST) {
@@ -263,7 +273,7 @@ public final class StoredGraph {
         return parts.get(index);
     }
 
-    /** Returns an input over the newest record of an object, at the next unread field. */
+    /** Returns an input over the record of an object, at its next unread field. The loader advances that position. */
     public ByteInput input(int slot) {
         applyEdits(slot);
         return new ByteInput(parts.get(slots.parts[slot]), slots.places[slot], slots.ends[slot]);
@@ -299,8 +309,8 @@ public final class StoredGraph {
     }
 
     /**
-     * Returns the length of an object's record, including its contents; -1 if key-by-key changes follow the
-     * record.
+     * Returns the length of an object's <i>body</i>: its record with all further contents. Returns -1 if changes by key
+     * have followed the record.
      */
     public long bodyLength(int slot) {
         long length = slots.ends[slot] - slots.starts[slot];
@@ -376,7 +386,7 @@ public final class StoredGraph {
         }
         byte[] body = body(slot);
         supersede(slot);
-        slots.ends[slot] = slots.starts[slot];
+        slots.ends[slot] = slots.starts[slot]; // The record is empty until recordEdited gives it the edited body.
         return new PieceTable(body, stored(slots.classes[slot]).descriptor, scan);
     }
 
@@ -406,6 +416,7 @@ public final class StoredGraph {
         if (contents != null) {
             recordEdited(slot, contents);
         }
+        // Changed fields belong to an object that is saved field by field, and changes by key to a collection.
         EditedFields fields = editedFields.remove(slot);
         if (fields != null) {
             Descriptor type = typeOf(slot).descriptor;
@@ -443,7 +454,7 @@ public final class StoredGraph {
         to.cutAt(RecordOutput.LONG, cut);
         new KeyFold(this).write(slot, to);
         cut.run();
-        edited.remove(slot);
+        edited.remove(slot); // The merged contents have no revision.
         replaceRecord(slot, chunks);
     }
 
@@ -486,7 +497,9 @@ public final class StoredGraph {
         for (int slot = 0; slot < slots.count(); slot++) {
             int type = slots.classes[slot];
             if (type != 0) {
-                Piece now = packer.copy(new Piece(type, slots.parts[slot], slots.starts[slot], slots.ends[slot]));
+                // The object's record is wrapped in a piece only to pass its range.
+                Piece now = packer.copy(
+                        new Piece(DescriptorTable.MORE, slots.parts[slot], slots.starts[slot], slots.ends[slot]));
                 slots.record(slot, type, now.part, now.from, now.to);
             }
         }

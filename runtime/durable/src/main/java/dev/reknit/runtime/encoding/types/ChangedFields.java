@@ -43,9 +43,10 @@ public final class ChangedFields {
         this.type = type;
         this.mapping = mapping;
         offsets = scan.offsets(type.descriptor, in);
+        // A stored field is not read, or a current field was not stored.
         if (mapping.unknown().length > 0
                 || mapping.today().size() > mapping.stored().size()) {
-            in.graph().skippedField();
+            in.graph().noteSkippedField();
         }
     }
 
@@ -60,7 +61,8 @@ public final class ChangedFields {
         }
         Shape.Field stored = mapping.stored().get(mapping.sources()[nextField - 1]);
         boolean isRetyped = stored.letter() == 'L' && !stored.type().equals(current.type());
-        Object value = isRetyped ? in.graph().retyped(in, name(current), current.type()) : in.boxed(stored.letter());
+        Object value =
+                isRetyped ? in.graph().takeRetyped(in, name(current), current.type()) : in.boxed(stored.letter());
         if (value == null && current.letter() != 'L') {
             throw nullForPrimitive(current, stored);
         }

@@ -90,7 +90,10 @@ public final class ComparatorConstants {
         return null;
     }
 
-    /** Adds the classes whose code has created a comparator, or the lambdas that the JDK has composed it of. */
+    /**
+     * Adds the classes whose code has created a comparator, or the lambdas that the JDK has composed it of. It descends
+     * into captured arguments, into arrays by one level, and into the fields of the JDK's comparators.
+     */
     private static void addDefiningClasses(@Nullable Object part, Set<Class<?>> owners) {
         if (part instanceof SerializedLambda lambda) {
             for (int i = 0; i < lambda.getCapturedArgCount(); i++) {

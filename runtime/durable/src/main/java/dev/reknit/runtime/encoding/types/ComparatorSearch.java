@@ -24,32 +24,42 @@ import org.jspecify.annotations.Nullable;
 public final class ComparatorSearch {
     private ComparatorSearch() {}
 
-    /** Returns the comparators and clocks {@linkplain #within within} a value. */
+    /**
+     * Returns the comparators and clocks in a value, except the saveable ones of the JDK and the supported libraries.
+     * Searches fields and wrappers, but not the elements of the JDK's collections.
+     */
     public static List<Object> all(@Nullable Object value) {
-        return within(value, each -> false);
+        return find(value, each -> false);
     }
 
-    /**
-     * Finds the comparators and clocks in a value, except the saveable ones of the JDK and the supported libraries.
-     * Searches fields and wrappers, but not the elements of the JDK's collections.
-     *
-     * @param isOpaque tests whether to skip the contents of a comparator or clock
-     */
-    static List<Object> within(@Nullable Object value, Predicate<Object> isOpaque) {
+    /** Like {@link #all}, but does not search within the comparators and clocks that match {@code isOpaque}. */
+    static List<Object> find(@Nullable Object value, Predicate<Object> isOpaque) {
         List<Object> found = new ArrayList<>(1);
         search(value, new StateWriter(new ClassTable(), new CallNumbers()), each -> {
-            boolean counts = isUnsaveable(each) ? isNameable(each) : !LibraryTypes.isKnown(each.getClass());
-            if (counts && found.stream().noneMatch(known -> known == each)) {
+            if (!mayBeNamed(each)) {
+                return false;
+            }
+            if (found.stream().noneMatch(known -> known == each)) {
                 found.add(each);
             }
-            return counts && isOpaque.test(each);
+            return isOpaque.test(each);
         });
         return found;
     }
 
-    /** Passes a value and the objects in it to a writer, with a {@linkplain StateWriter#unsaveable visitor}. */
+    /** Returns whether a value that the visitor of a search receives is a comparator or clock to report. */
+    private static boolean mayBeNamed(Object visited) {
+        return isUnsaveable(visited) ? isNameable(visited) : !LibraryTypes.isKnown(visited.getClass());
+    }
+
+    /**
+     * Passes a value and the objects in it to a writer.
+     *
+     * @param visitor receives two kinds of value: all that cannot be saved, and the saveable comparators and clocks
+     *     from outside the JDK. For the second kind, it returns whether to skip their contents
+     */
     public static void search(@Nullable Object value, StateWriter to, Predicate<Object> visitor) {
-        to.unsaveable(visitor);
+        to.unsaveable(visitor); // Turns the writer into a search.
         UndoLog paused = UndoLog.pause();
         try {
             to.putReference(value);
@@ -75,7 +85,7 @@ public final class ComparatorSearch {
             return true;
         }
         StateWriter to = new StateWriter(new ClassTable(), new CallNumbers());
-        to.unsaveable(each -> false);
+        to.unsaveable(each -> false); // As a search, the writer passes over lambdas instead of rejecting them.
         UndoLog paused = UndoLog.pause();
         try {
             to.putObject(value);
@@ -98,16 +108,19 @@ public final class ComparatorSearch {
     }
 
     private static boolean isDurable(Serializer serializer) {
-        return serializer instanceof SaveableSerializer woven && woven.owns();
+        return serializer instanceof SaveableSerializer woven && woven.isDurableClass();
     }
 
+    /**
+     * Returns whether a comparator or clock has an unwoven class that is saved by its fields or its serialized form.
+     */
     public static boolean isUnwoven(Object value) {
         return LibraryTypes.isUnwoven(Serializers.of(value.getClass()));
     }
 
     /**
-     * Returns whether a value that {@link StateWriter#unsaveable} reports cannot be saved as data. The writer reports
-     * saveable values only if they are comparators or clocks from outside the JDK, so any other value was refused.
+     * Returns whether a value that the visitor of a {@link #search} has received is of the first kind, which cannot be
+     * saved. That includes a JDK wrapper that hides a lambda, although its class has a serializer.
      */
     public static boolean isUnsaveable(Object value) {
         Serializer serializer = Serializers.of(value.getClass());

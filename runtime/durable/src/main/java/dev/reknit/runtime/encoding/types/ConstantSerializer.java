@@ -122,14 +122,14 @@ public final class ConstantSerializer extends Serializer {
                             || EnumSerializer.formerNames(each).contains(name))) {
                 Object value = value(each);
                 if (value != null) {
-                    from.graph().constant(each);
+                    from.graph().noteConstant(each);
                     return value;
                 }
             }
         }
         Object successor = JacksonFactories.successor(type(), name);
         if (successor != null) {
-            from.graph().outdated(); // The replacement is not in any checkpoint yet.
+            from.graph().noteDiffersFromStored(); // The replacement is not in any checkpoint yet.
             return successor;
         }
         throw new StateReadException("The saved state has the constant " + type().getName() + '.' + name

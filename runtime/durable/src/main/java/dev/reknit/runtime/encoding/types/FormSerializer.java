@@ -98,12 +98,12 @@ public final class FormSerializer extends Serializer {
         if (from.atEnd() || from.mustWaitForAll()) {
             return index;
         }
-        boolean isAlwaysFilled = form == Form.IN_PLACE && from.refersToObjects();
+        boolean isFilledInAnyField = form == Form.IN_PLACE && from.refersToObjects();
         Object read = read(ImmutableCollectionSerializers.takeAll(from), made, from);
         if (read.getClass() != made.getClass()) {
             throw new StateReadException("The saved " + type().getName() + " is read as a "
                     + read.getClass().getName() + ", so it cannot be filled in place. "
-                    + (isAlwaysFilled ? FORMER_VERSION_REMEDY : "Make the field that holds it not final."));
+                    + (isFilledInAnyField ? FORMER_VERSION_REMEDY : "Make the field that holds it not final."));
         }
         if (read != made) {
             Instances.copy(read, made);
@@ -119,10 +119,10 @@ public final class FormSerializer extends Serializer {
             FormReader form = new FormReader(type(), from.graph().types(), bytes, contents.listIterator(1));
             Object read = Objects.requireNonNull(form.read(target));
             if (!form.isComplete()) {
-                from.graph().skippedField();
+                from.graph().noteSkippedField();
             }
             if (hasCopied(read, contents)) {
-                from.graph().outdated();
+                from.graph().noteDiffersFromStored();
             }
             return read;
         } catch (IOException | ClassNotFoundException failure) {

@@ -25,7 +25,7 @@ public final class GeneratedSubclassSerializer extends Serializer {
     }
 
     /** Returns the serializer that restores state into an existing object. */
-    public static Serializer ofThere(Object existing) {
+    public static Serializer ofExisting(Object existing) {
         Serializer serializer = Serializers.of(existing.getClass());
         return serializer instanceof GeneratedSubclassSerializer generated && InstanceLock.isDurable(existing)
                 ? generated.woven

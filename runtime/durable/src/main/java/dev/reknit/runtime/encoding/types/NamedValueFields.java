@@ -16,9 +16,25 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * Remembers the fields whose assignments woven constructors have reported to {@link ConstructorValues}, and searches
- * those fields of an object for comparators, clocks and sorted collections. A <i>level</i> is one class in the
- * hierarchy of the object. Thread-safe.
+ * Remembers the fields in which constructors have put comparators or clocks, and searches those fields of an object.
+ * Thread-safe.
+ *
+ * <p>Such a value is often a lambda, which has no data to save. So it is saved as a {@link Name}: the class and field
+ * that hold it, and its <i>index</i> among the comparators and clocks within that field. Recovery takes the value with
+ * that name from a new run of the constructor. Woven constructors report their assignments to {@link
+ * ConstructorValues}, which calls {@link #add}.
+ *
+ * <p>Each of the other methods visits the reported fields of each woven <i>level</i>, a class in the object's
+ * hierarchy:
+ *
+ * <ul>
+ *   <li>{@link #values}, before a load: finds the values that the stored names stand for.
+ *   <li>{@link #tokens}, before a recovery: notes which comparators the durable object's own constructor has set. It
+ *       skips the final fields whose initializer recovery can run without a constructor.
+ *   <li>{@link #noteRecovered}, after a load: notes which field each loaded collection is in. That decides whether the
+ *       comparator of a sorted collection is saved with the name of the field, or with that of a constant.
+ *   <li>{@link #noteBeforeSave}: does the same for the collections that calls have assigned. It skips all final fields.
+ * </ul>
  */
 public final class NamedValueFields {
     private static final ClassValue<Field[]> DECLARED_FIELDS = new ClassValue<>() {
@@ -48,7 +64,7 @@ public final class NamedValueFields {
     /**
      * Returns the comparators and clocks in the fields of a durable object, each under all its names.
      *
-     * @param origins returns the names that a value got when it was assigned
+     * @param origins returns the names that a value got when it was assigned, one for each field that has received it
      */
     public static Map<Name, Object> values(Object root, StateTypes types, Function<Object, List<Origin>> origins) {
         Map<Name, Object> values = new HashMap<>();
@@ -78,7 +94,9 @@ public final class NamedValueFields {
         indexed.forEach((index, value) -> putIfOfField(new Name(owner, field.getName(), index), value, field, to));
     }
 
-    /** Enters a value under a name and the former names of its field, provided that the name is of that field. */
+    /**
+     * Enters a value under a name and the {@code @FormerNames} of its field, provided that the name is of that field.
+     */
     private static void putIfOfField(Name name, Object value, Field field, Map<Name, Object> values) {
         if (name.field().equals(field.getName())
                 && name.owner().equals(field.getDeclaringClass().getName())) {
@@ -89,8 +107,8 @@ public final class NamedValueFields {
     }
 
     /**
-     * Returns a token, which stands for its identity, for each comparator that recovery can take only from the
-     * constructed durable object.
+     * Returns a <i>token</i> for each comparator that recovery can take only from the constructed durable object. A
+     * token stands for the identity of a comparator, without keeping it alive.
      */
     public static Map<Name, Object> tokens(Object root) {
         Map<Name, Object> tokens = new HashMap<>();
@@ -113,7 +131,8 @@ public final class NamedValueFields {
     /**
      * Reports to {@link WholeComparators} the collections that recovery has put into the fields of an object.
      *
-     * @param searches the searches of the running recovery, by field
+     * @param searches initially empty, and shared by all calls of one recovery, so that an object with many holders is
+     *     searched only once for each field
      */
     public static void noteRecovered(Object holder, Map<Name, StateWriter> searches) {
         for (Class<?> level = holder.getClass(); isWoven(level); level = level.getSuperclass()) {
@@ -145,8 +164,9 @@ public final class NamedValueFields {
                     continue;
                 }
                 Object value = Instances.get(field, holder);
-                if (WholeComparators.isUnassignedCollection(value)) {
-                    WholeComparators.reassigned(value, level.getName(), field.getName(), new HashMap<>());
+                if (WholeComparators.isUnassignedCollection(value)) { // No field is noted for the collection yet.
+                    WholeComparators.reassigned(
+                            value, level.getName(), field.getName(), /* searches= */ new HashMap<>());
                 }
             }
         }

@@ -15,18 +15,31 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the comparator or clock that a stored {@link Name} stands for: in a constant, in the constructed durable
  * object, or by running the initializer of the named field. Follows fields that were renamed or moved.
+ *
+ * <p>A lambda has no data to save, so the store has only its name. For example, the lambda in {@code orders = new
+ * TreeSet<>(lambda)} of a class {@code Shop} is stored as ({@code Shop}, {@code orders}, 0). The index is a position
+ * among the values within that field, and its range says which values were counted:
+ *
+ * <ul>
+ *   <li>From 0, the <i>unsaveable</i> ones: lambdas, and objects of unwoven classes that are not on the allowlist.
+ *   <li>From {@link #AMONG_ALL}, the saveable ones too.
+ *   <li>From {@link WholeComparators#FIRST}, the outermost comparators and their reverses.
+ * </ul>
  */
 public final class NamedValueLookup {
     /**
-     * The offset of the second of two ways to count. {@link Name#index} is a position among the comparators and clocks
-     * within one field. Normally, only the unsaveable ones count, from 0. If one is of an unwoven class, all of them
-     * count, from this offset, so that the index does not depend on which classes are woven or allowed.
+     * The first index that counts all comparators and clocks of a field. It is used if one of them has an unwoven
+     * class, so that the index does not depend on which classes are woven or allowed.
      */
     public static final int AMONG_ALL = 1 << 16;
 
     private NamedValueLookup() {}
 
-    /** Returns the value with a name; null if no constructor sets it any more. */
+    /**
+     * Returns the value with a name; null if no constructor sets it any more.
+     *
+     * @param setByRootConstructor the values in the fields of the constructed durable object, by name
+     */
     public static @Nullable Object resolve(Name name, StateTypes types, Map<Name, Object> setByRootConstructor) {
         if (ComparatorConstants.isConstant(name)) {
             return ComparatorConstants.resolve(name, types);
@@ -90,13 +103,13 @@ public final class NamedValueLookup {
         List<Object> all = ComparatorSearch.all(value);
         Predicate<Object> isExcluded = each ->
                 ComparatorSearch.isUnwoven(each) && types.named(each.getClass().getName()) == null;
-        List<Object> unsaveable = ComparatorSearch.within(value, isExcluded).stream()
+        List<Object> unsaveable = ComparatorSearch.find(value, isExcluded).stream()
                 .filter(each -> ComparatorSearch.isUnsaveable(each) || isExcluded.test(each))
                 .toList();
-        // The indexes from 0 count the values that were unsaveable when the name was written, and some of those may be
-        // saveable now. With two values that are both saveable now, index 0 could mean either. But index 1 shows that
-        // both were counted, and so means the second. Beyond the values that are still unsaveable, only the last index
-        // is therefore accepted, and only if those values have the same positions in both lists.
+        // A value that was unsaveable when its index from 0 was written may be saveable now. Suppose that this is
+        // possible for both A and B. Index 0 is then ambiguous: it means A, or B if only B was counted. Index 1 can
+        // only mean B. So a saveable value gets an index from 0 only if it is the last of all values, and no saveable
+        // value precedes an unsaveable one.
         boolean isUnshifted = IntStream.range(0, unsaveable.size()).allMatch(i -> unsaveable.get(i) == all.get(i));
         for (int i = 0; i < all.size(); i++) {
             indexed.put(AMONG_ALL + i, all.get(i));

@@ -37,6 +37,7 @@ public final class ObjectQueue {
         retainsRemoved = true;
     }
 
+    /** Adds an object, with the number under which it is written. */
     public void add(Object object, long number) {
         int at = end;
         if (at == capacity) {

@@ -13,9 +13,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The graph that a {@link StateReader} takes references from. It creates the objects, and decides when to fill them. A
- * <i>slot</i> is the index of an object among the stored ones. An object is <i>eager</i> if creating it uses the
- * objects that it holds, as an immutable set hashes its elements.
+ * The graph that a {@link StateReader} takes references from. It creates the objects, and decides when to fill them.
+ *
+ * <p>A reference names its target by a stored <i>number</i>. The object that is being read is named by its <i>slot</i>,
+ * its index among the stored objects. To <i>bind</i> a number or a slot is to decide which instance stands for that
+ * stored object. An object is <i>eager</i> if creating it uses the objects that it holds, as an immutable set hashes
+ * its elements.
  */
 public interface ReadContext {
     /** Limits the recursion depth through final fields. Beyond half of it, objects are created deepest first. */
@@ -24,15 +27,10 @@ public interface ReadContext {
     /** Returns the records that are read. */
     StoredGraph stored();
 
+    // ---- classes
+
     /** Returns the classes that may be instantiated. */
     StateTypes types();
-
-    /** Returns the comparators and clocks that the root's constructor has set. */
-    Map<ConstructorValues.Name, Object> constructed();
-
-    /** Returns a substitute for a comparator or clock whose name cannot be resolved; null to reject the state. */
-    @Nullable
-    Object substitute(ConstructorValues.Name name);
 
     /** Returns the serializer of a stored class. A missing class is accepted only in a removed field. */
     Serializer serializer(StoredClass type);
@@ -41,7 +39,9 @@ public interface ReadContext {
     StoredClass readAs(StoredClass type, ByteInput in);
 
     /** Sets whether the next values belong to a removed field, and returns the previous setting. */
-    boolean lenient(boolean now);
+    boolean setLenient(boolean now);
+
+    // ---- references
 
     /** Returns the object that a field refers to, created if necessary; null if the field is assigned later. */
     @Nullable
@@ -49,25 +49,35 @@ public interface ReadContext {
 
     /** Reads the reference of a field whose type has another descriptor now, and converts a list or set if it can. */
     @Nullable
-    Object retyped(StateReader in, String field, String descriptor);
+    Object takeRetyped(StateReader in, String field, String descriptor);
 
-    /** Notes that the state refers to a static field by its name. */
-    void constant(Field field);
+    /**
+     * Binds a number to an empty object that a serializer has created, unless it is bound. Returns the bound object.
+     */
+    Object bindIfAbsent(long number, Object empty);
 
-    /** Registers the object that is being created for a slot. */
-    void constructing(int slot, Object object);
+    /** Returns the comparators and clocks that the root's constructor has set, by the names that stand for them. */
+    Map<ConstructorValues.Name, Object> namedValues();
 
-    /** Binds a number to an empty object, unless the number is already bound. Returns the bound object. */
-    Object into(long number, Object empty);
+    /** Returns a substitute for a comparator or clock whose name cannot be resolved; null to reject the state. */
+    @Nullable
+    Object substitute(ConstructorValues.Name name);
 
-    /** Returns whether to restore saved data into the value of a final field. {@code holder} is a slot. */
-    boolean claim(int holder, @Nullable Object existing);
+    // ---- an object that the application has put into a final field: the reader makes these three calls in order
 
-    /** Returns whether a saved object takes the place of the one in a final field, instead of filling it. */
-    boolean isReplaced(long number, @Nullable Object existing);
+    /** Returns false if the object is not state, which ends the calls. A container's bean may become state here. */
+    boolean claimAsState(int holderSlot, @Nullable Object existing);
 
-    /** Binds a number to the object in a final field, and restores the saved state into that object. */
+    /** Returns true to end the calls without filling the object, usually because the saved one will replace it. */
+    boolean skipsFilling(long number, @Nullable Object existing);
+
+    /** Binds a number to the object, and restores the saved state into that object. */
     void refill(long number, @Nullable Object existing);
+
+    // ---- the object that a serializer is creating or filling
+
+    /** Binds a slot to its object before the final fields are read, so that their values can refer back to it. */
+    void bindUnderConstruction(int slot, Object object);
 
     /** Returns whether an object must exist before the values of its final fields can be created. */
     boolean isInFinalCycle(int slot);
@@ -78,22 +88,30 @@ public interface ReadContext {
     /** Completes the objects that an eager object's constructor is about to use. Does nothing for other objects. */
     void finishPartsOf(int slot);
 
-    /** Notes that an immutable set or map has treated saved keys as equal while it was created. */
-    void mergedKeys(int slot, String collection);
-
     /**
-     * Notes that a record's constructor has copied or transformed its components.
+     * Marks the class of a record as eager, because its constructor has copied or rejected a component.
      *
      * @return true if this was not known before, in which case the components may have been incomplete
      */
-    boolean foundEager(int slot);
+    boolean markEager(int slot);
 
-    /** Registers the components that the constructor of a record has replaced with copies. */
-    void copied(List<CopiedComponent> components);
+    /** Registers the copies that the constructor of a record has made, so that they are completed at the end. */
+    void addCopiedComponents(List<CopiedComponent> components);
 
-    /** Notes that the state contains objects that are not in any checkpoint. */
-    void outdated();
+    // ---- findings, which the caller of the load evaluates
+
+    /** Notes that an immutable set or map has treated saved keys as equal while it was created. */
+    void noteMergedKeys(int slot, String collection);
+
+    /** Notes that only the name of a static field was stored, which a recovery check reports. */
+    void noteConstant(Field field);
+
+    /**
+     * Notes that the loaded objects differ from their records, as when deserialization has copied a collection. The
+     * next encoding then cannot build on the stored bytes.
+     */
+    void noteDiffersFromStored();
 
     /** Notes that an object has stored data that its current class does not read, or lacks a field of that class. */
-    void skippedField();
+    void noteSkippedField();
 }

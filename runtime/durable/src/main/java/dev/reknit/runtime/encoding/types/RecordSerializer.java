@@ -149,7 +149,7 @@ final class RecordSerializer extends Serializer {
             Object made = construct(values);
             List<CopiedComponent> copies = copies(made, values);
             if (copies.isEmpty() || !from.foundEager()) {
-                from.graph().copied(copies);
+                from.graph().addCopiedComponents(copies);
                 return made;
             }
         } catch (StateReadException refused) {
@@ -157,9 +157,10 @@ final class RecordSerializer extends Serializer {
                 throw refused;
             }
         }
+        // The record has just turned out to be eager. Construct it again, this time from complete components.
         from.finishParts();
         Object made = construct(values);
-        from.graph().copied(copies(made, values));
+        from.graph().addCopiedComponents(copies(made, values));
         return made;
     }
 

@@ -33,7 +33,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link #put} writes a reference to an object, and {@link #write} its fields. A new object is read by {@link #make}
  * (final fields) and {@link #load} (the others). For an object that the application has constructed, {@link #refill}
- * and {@link #reload} take their places. An <i>owner</i> is a durable object, which has its own stored state.
+ * and {@link #reload} take their places.
+ *
+ * <p>A <i>durable class</i> is one with {@code @Checkpointed}. Its instance becomes an <i>owner</i>, with its own
+ * stored state, when its lock gets a {@link StateOwner} as listener. A copy that was made without a constructor shares
+ * that lock, but is no owner. Recovery constructs an owner as usual, so the values of its final fields are
+ * <i>given</i>: the constructor supplies them.
+ *
+ * <p>The static methods classify objects and fields by these terms, for the rest of the encoding.
  */
 public final class SaveableSerializer extends Serializer {
     /** The woven classes of the hierarchy, in the order of {@link #shapes}. */
@@ -64,7 +71,7 @@ public final class SaveableSerializer extends Serializer {
     }
 
     /** Returns whether the class is durable, so that each object has its own stored state. */
-    public boolean owns() {
+    public boolean isDurableClass() {
         return isDurable;
     }
 
@@ -114,6 +121,7 @@ public final class SaveableSerializer extends Serializer {
         try {
             return new SaveableSerializer(type, List.copyOf(shapes), List.copyOf(classes), readerConstructor(type));
         } catch (NoSuchMethodException noReaderConstructor) {
+            // The weaver omits this constructor from the classes that Spring instantiates.
             return new RefusedSerializer(
                     type, "which is a Spring component rather than state: mark the field that refers to it @Ephemeral");
         } catch (ReflectiveOperationException | RuntimeException e) {
@@ -138,22 +146,9 @@ public final class SaveableSerializer extends Serializer {
     /** Writes a reference: to another durable object by its key, to a constant by its name, or else by number. */
     @Override
     public void put(Object object, StateWriter to) {
+        // The root of the graph is durable too, but it already has a number.
         if (isDurable && !to.knows(object) && InstanceLock.listenerOf(object) instanceof StateOwner owner) {
-            if (!owner.isOf(object)) {
-                throw to.refusal("a copy of a " + type().getName()
-                        + " that was created without a constructor, and is not durable: refer to the"
-                        + " object itself, or mark the field @Ephemeral");
-            }
-            // Recovery must be able to create the other object, unless the holder's constructor supplies it ("given").
-            String reason = to.isGiven() ? null : owner.whyNotMade();
-            if (reason != null) {
-                throw to.refusal("a " + type().getName() + ", which is a separate durable object and " + reason
-                        + ": mark the field @Ephemeral, or keep its key");
-            }
-            if (!to.isGiven()) {
-                to.owners().referredTo(object);
-            }
-            OwnerSerializer.of(type()).put(object, to);
+            putOtherOwner(object, owner, to);
             return;
         }
         Serializer constant = hasConstants() ? ConstantSerializer.ofConstant(object) : null;
@@ -162,6 +157,25 @@ public final class SaveableSerializer extends Serializer {
         } else {
             super.put(object, to);
         }
+    }
+
+    /** Writes the class and key of another durable object, or throws if recovery could not obtain that object. */
+    private void putOtherOwner(Object object, StateOwner owner, StateWriter to) {
+        if (!owner.isOf(object)) {
+            throw to.refusal("a copy of a " + type().getName()
+                    + " that was created without a constructor, and is not durable: refer to the"
+                    + " object itself, or mark the field @Ephemeral");
+        }
+        // Unless the holder's constructor supplies the object, recovery must be able to create it from its key.
+        if (!to.isGiven()) {
+            String obstacle = owner.whyNotMade();
+            if (obstacle != null) {
+                throw to.refusal("a " + type().getName() + ", which is a separate durable object and " + obstacle
+                        + ": mark the field @Ephemeral, or keep its key");
+            }
+            to.owners().referredTo(object);
+        }
+        OwnerSerializer.of(type()).put(object, to);
     }
 
     private boolean hasConstants() {

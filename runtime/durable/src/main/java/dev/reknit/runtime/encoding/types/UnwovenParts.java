@@ -18,13 +18,19 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Detects saved state whose classes are no longer woven, as after a build that wove only the changed files. */
+/**
+ * Detects saved state whose classes are no longer woven, as after a build that wove only the changed files.
+ *
+ * <p>An unwoven class of the application is suspect in two ways. It is <i>unsaveable</i> if no other serializer accepts
+ * it either. It is <i>left out</i> if it is in the jar or folder of the durable class, where the build should have
+ * woven it; such a class may still be saveable as a library class.
+ */
 public final class UnwovenParts {
     private UnwovenParts() {}
 
     /** Returns whether a type is a named application class that is not woven and cannot be saved in any other way. */
-    public static boolean isUnwoven(Class<?> type) {
-        return lacksWeaving(type) && Serializers.of(type) instanceof RefusedSerializer;
+    public static boolean isUnwovenAndUnsaveable(Class<?> type) {
+        return isUnwovenApplicationClass(type) && Serializers.of(type) instanceof RefusedSerializer;
     }
 
     /**
@@ -33,13 +39,13 @@ public final class UnwovenParts {
      */
     public static boolean isLeftOut(Class<?> type, Class<?> durable) {
         return Objects.equals(source(type), source(durable))
-                && lacksWeaving(type)
+                && isUnwovenApplicationClass(type)
                 && !type.isEnum()
                 && !type.isArray()
                 && !(Serializers.of(type) instanceof CodecSerializer);
     }
 
-    private static boolean lacksWeaving(Class<?> type) {
+    private static boolean isUnwovenApplicationClass(Class<?> type) {
         return !StateTypes.isPlatform(type)
                 && type.getCanonicalName() != null
                 && !type.isInterface()
@@ -47,7 +53,7 @@ public final class UnwovenParts {
                 && Arrays.stream(type.getInterfaces()).noneMatch(Saveable.class::isAssignableFrom);
     }
 
-    public static StateReadException failure(Class<?>... types) {
+    public static StateReadException noLongerWoven(Class<?>... types) {
         String names = Arrays.stream(types).map(Class::getName).collect(Collectors.joining(" or "));
         return new StateReadException("The saved state needs the class " + names
                 + ", which is no longer woven. Run a clean build that weaves all classes together (with Gradle, use"
@@ -58,8 +64,8 @@ public final class UnwovenParts {
     /** Creates the failure for saved state that needs an object of a class that cannot be saved. */
     public static StateReadException unreadable(RefusedSerializer refused) {
         Class<?> type = refused.type();
-        return isUnwoven(type)
-                ? failure(type)
+        return isUnwovenAndUnsaveable(type)
+                ? noLongerWoven(type)
                 : new StateReadException(
                         "Saved state cannot be read into a " + type.getTypeName() + ", " + refused.reason);
     }
@@ -70,27 +76,30 @@ public final class UnwovenParts {
      * <p>The journal does not record which classes were woven. A class is therefore reported only if the weaver listed
      * it for the state and it is in the same jar or folder as the durable class. Objects of other classes may never
      * have been saveable, and are still recovered by replaying the journal.
+     *
+     * @param declared the classes that the weaver has listed for the state
+     * @param failure the exception with which the recovery has failed; null if it has succeeded
      */
     public static void check(Object root, List<Class<?>> declared, @Nullable Throwable failure) {
-        Set<Class<?>> unwoven = new LinkedHashSet<>();
-        addUnwoven(root.getClass(), root, unwoven);
-        declared.forEach(each -> addUnwoven(each, root, unwoven));
+        Set<Class<?>> leftOut = new LinkedHashSet<>();
+        addLeftOut(root.getClass(), root, leftOut);
+        declared.forEach(each -> addLeftOut(each, root, leftOut));
         // Either look for an unsaveable object in the state, or explain a linkage error by the unwoven classes. The
         // caller throws its own failure if neither applies.
         if (failure == null || failure instanceof StateRecoveryException) {
-            unwoven.removeIf(each -> !isUnwoven(each));
-            if (!unwoven.isEmpty()) {
-                checkReachable(root, unwoven);
+            leftOut.removeIf(each -> !isUnwovenAndUnsaveable(each)); // The search below finds only unsaveable objects.
+            if (!leftOut.isEmpty()) {
+                checkReachable(root, leftOut);
             }
-        } else if (!unwoven.isEmpty() && (lacksWovenMember(failure) || lacksWovenMember(failure.getCause()))) {
-            StateReadException explained = failure(unwoven.toArray(Class<?>[]::new));
+        } else if (!leftOut.isEmpty() && (lacksWovenMember(failure) || lacksWovenMember(failure.getCause()))) {
+            StateReadException explained = noLongerWoven(leftOut.toArray(Class<?>[]::new));
             explained.addSuppressed(failure);
             throw explained;
         }
     }
 
     /** Adds those of a class and its superclasses that are {@linkplain #isLeftOut left out} of the root's weaving. */
-    private static void addUnwoven(Class<?> type, Object root, Set<Class<?>> unwoven) {
+    private static void addLeftOut(Class<?> type, Object root, Set<Class<?>> leftOut) {
         List<Class<?>> found = new ArrayList<>();
         Class<?> level = type;
         for (; level != null && Objects.equals(source(level), source(root.getClass())); level = level.getSuperclass()) {
@@ -100,7 +109,7 @@ public final class UnwovenParts {
         }
         // Subclasses of other classes, such as exceptions and threads, are never woven for saving.
         if (level != null && (level == Object.class || Saveable.class.isAssignableFrom(level))) {
-            unwoven.addAll(found);
+            leftOut.addAll(found);
         }
     }
 
@@ -118,7 +127,7 @@ public final class UnwovenParts {
     }
 
     /** Throws if the state has an object of one of the classes. Walks it by encoding it, and discards the bytes. */
-    private static void checkReachable(Object root, Set<Class<?>> unwoven) {
+    private static void checkReachable(Object root, Set<Class<?>> leftOut) {
         StateWriter to = new StateWriter(new ClassTable(), new CallNumbers());
         to.trace(new ReferencePath()); // Makes the writer throw a Refusal for an unsaveable value.
         to.putObject(root);
@@ -129,8 +138,8 @@ public final class UnwovenParts {
                 Serializers.of(object).write(object, to);
             } catch (Refusal refusal) {
                 Class<?> type = refusal.type();
-                if (type != null && unwoven.contains(type)) {
-                    throw failure(type);
+                if (type != null && leftOut.contains(type)) {
+                    throw noLongerWoven(type);
                 }
             }
         }

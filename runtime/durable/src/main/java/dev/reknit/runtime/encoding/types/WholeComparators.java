@@ -36,12 +36,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A {@link Name} has a class, a field and an index. An <i>origin</i> is a name that a comparator may be saved under,
  * and a <i>wrapper</i> is a comparator around another, such as {@code nullsFirst}. A comparator without a name is saved
- * <i>as data</i>: by its class and fields.
+ * <i>as data</i>: by its class and fields. A field names both its comparator, the <i>direct</i> one, and the reverse of
+ * that, which a descending view has. A {@link Token} stands for the identity of a comparator.
  *
  * <p>The class has two weak registries, which {@link #assigned} fills while constructors run:
  *
  * <ul>
- *   <li>{@link #NAMES} has the possible names of each comparator. When the comparator is saved, {@link #name} chooses
+ *   <li>{@link #TOKENS} has the origins of each comparator. When the comparator is saved, {@link #chooseName} chooses
  *       one of them.
  *   <li>{@link #fieldsOf} has the fields that each sorted collection belongs to. {@link #reassigned} adds the
  *       collections that recovery or a call has put there.
@@ -59,10 +60,11 @@ public final class WholeComparators {
     /** The first {@link Name#index} of such names. Each comparator has an even one, and its reverse the next. */
     public static final int FIRST = 1 << 17;
 
-    private static final Map<Object, Names> NAMES = Caffeine.newBuilder()
+    /** The token of each comparator that has a whole name. */
+    private static final Map<Object, Token> TOKENS = Caffeine.newBuilder()
             .weakKeys()
             .executor(Runnable::run)
-            .<Object, Names>build()
+            .<Object, Token>build()
             .asMap();
 
     /**
@@ -78,8 +80,8 @@ public final class WholeComparators {
     /** One instance of each list of fields, for all collections and comparators. */
     private static final Map<List<Name>, List<Name>> INTERNED = new ConcurrentHashMap<>();
 
-    /** What is known of one comparator. Also its <i>token</i>, which identifies it without keeping it alive. */
-    private static final class Names {
+    /** Identifies one comparator without keeping it alive, and holds what is known of it. */
+    private static final class Token {
         final CopyOnWriteArrayList<Origin> origins = new CopyOnWriteArrayList<>();
 
         /** The name that was written first. It stays, so that an unchanged object keeps its bytes. */
@@ -88,7 +90,7 @@ public final class WholeComparators {
         /** The fields that have the comparator inside a sorted collection of the JDK. */
         volatile List<Name> collectionFields = List.of();
 
-        /** The classes and data of the wrappers around the lambdas; null unless this instance is a token. */
+        /** The classes and data of the wrappers around the lambdas; null until {@link #addTokens} has seen it. */
         volatile @Nullable String wrappers;
 
         /** The name of the constant that holds the comparator, if any; null before the search. */
@@ -103,17 +105,19 @@ public final class WholeComparators {
     public static void assigned(@Nullable Object value, String owner, String field, boolean hasInitializer) {
         Map<Object, Object> collections = new IdentityHashMap<>(1);
         findComparators(value, collections).forEach((index, order) -> {
-            // Reversing creates a new wrapper, or else returns the wrapped comparator, which others may hold.
-            if ((isDirect(index) || !ComparatorConstants.isReversing(order)) && ConstructorValues.needsName(order)) {
+            // A reverse that the search has just created needs no name, since nothing else holds it. The reverse of a
+            // reversing wrapper is the wrapped comparator, which others may hold.
+            boolean isCreatedBySearch = !isDirect(index) && ComparatorConstants.isReversing(order);
+            if (!isCreatedBySearch && ConstructorValues.needsName(order)) {
                 addOrigin(order, new Origin(new Name(owner, field, index), hasInitializer));
             }
         });
         collections.forEach((collection, order) -> {
-            Names names = NAMES.get(order);
-            if (names != null) {
-                Name name = fieldName(owner, field);
-                synchronized (names) {
-                    names.collectionFields = withField(names.collectionFields, name);
+            Token token = TOKENS.get(order);
+            if (token != null) {
+                Name name = fieldItself(owner, field);
+                synchronized (token) {
+                    token.collectionFields = withField(token.collectionFields, name);
                 }
                 assignToField(collection, name);
             }
@@ -128,6 +132,7 @@ public final class WholeComparators {
     /** Like {@link #indexed}, and adds the sorted collections of the JDK to a map, with their comparators. */
     private static Map<Integer, Object> findComparators(@Nullable Object value, Map<Object, Object> collections) {
         Map<Integer, Object> found = new HashMap<>();
+        // The search encodes the value with this writer, whose methods serve as callbacks. The bytes are discarded.
         ComparatorSearch.search(
                 value,
                 new StateWriter(new ClassTable(), new CallNumbers()) {
@@ -168,12 +173,12 @@ public final class WholeComparators {
     }
 
     private static void addOrigin(Object order, Origin origin) {
-        NAMES.computeIfAbsent(order, any -> new Names()).origins.addIfAbsent(origin);
+        TOKENS.computeIfAbsent(order, any -> new Token()).origins.addIfAbsent(origin);
     }
 
     /** Returns whether a comparator has any whole name. */
     public static boolean isNamed(Object order) {
-        return NAMES.containsKey(order);
+        return TOKENS.containsKey(order);
     }
 
     /**
@@ -182,11 +187,11 @@ public final class WholeComparators {
      */
     public static void addTokens(@Nullable Object value, String owner, String field, Map<Name, Object> tokens) {
         indexed(value).forEach((index, order) -> {
-            Names names = NAMES.get(order);
-            if (names != null) {
-                tokens.put(new Name(owner, field, index), names);
-                if (names.wrappers == null) {
-                    names.wrappers = describeWrappers(order);
+            Token token = TOKENS.get(order);
+            if (token != null) {
+                tokens.put(new Name(owner, field, index), token);
+                if (token.wrappers == null) {
+                    token.wrappers = describeWrappers(order);
                 }
             }
         });
@@ -223,7 +228,7 @@ public final class WholeComparators {
      * @param searches keeps the search of each field, so that objects which many holders share are visited once
      */
     public static void reassigned(@Nullable Object value, String owner, String field, Map<Name, StateWriter> searches) {
-        Name name = fieldName(owner, field);
+        Name name = fieldItself(owner, field);
         if (value instanceof Collection || value instanceof Map) {
             assignToField(value, name);
         }
@@ -237,7 +242,7 @@ public final class WholeComparators {
                             }
                         }
                     });
-            search.cutTo(0);
+            search.cutTo(0); // Discards the bytes of the previous search. The writer still knows the visited objects.
             ComparatorSearch.search(value, search, Comparator.class::isInstance);
         }
     }
@@ -266,11 +271,11 @@ public final class WholeComparators {
     }
 
     private static boolean containsField(List<Name> fields, Name name) {
-        return fields.contains(fieldName(name.owner(), name.field()));
+        return fields.contains(fieldItself(name.owner(), name.field()));
     }
 
     /** Returns the name that stands for a field itself, rather than for one of the comparators in it. */
-    private static Name fieldName(String owner, String field) {
+    private static Name fieldItself(String owner, String field) {
         return new Name(owner, field, 0);
     }
 
@@ -281,26 +286,28 @@ public final class WholeComparators {
      * or else a newly chosen one; or else one that another durable object has given. Returns null if recovery could
      * resolve none of them, or if the comparator has to be saved as data.
      */
-    public static @Nullable Name name(Object order, StateWriter to) {
-        Names names = NAMES.get(order);
-        if (names == null || (to.types() != null && mustBeData(order, to.owners()))) {
+    public static @Nullable Name chooseName(Object order, StateWriter to) {
+        Token token = TOKENS.get(order);
+        // A writer without an allowlist belongs to no durable object. It ignores earlier releases, and its choice does
+        // not last.
+        if (token == null || (to.types() != null && mustBeData(order, to.owners()))) {
             return null;
         }
-        Origin origin = names.chosen;
-        if (origin != null && applies(origin, names, to)) {
+        Origin origin = token.chosen;
+        if (origin != null && applies(origin, token, to)) {
             return origin.name();
         }
         if (ConstructorValues.isData(order, to)) {
-            return null;
+            return null; // Recovery may instantiate all its classes, so it needs no name.
         }
         List<Origin> applicable =
-                names.origins.stream().filter(each -> applies(each, names, to)).toList();
-        origin = choose(order, applicable, to);
-        if (names.chosen == null && to.types() != null) {
-            names.chosen = origin;
+                token.origins.stream().filter(each -> applies(each, token, to)).toList();
+        origin = chooseAmong(order, applicable, to);
+        if (token.chosen == null && to.types() != null) {
+            token.chosen = origin;
         }
         if (origin == null) {
-            origin = ofAnotherObject(names, to);
+            origin = ofAnotherObject(token, to);
         }
         return origin == null ? null : origin.name();
     }
@@ -320,17 +327,21 @@ public final class WholeComparators {
      * Returns whether recovery would resolve a name to this comparator. A name without a constant or an initializer is
      * looked up in the durable object, so the constructor of that object must have given it.
      */
-    private static boolean applies(Origin origin, Names names, StateWriter to) {
+    private static boolean applies(Origin origin, Token token, StateWriter to) {
         StateTypes types = to.types();
         return origin.isResolvable(to)
                 && (types == null
                         || origin.hasInitializer()
                         || ComparatorConstants.isConstant(origin.name())
-                        || types.mayHaveConstructed(origin.name(), names));
+                        || types.mayHaveConstructed(origin.name(), token));
     }
 
-    /** Prefers a constant to one of several fields, since an edit of that field would reorder the other collections. */
-    private static @Nullable Origin choose(Object order, List<Origin> origins, StateWriter to) {
+    /**
+     * Chooses the field that has the comparator directly, if there is exactly one. Otherwise prefers a constant, since
+     * an edit of one of several fields would reorder the collections of the others. Failing that, takes the first
+     * direct origin, or else the first reverse one.
+     */
+    private static @Nullable Origin chooseAmong(Object order, List<Origin> origins, StateWriter to) {
         List<Origin> direct =
                 origins.stream().filter(each -> isDirect(each.name().index())).toList();
         Name constant = direct.size() == 1 ? null : ComparatorConstants.find(order, to.types());
@@ -344,16 +355,17 @@ public final class WholeComparators {
     /**
      * Returns the name that another durable object has given to a comparator, if this object's comparator of that name
      * has the same wrappers. The names of the lambdas inside would mean the same, but only until the wrappers are
-     * edited.
+     * edited. For example, a part has moved here from another object of the same class, with the comparator of that
+     * object.
      */
-    private static @Nullable Origin ofAnotherObject(Names names, StateWriter to) {
+    private static @Nullable Origin ofAnotherObject(Token token, StateWriter to) {
         StateTypes types = to.types();
-        String wrappers = names.wrappers;
-        for (Origin each : names.origins) {
+        String wrappers = token.wrappers;
+        for (Origin each : token.origins) {
             if (types != null
                     && wrappers != null
                     && each.isResolvable(to)
-                    && types.constructedToken(each.name()) instanceof Names own
+                    && types.constructedToken(each.name()) instanceof Token own
                     && wrappers.equals(own.wrappers)) {
                 return each;
             }
@@ -369,47 +381,51 @@ public final class WholeComparators {
      */
     public static @Nullable Name constantInstead(
             Object order, Name name, @Nullable Object collection, StateTypes types) {
-        Names names = NAMES.get(order);
-        if (names == null || !containsField(names.collectionFields, name)) {
+        Token token = TOKENS.get(order);
+        if (token == null || !containsField(token.collectionFields, name)) {
             return null; // No collection in the named field has this comparator.
         }
         if (collection != null && containsField(fieldsOf(collection), name)) {
             return null; // The collection belongs to the named field.
         }
-        List<Name> constants = names.constants;
+        List<Name> constants = token.constants;
         if (constants == null) {
             constants =
                     Stream.ofNullable(ComparatorConstants.find(order, types)).toList();
-            names.constants = constants;
+            token.constants = constants;
         }
         return constants.isEmpty() ? null : constants.get(0);
     }
 
     // ---- checking recovered comparators
 
-    /** Returns whether a collection has a comparator that one other field names, and that a constant holds. */
+    /**
+     * Returns whether a recovered collection would now be saved with the name of a constant, rather than of a field.
+     * That is the case if exactly one field names its comparator, the collection is not in that field, and a constant
+     * holds the comparator too.
+     */
     public static boolean isOutsideItsField(@Nullable Object order, Object collection, StateTypes types) {
-        Names names = order == null ? null : NAMES.get(order);
-        if (order == null || names == null || mustBeData(order, types.owners())) {
+        Token token = order == null ? null : TOKENS.get(order);
+        if (order == null || token == null || mustBeData(order, types.owners())) {
             return false;
         }
-        List<Name> fields = names.origins.stream()
+        List<Name> fields = token.origins.stream()
                 .filter(each -> isDirect(each.name().index()))
-                .filter(each -> each.hasInitializer() || types.mayHaveConstructed(each.name(), names))
+                .filter(each -> each.hasInitializer() || types.mayHaveConstructed(each.name(), token))
                 .map(Origin::name)
                 .toList();
-        Origin chosen = names.chosen;
+        Origin chosen = token.chosen;
         if (fields.size() != 1) {
-            return false;
+            return false; // With several fields, chooseAmong prefers the constant for all collections.
         }
         Name name = chosen == null ? fields.get(0) : chosen.name();
         return constantInstead(order, name, collection, types) != null;
     }
 
     /**
-     * Returns whether a recovered comparator is composed of named ones, and matches the comparator of no field. A
-     * wrapper that was saved as data is always composed by recovery, so it counts only if it now wraps a whole
-     * comparator.
+     * Returns whether a recovered comparator is composed of named ones, and matches the comparator of no field. {@link
+     * SavedOrders} then warns if the saved elements are out of order. A wrapper that was saved as data is always
+     * composed by recovery, so it counts only if it now wraps a whole comparator.
      */
     static boolean isReassembled(Comparator<?> order) {
         boolean isOfField =
@@ -424,18 +440,20 @@ public final class WholeComparators {
 
     /** Returns whether a comparator is named as that of a field (parity 0), or as its reverse (parity 1). */
     private static boolean hasName(Object order, int parity) {
-        Names names = NAMES.get(order);
-        return names != null
-                && names.origins.stream().anyMatch(each -> each.name().index() % 2 == parity);
+        Token token = TOKENS.get(order);
+        return token != null
+                && token.origins.stream().anyMatch(each -> each.name().index() % 2 == parity);
     }
 
     /** Returns whether a wrapper contains the whole comparator of a field other than its own. */
     private static boolean wrapsWhole(Object order) {
         List<Object> parts = ComparatorSearch.all(order);
-        List<String> own = parts.stream().map(each -> each.getClass().getName()).toList();
+        // A woven wrapper names the comparator in its own field. Such names are recognized by their owner, and ignored.
+        List<String> wrapperClasses =
+                parts.stream().map(each -> each.getClass().getName()).toList();
         return parts.stream()
-                .flatMap(each -> Stream.ofNullable(NAMES.get(each)))
+                .flatMap(each -> Stream.ofNullable(TOKENS.get(each)))
                 .flatMap(each -> each.origins.stream())
-                .anyMatch(each -> !own.contains(each.name().owner()));
+                .anyMatch(each -> !wrapperClasses.contains(each.name().owner()));
     }
 }

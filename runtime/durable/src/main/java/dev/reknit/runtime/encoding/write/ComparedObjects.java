@@ -11,7 +11,8 @@ import java.util.function.Predicate;
  * It encodes each object again, compares the hash of the bytes with the object's last fingerprint, and stores that hash
  * as the new fingerprint. Guarded by the graph's lock.
  *
- * <p>Every durable object has an instance. To save memory, this class extends its hash table, and has no encoder.
+ * <p>Every durable object has an instance. To save memory, this class extends its hash table, and has no encoder. The
+ * fingerprint 0 means that an object has none yet, or could not be saved.
  */
 public final class ComparedObjects extends IdentityTable {
     private static final int MAX_SMALL_OBJECTS = 64;

@@ -107,7 +107,7 @@ final class EditFinder implements Consumer<@Nullable Object>, LongConsumer {
      * history's copy.
      */
     void addDifference(PieceTable previous, PieceTable current, EditHistory history) {
-        history.measured(current.length());
+        history.noteLength(current.length());
         if (Arrays.equals(previous.body(), current.body())) {
             return;
         }
@@ -122,7 +122,7 @@ final class EditFinder implements Consumer<@Nullable Object>, LongConsumer {
             to.putLengthAt(lengthAt);
         });
         add(history, from);
-        history.keep(current);
+        history.keepCopy(current);
     }
 
     private void add(EditHistory history, int from) {

@@ -29,21 +29,22 @@ import org.jspecify.annotations.Nullable;
  *   <li>Histories come from {@link EditWriter} when it writes a large object, from {@link #resume} after a recovery,
  *       and from {@link ForeignEdits} when another process has changed a collection.
  *   <li>An encoding of the whole graph calls {@link #setAside}, moves the history of each object that it reaches back
- *       by {@link #previous(long)} and {@link #put}, and ends with {@link #forgetPrevious}. That discards the histories
- *       of the objects that have left the graph.
+ *       by {@link #getSetAside} and {@link #put}, and ends with {@link #dropSetAside}. That discards the histories of
+ *       the objects that have left the graph.
  * </ul>
  */
 public final class EditHistories {
     /** The length from which an object gets a history even though it has never changed. Most objects never change. */
     static final int MIN_UNCHANGED_BYTES = 512;
 
+    /** Skips encoded values. It takes the descriptors from the graph's class table as it meets them. */
     final Scan scan;
 
     /**
      * The histories of the objects in the checkpoint file that was encoded last. Kept until that file is known to be
      * durable.
      */
-    List<History> ofFile = List.of();
+    private List<History> ofFile = List.of();
 
     private final ObjectTable table;
     /** The reused key for lookups. */
@@ -52,7 +53,7 @@ public final class EditHistories {
     private Map<Key, History> byNumber = new HashMap<>();
 
     /** While the whole graph is encoded, the histories from before that encoding. */
-    private Map<Key, History> previous = Map.of();
+    private Map<Key, History> setAside = Map.of();
 
     /**
      * The revision that each collection's stored edits lead to, as of the last recovery or {@link ForeignEdits}. A
@@ -120,7 +121,7 @@ public final class EditHistories {
      * Causes each object to be written whole at its next change. Keeps the field histories, which an {@link Audit}
      * compares with the objects to find unreported writes.
      */
-    public void forgetAll() {
+    public void forgetEdits() {
         byNumber.values().removeIf(EditHistory.class::isInstance);
         byNumber.values().forEach(each -> each.reset(History.NONE));
     }
@@ -137,7 +138,7 @@ public final class EditHistories {
      * the objects that it reaches.
      */
     public void setAside() {
-        previous = byNumber;
+        setAside = byNumber;
         byNumber = new HashMap<>();
         storedRevisions = Map.of();
         binaryBytes = 0;
@@ -145,14 +146,19 @@ public final class EditHistories {
 
     /** Returns the history that {@link #setAside} has set aside for an object; null if there is none. */
     @Nullable
-    History previous(long number) {
-        return previous.isEmpty() ? null : previous.get(probe.of(number));
+    History getSetAside(long number) {
+        return setAside.isEmpty() ? null : setAside.get(probe.of(number));
     }
 
-    public void forgetPrevious() {
-        if (!previous.isEmpty()) {
-            previous = Map.of();
+    public void dropSetAside() {
+        if (!setAside.isEmpty()) {
+            setAside = Map.of();
         }
+    }
+
+    /** Registers the list to which the encoding of a checkpoint file adds its histories, for {@link #fileWritten}. */
+    void beginFile(List<History> histories) {
+        ofFile = histories;
     }
 
     /** Notes that the checkpoint file that was encoded last is durable; see {@link ObjectTable#fileWritten}. */
@@ -188,7 +194,7 @@ public final class EditHistories {
     public boolean matches(Object object, FieldHistory history) {
         FieldValues fields = read(object, Serializers.of(object));
         try {
-            return table.trial().test(to -> history.matches(fields, to));
+            return table.trial().tryWriting(to -> history.matches(fields, to));
         } finally {
             fields.release();
         }
@@ -206,7 +212,7 @@ public final class EditHistories {
             long length = stored.bodyLength(slot);
             Integer revision = stored.revision(slot);
             if (revision != null) {
-                counted(stored.slots().number(slot), revision);
+                noteStoredRevision(stored.slots().number(slot), revision);
             }
             if (length < MIN_UNCHANGED_BYTES || length > EditHistory.MAX_BYTES) {
                 continue;
@@ -231,7 +237,7 @@ public final class EditHistories {
     private History resumeFields(Object object, long number, Serializer serializer, byte[] body) {
         FieldHistory history = new FieldHistory(number, serializer.descriptor());
         FieldValues fields = read(object, serializer);
-        boolean same = table.trial().test(to -> {
+        boolean same = table.trial().tryWriting(to -> {
             history.writeAll(fields, to);
             return Arrays.equals(to.bytes(), 0, to.length(), body, 0, body.length);
         });
@@ -246,16 +252,16 @@ public final class EditHistories {
      */
     private History resumeElements(Object collection, long number, Serializer serializer, byte[] body) {
         EditHistory history = new EditHistory(number, PieceTable.firstRevision(body));
-        history.measured(body.length);
+        history.noteLength(body.length);
         if (isWorthACopy(collection)) {
-            history.keep(new PieceTable(body, serializer.descriptor(), scan));
+            history.keepCopy(new PieceTable(body, serializer.descriptor(), scan));
         }
-        history.reset(history.count);
+        history.reset(history.count); // All readers have this revision.
         return history;
     }
 
     /** Notes the revision that a collection's stored edits lead to. */
-    void counted(long number, int revision) {
+    void noteStoredRevision(long number, int revision) {
         if (storedRevisions.isEmpty()) {
             storedRevisions = new HashMap<>();
         }
@@ -263,7 +269,7 @@ public final class EditHistories {
     }
 
     /** Returns whether a collection's stored edits lead to the given revision. */
-    boolean isCounted(long number, int revision) {
+    boolean isStoredRevision(long number, int revision) {
         return Objects.equals(storedRevisions.get(number), revision);
     }
 }

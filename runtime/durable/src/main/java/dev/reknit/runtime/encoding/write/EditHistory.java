@@ -68,8 +68,10 @@ final class EditHistory extends History {
         return firstRevision + (int) count;
     }
 
-    /** Notes the length of the body. */
-    void measured(long bytes) {
+    /**
+     * Notes the length of the body, and the number of elements if there is a recorder. Both serve to estimate growth.
+     */
+    void noteLength(long bytes) {
         length = bytes;
         size = recorder == null ? 0 : recorder.size();
     }
@@ -80,18 +82,18 @@ final class EditHistory extends History {
     }
 
     /** Keeps a copy of the newest revision. */
-    void keep(PieceTable contents) {
+    void keepCopy(PieceTable contents) {
         copy = new SoftReference<>(contents);
         copyRevision = count;
     }
 
-    /** Returns the newest revision; null if there is no copy. */
+    /** Applies the missing edits to the copy of the body, and returns the copy; null if there is none. */
     @Nullable
     PieceTable updateCopy() {
         PieceTable contents = copy == null ? null : copy.get();
         for (; contents != null && copyRevision < count; copyRevision++) {
             ByteInput in = new ByteInput(edits, start(copyRevision), end);
-            int from = in.skip(in.count());
+            int from = in.skipBlock();
             contents.apply(Arrays.copyOfRange(edits, from, in.at), null);
         }
         return contents;
@@ -125,6 +127,7 @@ final class EditHistory extends History {
                 Math.min(base(/* forFile= */ true), base(/* forFile= */ false)), copy == null ? count : copyRevision);
         long first = Math.max(needed, count - retained);
         if (end - start(first) > limit) {
+            // Drop down to half the limit, so that this is not needed again for the next edit.
             while (end - start(first) > limit / 2) {
                 first++;
             }

@@ -60,8 +60,13 @@ public final class EditWriter {
     private static final int MIN_RECORDED = 32;
 
     private final EditHistories histories;
+
+    /** Begins and ends the entries. */
     private final RecordOutput output;
+
+    /** Writes the values within an entry, into the buffer that {@link #output} passes on. */
     private final StateWriter to;
+
     private final InstanceLock lock;
     private final EditFinder finder;
     private final boolean forFile;
@@ -70,7 +75,7 @@ public final class EditWriter {
     private long encodingId;
 
     /** The histories whose revisions readers will have once this encoding is committed. */
-    private final List<History> written = new ArrayList<>();
+    private final List<History> writtenHistories = new ArrayList<>();
 
     /** The result of {@link #edited()}. */
     private final Map<Object, byte @Nullable []> edited = new IdentityHashMap<>(2);
@@ -86,7 +91,7 @@ public final class EditWriter {
         this.forFile = forFile;
         this.encodingId = histories.nextEncoding();
         if (forFile) {
-            histories.ofFile = written;
+            histories.beginFile(writtenHistories);
         }
     }
 
@@ -100,7 +105,7 @@ public final class EditWriter {
 
     /** Returns whether this encoding has all changes of an object already. */
     public boolean hasWritten(long number) {
-        History history = written.isEmpty() ? null : histories.get(number);
+        History history = writtenHistories.isEmpty() ? null : histories.get(number);
         return history != null && history.encoding == encodingId;
     }
 
@@ -111,7 +116,7 @@ public final class EditWriter {
 
     public void restart() {
         encodingId = histories.nextEncoding();
-        written.clear();
+        writtenHistories.clear();
         if (!edited.isEmpty()) {
             edited.clear();
         }
@@ -119,14 +124,14 @@ public final class EditWriter {
 
     /** Notes that this encoding is committed to the journal. */
     public void logged() {
-        for (int i = 0; i < written.size(); i++) {
-            written.get(i).logged();
+        for (int i = 0; i < writtenHistories.size(); i++) {
+            writtenHistories.get(i).logged();
         }
     }
 
     /** Discards the edits of this encoding, so that later encodings do not repeat them. */
     public void discard() {
-        written.forEach(each -> histories.forget(each.number));
+        writtenHistories.forEach(each -> histories.forget(each.number));
     }
 
     /**
@@ -135,7 +140,8 @@ public final class EditWriter {
      * @param isSaved whether the readers of this encoding already have a revision of the object
      */
     public void write(Object object, long number, Serializer serializer, boolean isSaved) {
-        History before = isSaved ? histories.get(number) : histories.previous(number);
+        // An unsaved object can have a history only in a full encoding, which has set all histories aside.
+        History before = isSaved ? histories.get(number) : histories.getSetAside(number);
         History after = null;
         try {
             after = serializer instanceof SaveableSerializer
@@ -150,13 +156,14 @@ public final class EditWriter {
             histories.put(after);
             after.encoding = encodingId;
             after.encoded(forFile);
-            written.add(after);
+            writtenHistories.add(after);
         }
     }
 
     /**
      * Writes some elements of a saved array. Returns false if the array must be {@linkplain #write compared} instead.
-     * That is always so for a checkpoint file, since the comparison finds the writes that no barrier has seen.
+     * That is always so for a checkpoint file, since the comparison finds the writes that no barrier has seen. An edit
+     * that was added before a result of false stays in the history, and is written with that comparison.
      */
     public boolean writeElements(Object array, long number, Collection<?> indexes) {
         if (forFile || !(histories.get(number) instanceof EditHistory history)) {
@@ -168,7 +175,8 @@ public final class EditWriter {
             sorted[count++] = (Integer) each;
         }
         Arrays.sort(sorted);
-        written.add(history);
+        // The history is not stamped with the encoding's id, since other elements may have changed too.
+        writtenHistories.add(history);
         finder.addElements(array, to.formOf(array.getClass()).descriptor().contents(), sorted, history);
         try {
             PieceTable unused = history.updateCopy(); // The next checkpoint needs the updated copy.
@@ -287,24 +295,34 @@ public final class EditWriter {
     private @Nullable History writeWithNewHistory(
             Object collection, long number, Serializer serializer, boolean isSaved) {
         SpliceRecorder recorder = SpliceRecorder.attach(collection, MIN_RECORDED, lock);
-        // A new map or set that logs its changed keys needs no history, since its changes will be written by key. A
-        // saved collection is here because it has changed, so it gets a history from a smaller size on.
+        // A new map or set that logs its changed keys needs no history, since its changes will be written by key.
         boolean isSavedByKey = !isSaved && StoredKey.isLogged(collection);
+        // A saved collection is here because it has changed, so it gets a history from a smaller size on, and a copy.
         int minBytes = isSaved ? MIN_COLLECTION_BYTES : EditHistories.MIN_UNCHANGED_BYTES;
         output.begin(number, to.classOf(serializer));
         if (isSaved || (!isSavedByKey && histories.isWorthACopy(collection))) {
-            output.copyUpTo(EditHistory.MAX_BYTES);
+            output.copyUpTo(EditHistory.MAX_BYTES); // The output copies the body while it is written.
         }
         serializer.write(collection, to);
         long length = output.bodyLength();
-        byte[] body = output.takeCopy(minBytes);
+        byte[] body = output.takeCopy(minBytes); // Null unless a copy was requested, and is within both limits.
         output.end();
         if (isSavedByKey || length < minBytes) {
             if (recorder != null) {
-                SpliceRecorder.distrust(collection);
+                SpliceRecorder.distrust(collection); // Stops the recorder, whose splices no history would take.
             }
             return null;
         }
+        return startHistory(number, serializer, recorder, body, length);
+    }
+
+    /** Starts the history of a collection that was just written whole. {@code body} is a copy of its bytes, if any. */
+    private @Nullable History startHistory(
+            long number,
+            Serializer serializer,
+            @Nullable SpliceRecorder recorder,
+            byte @Nullable [] body,
+            long length) {
         // Readers assume the body's checksum as its revision. Without a copy to hash, declare a random one.
         EditHistory history = new EditHistory(
                 number, body == null ? ThreadLocalRandom.current().nextInt() : PieceTable.firstRevision(body));
@@ -312,8 +330,8 @@ public final class EditWriter {
         if (body == null) {
             return writeRevision(history, length);
         }
-        history.measured(length);
-        history.keep(new PieceTable(body, serializer.descriptor(), histories.scan));
+        history.noteLength(length);
+        history.keepCopy(new PieceTable(body, serializer.descriptor(), histories.scan));
         return history;
     }
 
@@ -350,7 +368,7 @@ public final class EditWriter {
         if (length < MIN_COLLECTION_BYTES) {
             return null;
         }
-        history.measured(length);
+        history.noteLength(length);
         EditEntries.writeRevision(history.number, history.revision(), output);
         return history;
     }

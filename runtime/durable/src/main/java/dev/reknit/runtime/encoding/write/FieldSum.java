@@ -117,6 +117,7 @@ public final class FieldSum extends StateWriter {
         putLong(value != null && isOldValue(value) ? hasher.ofOld(value) : hasher.of(value, depth));
     }
 
+    /** Returns whether a field held an object before the call, and would hold that very object in a replay too. */
     private boolean isOldValue(Object value) {
         for (int i = from; i < to; i++) {
             if (before[i] == value) {

@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Edits address elements by index, so they fit only the exact contents on which their writer has built. An entry
  * names these by a revision: the checksum of the encoded contents if the writer's history began there, or else a number
- * that the writer has incremented with each edit. Either match is accepted.
+ * that the writer has incremented with each edit. Either match is accepted. This process may know such a number from
+ * two sources: from its own history, or from the stored edits that it has read ({@link
+ * EditHistories#isStoredRevision}).
  */
 public final class ForeignEdits {
     private final ObjectTable table;
@@ -43,45 +45,50 @@ public final class ForeignEdits {
      */
     public @Nullable PieceTable apply(
             Object collection, long number, ByteInput entry, PieceTable.@Nullable Observer observer) {
+        // An entry has the revision that it begins at, in four bytes, and then each edit behind its length.
         int revision = entry.four();
         PieceTable contents = contentsAt(collection, number, revision);
         if (contents == null) {
             return null;
         }
         for (; !entry.atEnd(); revision++) {
-            int from = entry.skip(entry.count());
+            int from = entry.skipBlock();
             contents.apply(Arrays.copyOfRange(entry.bytes, from, entry.at), observer);
         }
 
+        // A new history begins at the resulting revision, with the edited contents as its copy.
         EditHistory next = new EditHistory(number, revision);
-        next.measured(contents.length());
-        next.keep(contents);
+        next.noteLength(contents.length());
+        next.keepCopy(contents);
         next.reset(next.count); // All readers have this revision.
         histories.put(next);
-        histories.counted(number, revision);
+        histories.noteStoredRevision(number, revision);
         return contents;
     }
 
-    /** Returns the encoded collection if it is at a revision, by its count of edits or its checksum; else null. */
+    /** Returns the encoded collection if it is at a revision, by its known number or its checksum; else null. */
     private @Nullable PieceTable contentsAt(Object collection, long number, int revision) {
-        boolean matchesByCount = histories.isCounted(number, revision);
-        PieceTable contents = null;
+        boolean isKnownRevision = histories.isStoredRevision(number, revision);
         if (histories.get(number) instanceof EditHistory history) {
-            if (history.base(/* forFile= */ false) != history.count) {
-                return null; // The history has edits that no reader has.
+            boolean hasUncommittedEdits = history.base(/* forFile= */ false) != history.count;
+            if (hasUncommittedEdits) {
+                return null;
             }
-            matchesByCount |= history.revision() == revision;
-            contents = history.updateCopy();
+            isKnownRevision |= history.revision() == revision;
+            PieceTable copy = history.updateCopy();
+            if (copy != null) {
+                return isKnownRevision || hasChecksum(copy, revision) ? copy : null;
+            }
         }
-        if (contents == null) {
-            // Without a copy, the live collection is encoded. A hash table may have another order here than in the
-            // store, and only the checksum can rule that out.
-            matchesByCount &= isStoredInOrder(collection);
-            contents = encode(collection);
-        }
-        return contents != null && (matchesByCount || PieceTable.firstRevision(contents.body()) == revision)
-                ? contents
-                : null;
+        // Without a copy, the live collection is encoded. A hash table may have another order here than in the store,
+        // and only the checksum can rule that out.
+        boolean needsChecksum = !isKnownRevision || !isStoredInOrder(collection);
+        PieceTable encoded = encode(collection);
+        return encoded != null && (!needsChecksum || hasChecksum(encoded, revision)) ? encoded : null;
+    }
+
+    private static boolean hasChecksum(PieceTable contents, int checksum) {
+        return PieceTable.firstRevision(contents.body()) == checksum;
     }
 
     private static boolean isStoredInOrder(Object collection) {
@@ -93,10 +100,11 @@ public final class ForeignEdits {
                 || collection.getClass().isArray();
     }
 
+    /** Encodes a live collection with the table's scratch encoder. Returns null if it cannot be saved. */
     private @Nullable PieceTable encode(Object collection) {
         Serializer serializer = Serializers.of(collection);
         @Nullable PieceTable[] encoded = {null};
-        boolean unused = table.trial().test(to -> {
+        boolean unused = table.trial().tryWriting(to -> {
             serializer.write(collection, to);
             encoded[0] =
                     new PieceTable(Arrays.copyOf(to.bytes(), to.length()), serializer.descriptor(), histories.scan);
@@ -109,7 +117,7 @@ public final class ForeignEdits {
     public void record(Object collection, long number, PieceTable contents, InstanceLock lock) {
         if (histories.get(number) instanceof EditHistory history) {
             history.recorder = SpliceRecorder.attach(collection, /* minSize= */ 0, lock);
-            history.measured(contents.length());
+            history.noteLength(contents.length()); // Again, since only the recorder knows the number of elements.
         }
     }
 
@@ -117,12 +125,13 @@ public final class ForeignEdits {
     public void fieldsChanged(Object object, long number) {
         if (histories.get(number) instanceof FieldHistory history) {
             FieldValues values = histories.read(object, Serializers.of(object));
-            boolean isRead = table.trial().test(to -> {
+            // Writing makes the history remember the current fields as a new revision. The bytes are not needed.
+            boolean isRead = table.trial().tryWriting(to -> {
                 history.writeChanged(history.count, values, to);
                 return true;
             });
             values.release();
-            history.reset(isRead ? history.count : History.NONE);
+            history.reset(isRead ? history.count : History.NONE); // Without a base, it is next written whole.
         } else {
             table.expect(object); // Without a history, only its fingerprint is kept.
         }

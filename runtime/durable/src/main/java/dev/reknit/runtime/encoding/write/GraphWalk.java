@@ -38,7 +38,7 @@ public final class GraphWalk {
         return toVisit.isEmpty();
     }
 
-    /** Returns the object that {@link #read} visits next. */
+    /** Returns the object that {@link #read} visits next, without advancing. */
     public Object next() {
         return toVisit.element();
     }
@@ -58,6 +58,14 @@ public final class GraphWalk {
         boolean read = table.trial().write(object, meet);
         incomplete |= !read;
         return read;
+    }
+
+    /** Continues until the walk ends or arrives at an object, and returns whether it has arrived. */
+    public boolean reaches(Object wanted) {
+        while (!isDone() && next() != wanted) {
+            boolean unused = read();
+        }
+        return !isDone();
     }
 
     /** Continues until the walk ends or has visited all wanted objects, and returns those that it has visited. */

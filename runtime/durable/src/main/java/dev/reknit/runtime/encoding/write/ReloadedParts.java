@@ -15,9 +15,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records which instances of unwoven classes the loads of a shared object have created, and which they have replaced. A
- * reload updates only the created ones in place, because an object from the application may be a constant, or be in use
- * elsewhere. A call must not change a replaced one, because the change would not be saved. Guarded by the graph's lock.
+ * Remembers two facts about the instances of unwoven classes in a shared object, whose writes no barrier reports.
+ * Guarded by the graph's lock.
+ *
+ * <ul>
+ *   <li>An instance is <i>decoded</i> if a load has created it. A reload updates only those in place, because an object
+ *       from the application may be a constant, or be in use elsewhere. Each load computes this set for its new table.
+ *   <li>An instance is <i>replaced</i> if a reload has created another one, its <i>successor</i>, under its number. A
+ *       call must not change a replaced one, because the change would not be saved. This set passes from table to
+ *       table.
+ * </ul>
  */
 public final class ReloadedParts {
     private final NumberSet decoded = new NumberSet();
@@ -28,15 +35,17 @@ public final class ReloadedParts {
      */
     private @Nullable Map<Object, Long> replaced;
 
-    /** Returns whether an object is an instance of an unwoven class, and is saved field by field. */
+    /** Returns whether an object is saved field by field, but is not woven, a record or of a supported library. */
     public static boolean isUnwoven(Object object) {
         return !(object instanceof Saveable || object instanceof Record) && Settling.concerns(object);
     }
 
+    /** Takes over the replaced objects from the table that the graph had before a reload. */
     public void inheritReplaced(ReloadedParts former) {
         replaced = former.replaced;
     }
 
+    /** Notes that a load has created the object with a number. */
     public void addDecoded(long number) {
         decoded.add(number);
     }
@@ -51,7 +60,7 @@ public final class ReloadedParts {
     }
 
     /**
-     * Adds an object and the untracked objects in it, until they are {@linkplain #numbered numbered} again. Skips those
+     * Notes that an object and the untracked objects in it are replaced, until {@link #removeReplaced}. Skips those
      * with a serialized form, whose fields may change while their saved state does not.
      */
     public void addReplaced(Object part, ObjectTable table) {
@@ -76,8 +85,10 @@ public final class ReloadedParts {
     }
 
     /**
-     * Returns whether some of the given objects have saved successors, and the graph no longer contains any of them.
+     * Returns whether a call has removed the successors of the given objects from the graph. No saved object then lacks
+     * the call's changes to the replaced ones.
      *
+     * @param saved the numbers of the objects that were in the graph when it was saved
      * @param walk a new walk of the graph
      */
     public boolean areSuccessorsRemoved(List<Object> objects, NumberSet saved, GraphWalk walk) {
@@ -91,13 +102,15 @@ public final class ReloadedParts {
         while (!walk.isDone()) {
             boolean unused = walk.read();
         }
-        return !walk.isIncomplete()
-                && successors.stream().anyMatch(saved::has)
-                && successors.stream().noneMatch(walk::hasMet);
+        if (walk.isIncomplete()) {
+            return false;
+        }
+        boolean wasAnySaved = successors.stream().anyMatch(saved::has);
+        return wasAnySaved && successors.stream().noneMatch(walk::hasMet);
     }
 
-    /** Notes that an object has stayed in the graph, or has returned to it. */
-    public void numbered(Object part) {
+    /** Notes that an object is no longer replaced: it has stayed in the graph, or has returned to it. */
+    public void removeReplaced(Object part) {
         if (replaced != null) {
             replaced.remove(part);
         }

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The change tracker of an {@link ObjectTable}. Write barriers notify it of the writes that no undo log records, and it
- * forwards them to the table's listener. Called by any thread.
+ * forwards them to the table's listener. Any thread may notify it, but the methods that walk objects need the graph's
+ * lock.
  */
 public final class TableKeeper extends Keeper {
     public final ObjectTable.Listener listener;
@@ -27,7 +28,7 @@ public final class TableKeeper extends Keeper {
      * The concurrent maps whose key set was handed out. Writes through it bypass the barriers, so {@link KeyCount}
      * detects them by the map's size. Held weakly and compared by identity; null until the first map is added.
      */
-    private volatile @Nullable Map<Object, Boolean> counted;
+    private volatile @Nullable Map<Object, Boolean> withExposedKeySet;
 
     public TableKeeper(ObjectTable.Listener listener) {
         this.listener = listener;
@@ -51,30 +52,30 @@ public final class TableKeeper extends Keeper {
     @Override
     protected boolean handedOut(Marked holder, @Nullable Object part) {
         if (part == null && KeyCount.isKept(holder)) {
-            addCounted(holder);
+            addExposedKeySet(holder);
         }
         listener.handedOut(part == null ? holder : part);
         return true; // Report the next one too.
     }
 
-    private synchronized void addCounted(Object map) {
-        if (counted == null) {
-            counted = Caffeine.newBuilder()
+    private synchronized void addExposedKeySet(Object map) {
+        if (withExposedKeySet == null) {
+            withExposedKeySet = Caffeine.newBuilder()
                     .weakKeys()
                     .executor(Runnable::run)
                     .<Object, Boolean>build()
                     .asMap();
         }
-        counted.put(map, true);
+        withExposedKeySet.put(map, true);
     }
 
-    public boolean hasCounted() {
-        return counted != null;
+    public boolean hasExposedKeySets() {
+        return withExposedKeySet != null;
     }
 
     /** Passes the maps whose {@link KeyCount} shows a change to a consumer. */
-    public void compareCounted(Consumer<Object> changed) {
-        Map<Object, Boolean> maps = counted;
+    public void compareKeyCounts(Consumer<Object> changed) {
+        Map<Object, Boolean> maps = withExposedKeySet;
         if (maps != null) {
             maps.keySet().stream().filter(KeyCount::takeChanged).forEach(changed);
         }
@@ -94,6 +95,20 @@ public final class TableKeeper extends Keeper {
                     toVisit.add(each);
                 }
             });
+        }
+    }
+
+    /** Walks until it has found all parts, and takes over those that it finds; see {@link ObjectTable#search}. */
+    public void takeOverReachable(GraphWalk walk, Set<Object> parts, Consumer<Object> reached) {
+        while (!walk.isDone() && !parts.isEmpty()) {
+            Object next = walk.next();
+            if (parts.remove(next)) {
+                if (next instanceof Marked marked && number(marked) != 0) {
+                    boolean unused = takeOver(marked, number(marked)); // If it fails, this keeper remains a sharer.
+                }
+                reached.accept(next);
+            }
+            boolean unused = walk.read();
         }
     }
 

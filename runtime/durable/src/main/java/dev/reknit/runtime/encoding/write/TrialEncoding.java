@@ -61,8 +61,11 @@ public final class TrialEncoding {
         });
     }
 
-    /** Runs a test that writes values, and returns its result; returns false if a value cannot be saved. */
-    boolean test(Predicate<StateWriter> test) {
+    /**
+     * Runs an action that writes values, and returns its result; false if a value cannot be saved. The written bytes
+     * remain until the next use.
+     */
+    boolean tryWriting(Predicate<StateWriter> test) {
         return test(test, Predicate::test);
     }
 

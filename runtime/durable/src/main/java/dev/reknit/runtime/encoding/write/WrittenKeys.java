@@ -1,7 +1,6 @@
 package dev.reknit.runtime.encoding.write;
 
 import dev.reknit.runtime.encoding.Keys;
-import dev.reknit.runtime.encoding.SecondLook;
 import dev.reknit.runtime.encoding.StateWriter;
 import dev.reknit.runtime.encoding.stored.EditEntries;
 import dev.reknit.runtime.encoding.stored.Tag;
@@ -17,18 +16,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The changed keys of a map, or elements of a set, that an encoding writes. Guarded by the graph's lock.
  *
- * <p>If equal keys may be encoded as different bytes, the entry names the key objects that the collection actually
- * holds, and records a removal for each logged key that is encoded differently. For every key that a call removes, the
- * undo log has the key object that the collection held.
- *
- * <p>A concurrent writer may temporarily hide any key while it moves the collection's entries. All keys are therefore
- * looked up again later, as {@link SecondLook} does for whole objects.
- *
  * <p>An encoding calls {@link #lookUp}, and {@link #write} if that succeeds. Its verification calls {@link #compare},
- * after which the instance can be reused. The three arrays are parallel.
+ * after which the instance can be reused. That looks up all keys again, since a concurrent writer may have hidden one
+ * while it moved the collection's entries.
  *
- * <p>For example, a case-insensitive map holds {@code "a"}, and a call puts {@code "A"}. The map keeps its key
- * {@code "a"}, and readers match keys by their bytes, so the put must be written with {@code "a"}.
+ * <p>Readers match keys by their bytes, but equal keys may have different bytes. For example, a case-insensitive map
+ * holds {@code "a"}, and a call puts {@code "A"}. The <i>logged</i> key, which the call has reported, is then {@code
+ * "A"}, while the <i>held</i> key stays {@code "a"}. So the put is written with the held key, after a removal of the
+ * logged one. If a call removes a key, the undo log has the key object that the collection held.
  */
 public final class WrittenKeys {
     private static final Object ABSENT = new Object();
@@ -36,15 +31,13 @@ public final class WrittenKeys {
     private static final @Nullable Object[] NONE = {};
 
     private Object collection = ABSENT;
+    /** The logged keys. The next two arrays are parallel to this one. */
     private @Nullable Object[] keys = NONE;
 
     /** The value of each key; null for an element of a set, and {@link #ABSENT} if the key was removed. */
     private @Nullable Object[] values = NONE;
 
-    /**
-     * For each key, the equal key object that the collection holds. This is the {@link #keys} array itself if equal
-     * keys have the same bytes.
-     */
+    /** The held key for each logged one. To save an array, this is {@link #keys} itself if they have the same bytes. */
     private @Nullable Object[] heldKeys = NONE;
 
     public Object collection() {
@@ -64,7 +57,7 @@ public final class WrittenKeys {
             keys = new @Nullable Object[tokens.size()];
             values = new @Nullable Object[keys.length];
         }
-        @Nullable Object[] all = tokens.toArray(keys);
+        @Nullable Object[] all = tokens.toArray(keys); // Fills and returns the keys array. The loop unwraps the tokens.
         boolean byBytes = true;
         for (int i = 0; i < all.length; i++) {
             all[i] = Keys.ofToken(all[i]);
@@ -76,7 +69,7 @@ public final class WrittenKeys {
         try {
             findAll(byBytes);
             return true;
-        } catch (RuntimeException rejectedKey) {
+        } catch (RuntimeException rejectedKey) { // The collection's lookup has thrown, as a TreeMap does for null.
             return false;
         }
     }
@@ -100,7 +93,10 @@ public final class WrittenKeys {
         return ((Collection<?>) collection).contains(key) ? null : ABSENT;
     }
 
-    /** Writes the entries, removals first: a map that never exceeds its former size is restored in the same order. */
+    /**
+     * Writes the entries. Removals come first, so that a reader's hash table does not grow in between, which would
+     * change its iteration order.
+     */
     public void write(StateWriter to, TrialEncoding trial) {
         boolean byBytes = heldKeys == keys;
         if (!byBytes) {
@@ -136,7 +132,7 @@ public final class WrittenKeys {
      * it.
      */
     private static void writeRemoval(@Nullable Object key, StateWriter to, TrialEncoding trial) {
-        boolean mayBeSaved = trial.test(scratch -> {
+        boolean mayBeSaved = trial.tryWriting(scratch -> {
             scratch.putReference(key);
             // A trial encoding writes an unnumbered object as the number 0.
             return scratch.bytes()[0] != Tag.OBJECT || scratch.bytes()[1] != 0;
@@ -144,7 +140,7 @@ public final class WrittenKeys {
         if (mayBeSaved) {
             to.between();
             to.putBoolean(false);
-            trial.copyTo(to);
+            trial.copyTo(to); // The trial encoding still has the bytes of the key.
         }
     }
 
@@ -166,7 +162,7 @@ public final class WrittenKeys {
     private boolean isChanged(int index) {
         try {
             return find(heldKeys[index]) != values[index];
-        } catch (RuntimeException rejectedKey) {
+        } catch (RuntimeException rejectedKey) { // A key for which the collection's lookup throws counts as absent.
             return values[index] != ABSENT;
         }
     }
