@@ -82,7 +82,10 @@ public final class Audit {
         if (table.histories().get(number) instanceof FieldHistory fields) {
             return !table.histories().matches(object, fields) && object.reknit$mark() < 0;
         }
-        return !(isEncoded && table.fingerprints().is(number, table.trial().print())) && object.reknit$mark() < 0;
+        // The walk has just left the object's bytes in the trial encoding.
+        boolean hasSameFingerprint =
+                isEncoded && table.fingerprints().is(number, table.trial().print());
+        return !hasSameFingerprint && object.reknit$mark() < 0;
     }
 
     private static long leastWork(Object object) {

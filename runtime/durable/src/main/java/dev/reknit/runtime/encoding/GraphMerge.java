@@ -141,6 +141,7 @@ public final class GraphMerge {
         for (int slot = kept.nextSetBit(0); slot >= 0; slot = kept.nextSetBit(slot + 1)) {
             writeSlot(slot, output);
             Integer revision = withRevisions ? stored.revision(slot) : null;
+            // No edits may follow changes by key, so such a collection needs no revision.
             if (revision != null && !stored.hasChangesByKey(slot)) {
                 EditEntries.writeRevision(stored.slots().number(slot), revision, output);
             }

@@ -25,7 +25,8 @@ import java.util.Set;
  *
  * <p>The caller passes all records to {@link #record}, and then asks for each object as a {@link #node}. The stored
  * bytes of an object have its fields, and then its elements or entries. Further <i>pieces</i> may follow, each of which
- * continues those contents, or changes them by key.
+ * continues those contents, or changes them by key. Alternatively, {@link #arguments} reads the arguments of one call,
+ * whose objects then replace all earlier ones.
  *
  * @hidden Internal; not part of the API.
  */

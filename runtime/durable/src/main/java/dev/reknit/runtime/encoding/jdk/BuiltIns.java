@@ -35,7 +35,7 @@ public enum BuiltIns {
 
     private static final Map<String, Optional<Serializer>> BY_NAME = new ConcurrentHashMap<>();
 
-    /** Whether an application's codec wins. Release 965233e2 lacked these families, so such codecs exist. */
+    /** Whether an application's codec wins. An earlier release lacked these families, so such codecs exist. */
     private final boolean yieldsToCodec;
 
     private volatile boolean initialized;

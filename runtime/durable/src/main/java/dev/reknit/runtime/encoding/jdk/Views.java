@@ -85,6 +85,7 @@ public final class Views extends Serializer {
         this.make = make;
     }
 
+    /** Returns a shape with one final field, {@code of}, which holds the collection behind the view. */
     private static Shape shape(String name) {
         return Shape.parse(name + "\n=of Ljava/lang/Object;");
     }

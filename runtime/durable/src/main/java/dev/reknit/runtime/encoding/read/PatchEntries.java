@@ -94,7 +94,7 @@ final class PatchEntries {
     /**
      * An entry that changes some fields, keys or elements of a live object.
      *
-     * @param editedCopy the encoded copy after the foreignEdits; null unless the entry has edits
+     * @param editedCopy the encoded copy after the edits; null unless the entry has edits
      * @param splices those edits, unless they are applied by index
      */
     private record Change(

@@ -174,13 +174,16 @@ final class UnknownParts {
         return false;
     }
 
-    /** Reads one reference. An inline value is examined now; the slot of an object is added to {@code targets}. */
+    /**
+     * Advances over one reference, and returns whether it is an unknown inline value. The slot of an object is only
+     * added to {@code targets}, to be examined later.
+     */
     private boolean isUnknownReference(ByteInput in, List<Integer> targets) {
         if (in.atEnd() || in.bytes[in.at] != Tag.VALUE) {
             stored.scan().skip('L', in, number -> targets.add(stored.slot(number)));
             return false;
         }
-        in.at++;
+        in.at++; // Skips the tag.
         return isUnknown(stored.stored(in.count()), in, targets);
     }
 }

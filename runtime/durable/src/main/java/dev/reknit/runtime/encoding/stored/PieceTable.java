@@ -138,7 +138,7 @@ public final class PieceTable {
         return indexedBody();
     }
 
-    /** Returns the end offsets of the entries into which the {@linkplain #flatten flat} body is split; at least one. */
+    /** Returns the end offsets of the chunks in which the {@linkplain #flatten flat} body is stored; at least one. */
     public List<Integer> cuts() {
         ElementBlock all = flatten();
         if (type.name().equals("java.util.BitSet")) {

@@ -210,6 +210,7 @@ public final class LibraryTypes {
         if (type.isArray()) {
             return false;
         }
+        // A JDK type is immutable if it is written inline, as a value.
         return StateTypes.isPlatform(type)
                 ? Serializers.of(type).descriptor().kind().inline
                 : Modifier.isFinal(type.getModifiers()) && isImmutable(type, seen);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * object, or by running the initializer of the named field. Follows fields that were renamed or moved.
  *
  * <p>A lambda has no data to save, so the store has only its name. For example, the lambda in {@code orders = new
- * TreeSet<>(lambda)} of a class {@code Shop} is stored as ({@code Shop}, {@code orders}, 0). The index is a position
+ * TreeSet<>(lambda)} of a class {@code Shop} has the name ({@code Shop}, {@code orders}, 0). The index is a position
  * among the values within that field, and its range says which values were counted:
  *
  * <ul>

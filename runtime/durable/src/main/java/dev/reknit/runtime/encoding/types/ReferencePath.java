@@ -51,7 +51,7 @@ public final class ReferencePath {
         ObjectQueue queue = to.queue();
         while (!queue.isEmpty()) {
             Object object = queue.take();
-            trace.current++;
+            trace.current++; // The writer adds a step for each object that it queues, so both have the same order.
             boolean isWritten = write(object, to);
             if (object == failed) {
                 Step reachedBy = trace.steps.get(trace.current);

@@ -162,8 +162,8 @@ public final class EditWriter {
 
     /**
      * Writes some elements of a saved array. Returns false if the array must be {@linkplain #write compared} instead.
-     * That is always so for a checkpoint file, since the comparison finds the writes that no barrier has seen. An edit
-     * that was added before a result of false stays in the history, and is written with that comparison.
+     * That is always so for a checkpoint file, since the comparison finds the writes that no barrier has seen. The
+     * history may already have the edit then, which is harmless, since the comparison continues from it.
      */
     public boolean writeElements(Object array, long number, Collection<?> indexes) {
         if (forFile || !(histories.get(number) instanceof EditHistory history)) {
